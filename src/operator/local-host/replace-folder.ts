@@ -4,6 +4,8 @@ import { basename, dirname, join } from "node:path";
 import { syncFolder, writeDurably } from "../../utils/durable-file.ts";
 import { errorCode } from "../../utils/thrown.ts";
 
+const VERSION = /^[-0-9a-f]{36}(\.link|\.old)?$/;
+
 /**
  * Replaces a folder as a whole, with files that only this user can read: readers, and the next
  * start after a crash, find either the old files or the new ones. `path` becomes a symbolic link,
@@ -28,8 +30,11 @@ export async function replaceFolder(
   await rename(link, path);
   await syncFolder(parent);
   // The symbolic link now points to the new folder. Remove the folder with the previous files, and
-  // anything that an interrupted replacement has left behind.
-  const others = (await readdir(parent)).filter((one) => one.startsWith(prefix) && one !== name);
+  // anything that an interrupted replacement has left behind. The prefix alone would also match the
+  // files of a neighbour, such as `app.eu` beside `app`.
+  const others = (await readdir(parent)).filter(
+    (one) => one.startsWith(prefix) && VERSION.test(one.slice(prefix.length)) && one !== name,
+  );
   for (const other of others) {
     await rm(join(parent, other), { recursive: true, force: true });
   }
