@@ -1246,6 +1246,12 @@ spec:
                       description: The highest limits that a RaftUser in another namespace gets, whatever it asks for. If unset, such a RaftUser can choose any limits.
                       type: object
                       properties: *userLimits
+                    maxCertificateDays:
+                      description: The longest certificate lifetime in days that a RaftUser of any namespace gets, whatever its `spec.authentication.certificateDays` asks for. If unset, the maximum is 90 days. Lowering it does not revoke certificates that were already issued.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 730
                     maxRetained:
                       description: Once this many deleted tenants of another namespace have left their data in the cluster, that namespace gets no new tenant. Existing tenants are not affected, a RaftUser can always take over retained data, and no data is deleted. If unset, the limit is 10.
                       type: integer

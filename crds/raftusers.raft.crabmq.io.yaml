@@ -147,15 +147,23 @@ spec:
                   x-kubernetes-validations:
                     - rule: "!has(self.passwordSecretName) || self.type == 'Password'"
                       message: "passwordSecretName needs type Password"
+                    - rule: "!has(self.certificateDays) || self.type == 'Certificate'"
+                      message: "certificateDays needs type Certificate"
                   properties:
                     type:
-                      description: Whether the user logs in with a certificate or a password. A certificate is valid for 90 days and is renewed after 60.
+                      description: Whether the user logs in with a certificate or a password.
                       type: string
                       enum: [Certificate, Password]
                       default: Certificate
                       x-kubernetes-validations:
                         - rule: self == oldSelf
                           message: "cannot be changed: create another RaftUser"
+                    certificateDays:
+                      description: How many days each certificate is valid, up to the cluster's `spec.auth.maxCertificateDays`. If unset, the lifetime is 90 days. The Secret gets a new certificate after 60 days, or after two thirds of the lifetime if that is sooner. Raise this value for programs that never reload their certificate, such as vCluster. A change issues a new certificate at once, and earlier certificates stay valid.
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 730
                     passwordSecretName:
                       description: A Secret in this namespace whose key `password` holds the password, of at most 72 bytes. After a change, the previous password stays valid for a day. If unset, the operator creates a password.
                       type: string

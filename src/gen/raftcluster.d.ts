@@ -748,6 +748,8 @@ export interface SpecFields {
       /** Maximum number of calls per second on each member. */
       readonly callsPerSecond?: number;
     };
+    /** The longest certificate lifetime in days that a RaftUser of any namespace gets, whatever its `spec.authentication.certificateDays` asks for. If unset, the maximum is 90 days. Lowering it does not revoke certificates that were already issued. */
+    readonly maxCertificateDays?: number;
     /** Once this many deleted tenants of another namespace have left their data in the cluster, that namespace gets no new tenant. Existing tenants are not affected, a RaftUser can always take over retained data, and no data is deleted. If unset, the limit is 10. */
     readonly maxRetained?: number;
   };

@@ -2690,6 +2690,12 @@ export const RESOURCE_SCHEMA = {
         }
        }
       },
+      "maxCertificateDays": {
+       "type": "integer",
+       "format": "int32",
+       "minimum": 1,
+       "maximum": 730
+      },
       "maxRetained": {
        "type": "integer",
        "format": "int32",

@@ -46,6 +46,10 @@ const ENVIRONMENT = new Environment({ unlistedVariablesAreDyn: false, enableOpti
     "Quantity.isGreaterThan(Quantity): bool",
     (one: Quantity, other: Quantity) => one.value > other.value,
   )
+  .registerFunction(
+    "Quantity.isLessThan(Quantity): bool",
+    (one: Quantity, other: Quantity) => one.value < other.value,
+  )
   .registerFunction("Quantity.isInteger(): bool", ({ value }: Quantity) => Number.isInteger(value))
   .registerFunction("Quantity.asInteger(): int", ({ value }: Quantity) => {
     if (!Number.isInteger(value)) {
@@ -128,7 +132,12 @@ function partsOf(
   });
 }
 
-function evaluate(rule: string, value: unknown, before?: unknown): "kept" | "broken" | "unclear" {
+/** Evaluates one CEL rule. The result is "unclear" if the evaluation fails for this value. */
+export function evaluate(
+  rule: string,
+  value: unknown,
+  before?: unknown,
+): "kept" | "broken" | "unclear" {
   const run = compiled.get(rule) ?? ENVIRONMENT.parse(rule);
   compiled.set(rule, run);
   try {
