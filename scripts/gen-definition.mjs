@@ -1,10 +1,10 @@
 // Generates everything that follows from src/operator/crd/raftcluster.yaml: the CRD to install and the
 // policy beside it, the schema and the types that the operator and `raftctl local` use, and the
-// reference page. From the CRDs of backups and users: all but the policy and the schema. With
-// `--check` it fails if a committed file is out of date.
+// reference page. The CRD of users gives all of these but the policy, and that of backups also no
+// schema. With `--check` it fails if a committed file is out of date.
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { codeOf, typesOf } from "./definition/code.mjs";
+import { codeOf, specCodeOf, typesOf } from "./definition/code.mjs";
 import { policyOf } from "./definition/policy.mjs";
 import { readDefinition } from "./definition/read.mjs";
 import { referenceOf } from "./definition/reference.mjs";
@@ -22,6 +22,7 @@ const read = readDefinition(join(root, SOURCE));
 const backup = readDefinition(join(root, BACKUP_SOURCE));
 const user = readDefinition(join(root, USER_SOURCE));
 const { js, dts } = codeOf(read);
+const userCode = specCodeOf(user.definition, USER_SOURCE);
 const policyText = policyOf(read.definition)
   .map((document) => stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 }))
   .join("---\n");
@@ -43,7 +44,8 @@ const outputs = {
     notes: "[Examples](../operating/backups.md).",
   }),
   "crds/raftusers.raft.crabmq.io.yaml": `${headerOf(USER_SOURCE)}${user.text}`,
-  "src/gen/raftuser.d.ts": typesOf(user.definition, USER_SOURCE),
+  "src/gen/raftuser.js": userCode.js,
+  "src/gen/raftuser.d.ts": userCode.dts,
   "docs/reference/raftuser.md": referenceOf(user.definition, {
     source: USER_SOURCE,
     notes: "[Examples](../using/tenants.md).",

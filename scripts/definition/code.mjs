@@ -178,6 +178,17 @@ export function typesOf({ spec: { names, versions } }, source) {
   ].join("\n");
 }
 
+/** Returns the types of a resource, and the schema with which `raftctl local` checks its spec. */
+export function specCodeOf(definition, source) {
+  const { spec } = definition.spec.versions[0].schema.openAPIV3Schema.properties;
+  const types = typesOf(definition, source);
+  const [header] = types.split("\n");
+  return {
+    js: `${header}\nexport const SPEC_SCHEMA = ${JSON.stringify(reduceSchema(spec), null, 1)};\n`,
+    dts: `${types}\nexport declare const SPEC_SCHEMA: import("./raftcluster.js").Schema;\n`,
+  };
+}
+
 /** The texts of src/gen/raftcluster.js and its types. */
 export function codeOf({ definition, metadata }) {
   const { group, names, versions } = definition.spec;

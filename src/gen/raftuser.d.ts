@@ -21,8 +21,10 @@ export interface RaftUserSpec {
   }[];
   /** How the user logs in. */
   readonly authentication: {
-    /** Whether the user logs in with a certificate or a password. A certificate is valid for 90 days and is renewed after 60. */
+    /** Whether the user logs in with a certificate or a password. */
     readonly type: "Certificate" | "Password";
+    /** How many days each certificate is valid, up to the cluster's `spec.auth.maxCertificateDays`. If unset, the lifetime is 90 days. The Secret gets a new certificate after 60 days, or after two thirds of the lifetime if that is sooner. Raise this value for programs that never reload their certificate, such as vCluster. A change issues a new certificate at once, and earlier certificates stay valid. */
+    readonly certificateDays?: number;
     /** A Secret in this namespace whose key `password` holds the password, of at most 72 bytes. After a change, the previous password stays valid for a day. If unset, the operator creates a password. */
     readonly passwordSecretName?: string;
     /** Change this value to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. If `passwordSecretName` is set, change the password in that Secret first. */
@@ -101,3 +103,5 @@ export interface RaftUserStatus {
     readonly lastTransitionTime: string;
   }[];
 }
+
+export declare const SPEC_SCHEMA: import("./raftcluster.js").Schema;

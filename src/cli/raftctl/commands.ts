@@ -63,7 +63,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: "local env",
     ...OPTIONAL_NAME,
-    options: [...LOCAL, "json"],
+    options: ["user", ...LOCAL, "json"],
     summary:
       'print how clients connect to a local cluster, for a shell: eval "$(raftctl local env)"',
     run: async (context) => (await import("./local/local-env.ts")).localEnv(context),

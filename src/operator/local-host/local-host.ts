@@ -14,6 +14,7 @@ import type {
   WorkloadObservation,
   WorkloadRequest,
 } from "../facts/host.ts";
+import type { Look } from "../facts/look.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { ABANDONED_KEY } from "../crd/names.ts";
 import {
@@ -50,6 +51,11 @@ export interface LocalHostOptions {
    * Members use other ports if these are taken. Default: any free ports.
    */
   readonly clientPortFirst?: number | null;
+  /**
+   * A task that runs beside the reconciler for as long as this process holds the cluster's lock. It
+   * must end when the signal aborts, and must not reject.
+   */
+  readonly whileOpen?: ((host: LocalHost, signal: AbortSignal) => Promise<void>) | null;
 }
 
 export interface LocalHostDependencies {
@@ -95,10 +101,12 @@ export class LocalHost implements Host {
   readonly #volumes: LocalVolumes;
   readonly #runLock: FileLock;
   readonly #pods: LocalPods;
+  readonly #closing = new AbortController();
+  #task: Promise<void> | undefined;
   #startingUntilMs = 0;
 
   constructor(options: LocalHostOptions, dependencies: LocalHostDependencies) {
-    this.#options = { readyDeadlineMs: 1000, clientPortFirst: null, ...options };
+    this.#options = { readyDeadlineMs: 1000, clientPortFirst: null, whileOpen: null, ...options };
     this.#dependencies = dependencies;
     this.#folder = clusterFolder(options.root, options.key);
     this.certificates = new LocalCertificates({ folder: this.#folder });
@@ -136,6 +144,7 @@ export class LocalHost implements Host {
     await this.#runLock.acquire({ waitMs: 0, signal });
     await this.#volumes.clean();
     await this.#pods.takeOver(signal);
+    this.#task = this.#options.whileOpen?.(this, this.#closing.signal);
   }
 
   /**
@@ -147,6 +156,8 @@ export class LocalHost implements Host {
     readonly processes: "stop" | "leave";
     readonly graceMs: number;
   }): Promise<void> {
+    this.#closing.abort(new Error("the cluster is no longer run"));
+    await this.#task;
     await this.#pods.close(options);
     await this.#runLock.release();
   }
@@ -161,7 +172,25 @@ export class LocalHost implements Host {
     return hasVolumes(this.#folder, this.#options.key);
   }
 
-  async observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null> {
+  observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null> {
+    return this.#observe(key, { movesVolumes: true, signal });
+  }
+
+  /** Observes the cluster without changing anything, which is safe during a reconcile. */
+  async peek(signal: AbortSignal): Promise<Look | null> {
+    const seen = await this.#observe(this.#options.key, { movesVolumes: false, signal });
+    if (seen === null) {
+      return null;
+    }
+    const certificates =
+      seen.cluster.status?.tls === undefined ? null : await this.certificates.read();
+    return { ...seen, ...(await this.sharedFiles()), certificates };
+  }
+
+  async #observe(
+    key: ClusterKey,
+    { movesVolumes, signal }: { readonly movesVolumes: boolean; readonly signal: AbortSignal },
+  ): Promise<HostObservation | null> {
     // Note which pods (node processes) are being stopped on purpose before reading the state file.
     // In the other order, a pod that finishes stopping between the two steps would still be in the
     // state that was read, and would look as if it had died by itself.
@@ -171,7 +200,9 @@ export class LocalHost implements Host {
     if (!this.#isOurs(key) || resource === null) {
       return null;
     }
-    await this.#setAside(resource, state.pods);
+    if (movesVolumes) {
+      await this.#setAside(resource, state.pods);
+    }
     const pods = await Promise.all(
       state.pods.map((record) =>
         this.#observePod(state, record, { isLeaving: leaving.has(record.uid), signal }),
@@ -601,7 +632,8 @@ export async function readToken(folder: string): Promise<string | null> {
   return (await readIfThere(join(folder, "admin-token")))?.trim() ?? null;
 }
 
-async function readIfThere(path: string): Promise<string | null> {
+/** Returns the text of a file, or null if it does not exist. */
+export async function readIfThere(path: string): Promise<string | null> {
   try {
     return await readFile(path, "utf8");
   } catch (error) {

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import type { RaftUserSpec, RaftUserStatus } from "../../gen/raftuser.js";
 import { API_GROUP, API_VERSION, KIND } from "../crd/api-types.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
@@ -64,6 +65,21 @@ export interface PodFailure {
   readonly times: number;
 }
 
+/** A RaftUser of a local cluster. Its credentials are in files of their own. */
+export interface LocalUser {
+  readonly metadata: {
+    readonly namespace: string;
+    readonly name: string;
+    readonly uid: string;
+    /** Grows whenever the user has to be reconciled again, even if its spec is the same. */
+    readonly generation: number;
+    /** Is set once the user has left the manifest, until it is deleted from the cluster. */
+    readonly deletionTimestamp?: string;
+  };
+  readonly spec: RaftUserSpec;
+  readonly status?: RaftUserStatus;
+}
+
 /** All state that must survive a restart of the program, in one file. */
 export interface LocalState {
   readonly formatVersion: 1;
@@ -89,6 +105,8 @@ export interface LocalState {
    * The last deleted resource, from which the cluster can be created again on its retained volumes.
    */
   readonly deleted?: RaftCluster;
+  /** The RaftUsers of the last manifest. Like the volumes, they outlive a deleted RaftCluster. */
+  readonly users?: readonly LocalUser[];
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   exportLine,
   isUp,
 } from "../clusters/local-clusters.ts";
+import { userEnvironment } from "./users-env.ts";
 
 /**
  * Runs `raftctl local env`, which prints how clients connect to a local cluster. Scripts need this
@@ -24,6 +25,11 @@ export async function localEnv(context: CommandContext): Promise<ExitCode> {
       `local cluster ${name} is not running: start it with ${hintLine(context, `local up ${name}`)}`,
       EXIT_CODE.unavailable,
     );
+  }
+  const user = command.values.get("user");
+  if (user !== undefined) {
+    terminal.out(await userEnvironment(context, cluster, user));
+    return EXIT_CODE.ok;
   }
   terminal.out(
     command.flags.has("json")

@@ -25,7 +25,7 @@ export type LocalUse =
 const APPLIES: LocalUse = { kind: "applies" };
 const NO_PODS = noted("it has processes and folders instead of pods and volume claims");
 const NO_SERVICES = noted("its members listen only on 127.0.0.1");
-const NO_RAFT_USERS = noted("it has no RaftUser resources");
+const ALL_ADMITTED = noted("it admits every RaftUser of its manifest");
 
 function noted(why: string): LocalUse {
   return { kind: "noted", why };
@@ -52,8 +52,9 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec.integrityChecks", "intervalSeconds bytesPerSecond"),
   ...applying("spec.tls", "secretName additionalNames peers.enabled"),
   ...applying("spec.tls.client", "mode certificates authoritySecretName"),
-  ...applying("spec.auth", "mode"),
+  ...applying("spec.auth", "mode maxCertificateDays"),
   ...applying("spec.auth.defaultLimits", "storage watches callsPerSecond"),
+  ...applying("spec.auth.maxLimits", "storage watches callsPerSecond"),
   ["spec.image", { kind: "depends" }],
   ["spec.bootstrap.restore", { kind: "depends" }],
   ["spec.auth.certificates", { kind: "depends" }],
@@ -67,9 +68,8 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ["spec.env", NO_PODS],
   ["spec.clientService", NO_SERVICES],
   ["spec.networkPolicy", NO_SERVICES],
-  ["spec.auth.namespaceSelector", NO_RAFT_USERS],
-  ["spec.auth.maxLimits", NO_RAFT_USERS],
-  ["spec.auth.maxRetained", NO_RAFT_USERS],
+  ["spec.auth.namespaceSelector", ALL_ADMITTED],
+  ["spec.auth.maxRetained", ALL_ADMITTED],
   ["spec.membership.runAbandonedMembers", noted("its abandoned members always run")],
   ["spec.backup", noted("use raftctl snapshot save or raftctl archive for its backups")],
   [

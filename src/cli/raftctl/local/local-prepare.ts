@@ -22,6 +22,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
 import { announceShrinking } from "./local-shrinking.ts";
 import { type ManifestFile, readManifest } from "./manifest-file.ts";
+import { announceRemovals, checkUsers, withUsers } from "./users-apply.ts";
 import { errorCode } from "../../../utils/thrown.ts";
 
 /** The default name of a new cluster. */
@@ -87,6 +88,8 @@ export async function prepareCluster(
     const runsKeys = (stateMachine ?? before.stateMachine) === undefined;
     const hasTls = before.resource?.status?.tls !== undefined;
     await checkFields(context, manifest, { folder, key, runsKeys, hasTls });
+    const cluster = preview(before, manifest.written, rethrow);
+    await checkUsers(manifest.users, { folder, cluster, stored: before.users ?? [], runsKeys });
   }
   if (written !== null || isNew) {
     const document = written ?? (await newDocument(context, { key, folder, before }));
@@ -96,9 +99,17 @@ export async function prepareCluster(
       before: before.resource,
       after: preview(before, document, rethrow).spec,
     });
-    await store
-      .apply((resource) => mergeFile(resource, document), Date.now(), signal)
+    const after = await store
+      .change((state) => {
+        const nowMs = Date.now();
+        const resource = applied(state.resource, mergeFile(state.resource, document), nowMs);
+        return {
+          ...(manifest === null ? state : withUsers(state, manifest.users, nowMs)),
+          resource,
+        };
+      }, signal)
       .catch(rethrow);
+    announceRemovals(context, after);
   }
   if (stateMachine !== null && stateMachine !== before.stateMachine) {
     const isRun = holder !== null;

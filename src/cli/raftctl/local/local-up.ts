@@ -19,10 +19,12 @@ import {
 } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { prepareCluster } from "./local-prepare.ts";
-import { isAsleep, untilReady } from "./local-ready.ts";
+import { isAsleep, type ReadyRequest, untilReady } from "./local-ready.ts";
 import { startSupervisor } from "./local-supervisor.ts";
 import { troubleSentence, untilStuck } from "../status/local-trouble.ts";
 import type { Supervisor } from "./local-supervisor.ts";
+import { LocalUsers } from "./users-reconciler.ts";
+import { untilUsersReady } from "./users-ready.ts";
 import { nodeEnvironment } from "../shell/node-command.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import {
@@ -57,6 +59,12 @@ async function runHere(context: CommandContext, location: ClusterLocation): Prom
   terminal.note(
     `${name} in ${clusterFolder(location.root, location.key)}; Ctrl-C stops it and keeps the data`,
   );
+  const logger = createLogger({ level: "warn", name: "raftctl" });
+  const event = (one: ClusterEvent): void => printEvent(terminal, one);
+  const folder = clusterFolder(location.root, location.key);
+  // A bug in the reconciler of users ends the program after its nodes have stopped, as a bug in the
+  // operator does.
+  const failed = new AbortController();
   const operator = new LocalOperator(
     {
       ...location,
@@ -64,20 +72,25 @@ async function runHere(context: CommandContext, location: ClusterLocation): Prom
       nodeEnvironment: nodeEnvironment(environment),
       stopGraceMs: STOP_GRACE_MS,
       clientPortFirst: CLIENT_PORT_FIRST,
+      whileOpen: (host, closing) =>
+        new LocalUsers({ folder, host, logger, event })
+          .run(closing)
+          .catch((error: unknown) => failed.abort(error)),
     },
     {
       admin: new AdminClient(),
       clock,
-      logger: createLogger({ level: "warn", name: "raftctl" }),
+      logger,
       now: Date.now,
-      event: (event) => printEvent(terminal, event),
+      event,
       crashPoint: crashPointHook(environment),
     },
   );
   const ended = new AbortController();
   const printed = printWhenReady(context, location, AbortSignal.any([signal, ended.signal]));
   try {
-    const outcome = await operator.run(signal);
+    const outcome = await operator.run(AbortSignal.any([signal, failed.signal]));
+    failed.signal.throwIfAborted();
     terminal.note(
       outcome === "deleted"
         ? `${name} is deleted`
@@ -109,7 +122,7 @@ async function printWhenReady(
 ): Promise<void> {
   const { terminal } = context;
   try {
-    const cluster = await untilReady({
+    const cluster = await untilUsable(context, {
       ...location,
       signal,
       partly: (sentence, endpoints) =>
@@ -120,9 +133,25 @@ async function printWhenReady(
     }
   } catch (error) {
     if (!signal.aborted) {
-      terminal.note(`cannot tell whether the cluster is ready: ${String(error)}`);
+      terminal.note(
+        error instanceof CliError
+          ? error.message
+          : `cannot tell whether the cluster is ready: ${String(error)}`,
+      );
     }
   }
+}
+
+/** Waits until the cluster and then its users are ready. Returns null if it is deleted. */
+async function untilUsable(
+  context: CommandContext,
+  request: ReadyRequest,
+): Promise<LocalCluster | null> {
+  const cluster = await untilReady(request);
+  if (cluster !== null && !isAsleep(cluster)) {
+    await untilUsersReady(context, cluster, request.signal);
+  }
+  return cluster;
 }
 
 async function printReady(context: CommandContext, cluster: LocalCluster): Promise<void> {
@@ -181,7 +210,11 @@ async function leaveRunning(
   const waiting = AbortSignal.any([signal, deadline, over.signal]);
   try {
     const cluster = await Promise.race([
-      untilReady({ ...location, signal: waiting, partly: (sentence) => terminal.note(sentence) }),
+      untilUsable(context, {
+        ...location,
+        signal: waiting,
+        partly: (sentence) => terminal.note(sentence),
+      }),
       failWhenStuck(context, location, waiting),
       ...(supervisor === null ? [] : [failWhenEnded(context, location, supervisor)]),
     ]);

@@ -15,6 +15,7 @@ import { localUsesOf, notesAbout } from "./local-fields.ts";
 import { findResources, sourceOf } from "./manifest-resources.ts";
 import type { Resource } from "./manifest-resources.ts";
 import { explainProblem } from "./manifest-problems.ts";
+import { type DeclaredUser, readUsers, USER_KIND } from "./manifest-users.ts";
 import { readAll } from "../shell/terminal.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
@@ -32,6 +33,8 @@ export interface ManifestFile extends RaftClusterManifest {
    * an existing cluster therefore does not reset the fields that the file omits.
    */
   readonly written: JsonObject;
+  /** The file's RaftUsers that belong to this cluster. */
+  readonly users: readonly DeclaredUser[];
   /** Returns the file and line of a field, as in `demo.yaml:7`. */
   readonly placeOf: (field: string) => string;
   /**
@@ -48,8 +51,8 @@ export interface ManifestFile extends RaftClusterManifest {
 }
 
 /**
- * Reads the RaftCluster in a manifest file and validates it as kubectl does. If the file has other
- * resources, a message tells the user that they are not used.
+ * Reads a RaftCluster and its RaftUsers from a manifest file and validates them as kubectl does. If
+ * the file has other resources, a message tells the user that they are not used.
  *
  * @throws CliError with a sentence for each problem.
  */
@@ -87,6 +90,7 @@ export async function readManifest(path: string, input: ManifestInput): Promise<
   return {
     ...manifest,
     written,
+    users: readUsers(resources, { file: name, cluster: manifest.metadata }),
     placeOf,
     notes: notesAbout(fields),
     rethrow: (error) => {
@@ -142,9 +146,11 @@ function chooseCluster(
       EXIT_CODE.configuration,
     );
   }
-  const others = resources.filter(({ kind }) => kind !== KIND);
+  const others = resources.filter(({ kind }) => kind !== KIND && kind !== USER_KIND);
   if (others.length > 0) {
-    input.terminal.note(`${name}: only the ${KIND} is run here, not ${listed(others)}`);
+    input.terminal.note(
+      `${name}: only the ${KIND} and its ${USER_KIND}s are run here, not ${listed(others)}`,
+    );
   }
   return chosen;
 }

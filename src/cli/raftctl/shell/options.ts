@@ -275,7 +275,11 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     help: "the kubeconfig to use (default $KUBECONFIG, else ~/.kube/config)",
   },
   context: { type: "string", placeholder: "NAME", help: "the kubeconfig's context to use" },
-  user: { type: "string", placeholder: "NAME", help: "the kubeconfig's user to use" },
+  user: {
+    type: "string",
+    placeholder: "NAME",
+    help: "the kubeconfig's user to use; for local env, the RaftUser whose credentials are printed",
+  },
   as: { type: "string", placeholder: "USER", help: "the Kubernetes user to impersonate" },
   server: {
     type: "string",

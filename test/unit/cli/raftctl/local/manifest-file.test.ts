@@ -121,7 +121,7 @@ describe("of several resources", () => {
 
     expect(manifest?.metadata.name).toBe("demo");
     expect(notes).toEqual([
-      "standard input: only the RaftCluster is run here, not Namespace store (line 1)",
+      "standard input: only the RaftCluster and its RaftUsers are run here, not Namespace store (line 1)",
     ]);
   });
 

@@ -1,0 +1,65 @@
+import { readdir, readFile, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import type { KubeObject } from "../../../operator/kube-runtime/kube-object.ts";
+import { secretsFolder } from "../../../operator/local-host/local-certificates.ts";
+import { readIfThere } from "../../../operator/local-host/local-host.ts";
+import { userNameOf } from "../../../operator/users/raft-user.ts";
+import { errorCode } from "../../../utils/thrown.ts";
+
+type Files = Readonly<Record<string, string>>;
+interface NamedUser {
+  readonly metadata: ClusterKey;
+}
+
+/** Returns the folder that stands for a user's Secret in the local cluster in `folder`. */
+export function credentialsFolder(folder: string, user: NamedUser): string {
+  return join(folder, "users", userNameOf(user), "credentials");
+}
+
+/** Reads the files with a user's credentials. Returns null if they are missing. */
+export async function readUserFiles(folder: string, user: NamedUser): Promise<Files | null> {
+  const path = credentialsFolder(folder, user);
+  try {
+    const entries = await readdir(path, { withFileTypes: true });
+    const texts = entries
+      .filter((entry) => entry.isFile())
+      .map(async ({ name }) => [name, await readFile(join(path, name), "utf8")] as const);
+    return Object.fromEntries(await Promise.all(texts));
+  } catch (error) {
+    if (errorCode(error) === "ENOENT") {
+      return null;
+    }
+    throw error;
+  }
+}
+
+export async function removeUserFiles(folder: string, user: NamedUser): Promise<void> {
+  await rm(dirname(credentialsFolder(folder, user)), { recursive: true, force: true });
+}
+
+/** Returns the file that stands for the Secret of `spec.authentication.passwordSecretName`. */
+export function passwordFile(folder: string, secretName: string): string {
+  return join(secretsFolder(folder), secretName, "password");
+}
+
+export async function readPasswordSecret(
+  folder: string,
+  secretName: string | undefined,
+): Promise<KubeObject | null> {
+  const password =
+    secretName === undefined ? null : await readIfThere(passwordFile(folder, secretName));
+  return password === null ? null : asSecret({ password });
+}
+
+/** Presents files as a Kubernetes Secret, which is the form that the operator's code reads. */
+export function asSecret(files: Files, annotations: Files = {}): KubeObject {
+  return {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "", uid: "", resourceVersion: "", annotations },
+    data: Object.fromEntries(
+      Object.entries(files).map(([name, text]) => [name, Buffer.from(text).toString("base64")]),
+    ),
+  };
+}
