@@ -14,7 +14,7 @@ import {
 import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { type Callers, whyNotCall } from "../auth/callers.ts";
 import { checkRoot } from "../auth/key-rights.ts";
-import { passwordIdOf, validHashes } from "../auth/password-hashes.ts";
+import { decodeHashedPassword, passwordIdOf, validHashes } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
 import type { Tokens } from "../auth/tokens.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
@@ -237,12 +237,16 @@ class AuthService {
   }
 
   async addUser(
-    { name, password, options }: etcdserverpb.AuthUserAddRequest,
+    { name, password, hashedPassword, options }: etcdserverpb.AuthUserAddRequest,
     context: RpcContext,
   ): Promise<{ readonly header: Header }> {
     const change = { type: "userAdd", name, hash: null } as const;
     if (options?.noPassword === true) {
       return await this.change(change, context);
+    }
+    // etcd ignores the hash here, which lets anybody log in as the user with an empty password.
+    if (password === "" && hashedPassword !== "") {
+      return await this.change({ ...change, hash: decodeHashedPassword(hashedPassword) }, context);
     }
     // Check that the user can be added before hashing its password, because hashing is expensive.
     await this.#checkChange(change, context);
@@ -251,10 +255,13 @@ class AuthService {
   }
 
   async changePassword(
-    { name, password }: etcdserverpb.AuthUserChangePasswordRequest,
+    { name, password, hashedPassword }: etcdserverpb.AuthUserChangePasswordRequest,
     context: RpcContext,
   ): Promise<{ readonly header: Header }> {
     const change = { type: "userChangePassword", name, hash: "" } as const;
+    if (hashedPassword !== "") {
+      return await this.change({ ...change, hash: decodeHashedPassword(hashedPassword) }, context);
+    }
     await this.#checkChange(change, context);
     // As in etcd, changing the password to an empty one means that nobody can log in with it.
     const hash = password === "" ? "" : await this.#dependencies.passwords.hash(password, context);

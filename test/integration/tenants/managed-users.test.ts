@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import bcrypt from "bcrypt";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
@@ -124,6 +125,29 @@ describe("a managed user", () => {
     const expired = { password: "newest", previousPasswordUntilSeconds: 1 };
     await shared.users.put({ ...user, revocation: "leak" }, expired);
     await expect(shared.logIn("rotated", "new")).rejects.toThrow("authentication failed");
+  });
+});
+
+describe("a hashed password", () => {
+  const add = [pb.AuthUserAddRequest, pb.AuthUserAddResponse] as const;
+  const change = [pb.AuthUserChangePasswordRequest, pb.AuthUserChangePasswordResponse] as const;
+
+  it.each(["$2a", "$2b", "$2y"])("of the kind %s is set, unless it is unusable", async (name) => {
+    const hashOf = async (password: string): Promise<string> =>
+      btoa(name + (await bcrypt.hash(password, 4)).slice(3));
+    const changeTo = async (hashedPassword: string): Promise<unknown> =>
+      await shared.root.call("etcdserverpb.Auth/UserChangePassword", change, { name, hashedPassword });
+
+    const user = { name, hashedPassword: await hashOf("first") };
+    await shared.root.call("etcdserverpb.Auth/UserAdd", add, user);
+    await expect(shared.logIn(name, "")).rejects.toThrow("authentication failed");
+    await shared.logIn(name, "first");
+
+    await changeTo(await hashOf("second"));
+    await expect(changeTo("third")).rejects.toThrow("hashedPassword must be the base64 encoding");
+    await expect(changeTo(btoa(`$2b$31$${"a".repeat(53)}`))).rejects.toThrow("4 to 14, found 31");
+    await expect(shared.logIn(name, "first")).rejects.toThrow("authentication failed");
+    await shared.logIn(name, "second");
   });
 });
 
