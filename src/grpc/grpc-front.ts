@@ -6,7 +6,7 @@ import type { HostPort } from "../utils/host-port.ts";
 import { listen } from "../utils/listen.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { CallMetrics } from "./call-metrics.ts";
-import { CallServer, type ConnectionLoad } from "./call-server.ts";
+import { CallServer, type IncomingRequest } from "./call-server.ts";
 import {
   type CallerConnection,
   ConnectionShares,
@@ -24,6 +24,7 @@ import { LocalCall } from "./local-call.ts";
 import { limitConnections } from "../utils/connection-limit.ts";
 import type { Entrance } from "../tls/entrance.ts";
 import type { Identity } from "../tls/policy.ts";
+import { type Revocations, RevokedConnections } from "./revoked-connections.ts";
 import type { RpcService } from "./rpc.ts";
 import { UnprovenConnections } from "./unproven-connections.ts";
 import { UNREAD_MS, UnreadLimit } from "./unread-limit.ts";
@@ -53,7 +54,7 @@ const UNFINISHED_PER_STREAM = 10;
  * because it serves one request at a time.
  */
 const UNLOADED = { answersQueuedBytes: 0, unfinishedCount: 0 };
-/** How long the open calls of a connection may continue after it had to give way to others. */
+/** How long the open calls of a connection may continue after its client was told to leave. */
 const DISMISSAL_MS = 1000;
 /** How long the last answers may take to be sent when the process stops. */
 const FLUSH_TIMEOUT_MS = 500;
@@ -86,6 +87,8 @@ export interface GrpcFrontDependencies {
   readonly entrance?: Entrance;
   /** Shares connections and memory among users. It is missing on a port without users. */
   readonly sharing?: ConnectionSharesDependencies;
+  /** Says which client certificates are revoked. It is missing on a port without users. */
+  readonly revocations?: Revocations;
   readonly clock: Clock;
   /** Aborted when the process stops. */
   readonly stopping: AbortSignal;
@@ -143,8 +146,9 @@ export class GrpcFront {
    */
   readonly #unproven: UnprovenConnections | null;
   readonly #http1: Http1Server | null;
-  readonly #http1Connections = new WeakMap<Socket, CallerConnection>();
+  readonly #http1Connections = new WeakMap<Socket, Pick<IncomingRequest, "connection" | "identity">>();
   readonly #shares: ConnectionShares | null;
+  readonly #revoked: RevokedConnections | null;
   readonly #unread: UnreadLimit;
   readonly #timers: DeadlineTimers;
   readonly #slabs = new SlabPool();
@@ -161,13 +165,15 @@ export class GrpcFront {
     this.#dependencies = dependencies;
     this.#timers = new DeadlineTimers({ stepMs: 20 }, dependencies);
     this.#unread = new UnreadLimit({ timers: this.#timers, logger: dependencies.logger });
-    const { sharing, entrance } = dependencies;
+    const { sharing, entrance, revocations } = dependencies;
     const { connectionsMax } = options;
     const tlsConnectionsMax = entrance?.connectionsMax ?? connectionsMax;
     this.#shares =
       sharing === undefined
         ? null
         : new ConnectionShares({ connectionsMax, tlsConnectionsMax }, sharing);
+    this.#revoked =
+      revocations === undefined ? null : new RevokedConnections(revocations, dependencies);
     this.#calls = new CallServer(
       {
         port: options.port,
@@ -207,12 +213,12 @@ export class GrpcFront {
               clock: dependencies.clock,
               memory: this.#calls.requestMemory,
               serve: (exchange, socket) => {
-                const connection = this.#http1Connections.get(socket);
+                const accepted = this.#http1Connections.get(socket);
                 assert(
-                  connection !== undefined,
+                  accepted !== undefined,
                   "an HTTP/1.1 request came on a socket that was not accepted",
                 );
-                void this.#serveHttp(exchange, { ...UNLOADED, connection });
+                void this.#serveHttp(exchange, { ...UNLOADED, ...accepted });
               },
               onClosed: () => this.#settleDrain(),
             },
@@ -283,6 +289,7 @@ export class GrpcFront {
     }
     this.#http1?.close();
     this.#shares?.[Symbol.dispose]();
+    this.#revoked?.[Symbol.dispose]();
     this.#timers.clear();
   }
 
@@ -292,12 +299,23 @@ export class GrpcFront {
     }
     const connection = this.#shares.open((sentence) => {
       this.#countRefused();
-      client.http2?.drain(sentence);
-      this.#timers.after(DISMISSAL_MS, () => socket.destroy());
+      this.#dismiss(socket, client, sentence);
     });
     const client: Client = { connection, http2: null };
     socket.once("close", () => connection.closed());
     return client;
+  }
+
+  /** Sends a GOAWAY if the client uses HTTP/2, and soon closes the connection with its streams. */
+  #dismiss(socket: Socket, client: Client, sentence: string): void {
+    client.http2?.drain(sentence);
+    this.#timers.after(DISMISSAL_MS, () => socket.destroy());
+  }
+
+  #closeWhenRevoked(socket: Socket, client: Client, identity: Identity): void {
+    const dismiss = (sentence: string): void => this.#dismiss(socket, client, sentence);
+    this.#revoked?.add(client.connection, { identity, dismiss });
+    socket.once("close", () => this.#revoked?.remove(client.connection));
   }
 
   #settleDrain(): void {
@@ -329,6 +347,7 @@ export class GrpcFront {
         entrance.admitTls(socket, (secured, proved) => {
           wait.end();
           client.connection.secured?.();
+          this.#closeWhenRevoked(secured, client, proved);
           this.#accept(secured, { ...acceptance, identity: proved });
         });
         return;
@@ -377,7 +396,11 @@ export class GrpcFront {
     acceptance: Acceptance & { readonly deadlineMs: number },
   ): void {
     if (protocol === "http1" && this.#http1 !== null) {
-      this.#http1Connections.set(socket, acceptance.client.connection);
+      const { client, identity } = acceptance;
+      this.#http1Connections.set(socket, {
+        connection: client.connection,
+        ...(identity === null ? {} : { identity }),
+      });
       this.#http1.accept(socket);
     } else {
       this.#serveHttp2(socket, acceptance);
@@ -385,15 +408,17 @@ export class GrpcFront {
   }
 
   /** Passes a request that is not gRPC to the port's HTTP service. */
-  async #serveHttp(exchange: HttpExchange, load: ConnectionLoad): Promise<void> {
+  async #serveHttp(exchange: HttpExchange, load: Omit<IncomingRequest, "headers">): Promise<void> {
     const { http, logger } = this.#dependencies;
     try {
       await http?.(exchange, {
+        identity: load.identity ?? null,
         messageBytesMax: this.#calls.messageBytesMax,
         requestMemory: this.#calls.requestMemory,
         messagePacer: this.#calls.messagePacer,
         open: (options) => {
           const call = new LocalCall({ ...options, reader: exchange });
+          this.#revoked?.noteCall(load.connection, call.headers);
           this.#calls.receive(call, { headers: call.headers, ...load });
           return call;
         },
@@ -427,7 +452,8 @@ export class GrpcFront {
         memory: this.#calls.requestMemory,
         logger,
         mayContinue: client.connection.mayContinue,
-        onRequest: (stream, headers) =>
+        onRequest: (stream, headers) => {
+          this.#revoked?.noteCall(client.connection, headers);
           this.#calls.receive(stream, {
             headers,
             connection: client.connection,
@@ -435,7 +461,8 @@ export class GrpcFront {
             ...(onAdmitted === undefined ? {} : { onAdmitted }),
             answersQueuedBytes: http2.queuedBytes,
             unfinishedCount: http2.unfinishedCount,
-          }),
+          });
+        },
       },
     );
     client.http2 = http2;

@@ -1,23 +1,29 @@
+import type { Revocations } from "../../grpc/revoked-connections.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
   ANONYMOUS,
   type Caller,
   CLUSTER,
+  NEEDS_PASSWORD,
   REVOKED,
   tenantOfCaller,
   UNPROVEN,
 } from "../../model/caller.ts";
-import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { type AuthState, needsPassword } from "../../state-machine/kv/auth/auth-state.ts";
 import type { AuthTable } from "../../state-machine/kv/auth/auth-table.ts";
-import { PERMISSION_DENIED } from "../../state-machine/kv/auth/auth-texts.ts";
+import { PERMISSION_DENIED, ROOT_PASSWORD_ADVICE } from "../../state-machine/kv/auth/auth-texts.ts";
 import type { Rights } from "../../state-machine/kv/auth/rights.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
+import { RefusalLog } from "../../tls/refusal-log.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
 import type { AdminToken } from "../admin-token.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { rejectionError } from "../status.ts";
 import type { AnonymousCalls } from "./auth-status.ts";
 import type { MethodRule } from "./method-rules.ts";
+import { isRotatedOut } from "./password-hashes.ts";
 import { Tokens } from "./tokens.ts";
 
 /**
@@ -26,37 +32,59 @@ import { Tokens } from "./tokens.ts";
  */
 const TOKEN_HEADERS = ["token", "authorization"] as const;
 
-/** What is needed to identify callers: the cluster's admin token and the running node. */
+/** What is needed to identify the callers of a running node. */
 export interface TokenHolder extends Pick<NodeAccess, "running"> {
-  readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
+  readonly callers: Pick<Callers, "identify">;
   readonly anonymousCalls: Pick<AnonymousCalls, "note">;
 }
 
-/** Creates the issuer and verifier of login tokens for this node's cluster. */
-export function tokensOf({ adminToken, running }: Omit<TokenHolder, "anonymousCalls">): Tokens {
-  return new Tokens({
+interface LoginsDependencies extends Pick<NodeAccess, "running"> {
+  readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Creates the objects that all services of a process share to issue and to check logins. */
+export function createLogins(dependencies: LoginsDependencies): {
+  readonly tokens: Tokens;
+  readonly callers: Callers;
+} {
+  const { adminToken, running } = dependencies;
+  const tokens = new Tokens({
     secret: () => adminToken.authorization(),
     clusterId: () => running().node.position().clusterId,
   });
+  const refusals = new RefusalLog({ port: "client", message: "login refused" }, dependencies);
+  return { tokens, callers: new Callers({ tokens, clusterToken: adminToken, refusals }) };
 }
 
-export function callersOf(holder: TokenHolder): Callers {
-  return new Callers({ tokens: tokensOf(holder), clusterToken: holder.adminToken });
+/** Tells the client port about revocations. `current` returns null while there are no users. */
+export function revocationsOf(current: () => AuthState | null): Revocations {
+  return {
+    hasToken: (headers) => TOKEN_HEADERS.some((name) => headers.get(name) !== null),
+    isRevoked: (identity) => {
+      const auth = current();
+      return auth !== null && auth.mode !== "Off" && byIdentity(identity, auth) === REVOKED;
+    },
+  };
 }
 
-type Call = Pick<RpcContext, "header" | "identity">;
+type Call = Pick<RpcContext, "header" | "identity" | "peer">;
 
 /** Identifies the caller of each call from its token or client certificate. */
 export class Callers {
-  readonly #tokens: Pick<Tokens, "read">;
+  readonly #tokens: Pick<Tokens, "read" | "extend">;
   readonly #clusterToken: Pick<AdminToken, "accepts">;
+  readonly #refusals: Pick<RefusalLog, "note"> | undefined;
 
   constructor(dependencies: {
-    readonly tokens: Pick<Tokens, "read">;
+    readonly tokens: Pick<Tokens, "read" | "extend">;
     readonly clusterToken: Pick<AdminToken, "accepts">;
+    readonly refusals?: Pick<RefusalLog, "note">;
   }) {
     this.#tokens = dependencies.tokens;
     this.#clusterToken = dependencies.clusterToken;
+    this.#refusals = dependencies.refusals;
   }
 
   /**
@@ -70,22 +98,39 @@ export class Callers {
       }
     }
     const { identity } = call;
-    if (identity?.kind === "member") {
-      return CLUSTER;
+    const caller = byIdentity(identity, auth);
+    // A lookup without an address only finds out whom to charge. The call itself follows.
+    if (caller === NEEDS_PASSWORD && identity?.kind === "client" && call.peer !== undefined) {
+      const reason = `user ${JSON.stringify(identity.name)}: ${ROOT_PASSWORD_ADVICE}`;
+      this.#refusals?.note(reason, call.peer);
     }
-    return identity?.kind === "client" && identity.name !== null
-      ? byCertificate({ ...identity, name: identity.name }, auth)
-      : ANONYMOUS;
+    return caller;
   }
 
   #byToken(value: string, auth: AuthState): Caller {
-    const user = this.#tokens.read(value.replace(/^Bearer /, ""));
-    if (user === null) {
+    const token = this.#tokens.read(value.replace(/^Bearer /, ""));
+    if (token === null) {
       return this.#clusterToken.accepts(value) ? CLUSTER : UNPROVEN;
     }
+    const user = { kind: "user", name: token.name, revision: token.revision } as const;
     // The token's user may have been deleted, or its password changed, since the token was issued.
-    return authorizationOf(user, auth).kind === "refused" ? UNPROVEN : withTenant(user, auth);
+    if (authorizationOf(user, auth).kind === "refused") {
+      return UNPROVEN;
+    }
+    if (!isRotatedOut(token.passwordId, auth.users.get(token.name))) {
+      this.#tokens.extend(token);
+    }
+    return withTenant(user, auth);
   }
+}
+
+function byIdentity(identity: Call["identity"], auth: AuthState): Caller {
+  if (identity?.kind === "member") {
+    return CLUSTER;
+  }
+  return identity?.kind === "client" && identity.name !== null
+    ? byCertificate({ ...identity, name: identity.name }, auth)
+    : ANONYMOUS;
 }
 
 /**
@@ -109,8 +154,7 @@ function byCertificate(
       ? withTenant(caller, auth)
       : REVOKED;
   }
-  const rights = authorizationOf(caller, auth);
-  return user.hash !== null && rights.kind === "rights" && rights.isRoot ? UNPROVEN : caller;
+  return needsPassword(user) ? NEEDS_PASSWORD : caller;
 }
 
 /** A caller's permissions, or the reason why the caller may do nothing at all. */

@@ -12,8 +12,9 @@ import {
   USER_NOT_FOUND,
 } from "../../state-machine/kv/auth/auth-texts.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
-import { callersOf, type Callers, whyNotCall, tokensOf } from "../auth/callers.ts";
+import { type Callers, whyNotCall } from "../auth/callers.ts";
 import { checkRoot } from "../auth/key-rights.ts";
+import { decodeHashedPassword, passwordIdOf, validHashes } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
 import type { Tokens } from "../auth/tokens.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
@@ -46,8 +47,8 @@ export const registration: ServiceRegistration = {
   create: (environment) =>
     createAuthService({
       access: environment,
-      tokens: tokensOf(environment),
-      callers: callersOf(environment),
+      tokens: environment.tokens,
+      callers: environment.callers,
       passwords: new Passwords(environment.fairness),
       meters: environment.meters,
     }),
@@ -211,14 +212,16 @@ class AuthService {
     if (auth.mode === "Off") {
       throw refusal(AUTH_NOT_ENABLED);
     }
-    const { hash = null, managed, since = 0 } = auth.users.get(name) ?? {};
-    const previous = managed?.previous ?? null;
-    const isRight =
-      (await passwords.isRight({ name, password, hash }, context)) ||
-      (previous !== null &&
-        Date.now() < previous.untilSeconds * 1000 &&
-        (await passwords.isRight({ name, password, hash: previous.hash }, context)));
-    if (!isRight) {
+    const user = auth.users.get(name);
+    const { managed, since = 0 } = user ?? {};
+    let passwordId: string | null = null;
+    for (const hash of validHashes(user)) {
+      if ((await passwords.isRight({ name, password, hash }, context)) && hash !== null) {
+        passwordId = passwordIdOf(hash);
+        break;
+      }
+    }
+    if (passwordId === null) {
       throw refusal(AUTH_FAILED);
     }
     // A login token normally holds the current auth revision (the counter of changes to users and
@@ -230,16 +233,20 @@ class AuthService {
     // The connection now belongs to the user, even if the client makes no other call for a while.
     context.party = meters.partyOf({ kind: "user", name, revision }) ?? context.party;
     context.chargeParty?.();
-    return { header, token: tokens.issue({ name, revision }) };
+    return { header, token: tokens.issue({ name, revision, passwordId }) };
   }
 
   async addUser(
-    { name, password, options }: etcdserverpb.AuthUserAddRequest,
+    { name, password, hashedPassword, options }: etcdserverpb.AuthUserAddRequest,
     context: RpcContext,
   ): Promise<{ readonly header: Header }> {
     const change = { type: "userAdd", name, hash: null } as const;
     if (options?.noPassword === true) {
       return await this.change(change, context);
+    }
+    // etcd ignores the hash here, which lets anybody log in as the user with an empty password.
+    if (password === "" && hashedPassword !== "") {
+      return await this.change({ ...change, hash: decodeHashedPassword(hashedPassword) }, context);
     }
     // Check that the user can be added before hashing its password, because hashing is expensive.
     await this.#checkChange(change, context);
@@ -248,10 +255,13 @@ class AuthService {
   }
 
   async changePassword(
-    { name, password }: etcdserverpb.AuthUserChangePasswordRequest,
+    { name, password, hashedPassword }: etcdserverpb.AuthUserChangePasswordRequest,
     context: RpcContext,
   ): Promise<{ readonly header: Header }> {
     const change = { type: "userChangePassword", name, hash: "" } as const;
+    if (hashedPassword !== "") {
+      return await this.change({ ...change, hash: decodeHashedPassword(hashedPassword) }, context);
+    }
     await this.#checkChange(change, context);
     // As in etcd, changing the password to an empty one means that nobody can log in with it.
     const hash = password === "" ? "" : await this.#dependencies.passwords.hash(password, context);
