@@ -103,3 +103,5 @@ export interface RaftUserStatus {
     readonly lastTransitionTime: string;
   }[];
 }
+
+export declare const SPEC_SCHEMA: import("./raftcluster.js").Schema;
