@@ -12,7 +12,7 @@ const SECONDS_MAX = 60;
 
 export const registration: ServiceRegistration = { port: "admin", create: createUsageService };
 
-/** Creates `raft.v1.Usage`. It needs no leader, so it also works while the cluster is in trouble. */
+/** Creates `raft.v1.Usage`. It needs no leader, so it also works during an outage. */
 function createUsageService(environment: ServiceEnvironment): RpcService {
   const pb = raft.v1;
   const census = new PrefixCensus(environment);

@@ -83,7 +83,7 @@ class Trace implements CallTrace {
     const { clock, diskTime } = this.#method.tracing;
     const nowMs = clock.now();
     const diskNowMs = diskTime.totalMs(nowMs);
-    // The run loop does nothing else while it writes, so a call that waits for it waits for the disk.
+    // While the run loop writes, every call that needs the loop is waiting for the disk.
     const diskMs = this.#phase === "consensus" ? diskNowMs - this.#diskBeforeMs : 0;
     this.#spentMs.disk += diskMs;
     this.#spentMs[this.#phase] += nowMs - this.#phaseStartMs - diskMs;

@@ -9,7 +9,7 @@ import type { Clock } from "../../utils/clock.ts";
 import { PrefixTable, tenantUsers } from "./prefix-table.ts";
 
 const KEPT_PREFIXES = 5000;
-/** A result is reused for this many times as long as it took to count, and at least for a second. */
+/** A result is reused for this many times as long as it took to count. */
 const REUSE_FACTOR = 5;
 const REUSE_MS_MIN = 1000;
 /** If nobody asks for this long, the count is stopped and its result is dropped. */

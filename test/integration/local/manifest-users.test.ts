@@ -38,13 +38,14 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
       encoding: "utf8",
     });
     return Object.fromEntries(
-      [...text.matchAll(/^(ETCDCTL_\w+)=(.*)$/gm)].map(([, key = "", value = ""]) => [key, value]),
+      [...text.matchAll(/^((?:ETCD|RAFT)CTL_\w+)=(.*)$/gm)].map(([, key = "", value = ""]) => [
+        key,
+        value,
+      ]),
     );
   };
-  // Without the cluster's folder, raftctl has no admin token and connects as etcdctl would.
   const kv = (variables: Variables, ...args: readonly string[]): Promise<Finished> =>
-    raftctl.start(["kv", ...args], { ...variables, RAFTCTL_DIR: join(raftctl.root, "none") })
-      .finished;
+    raftctl.start(["kv", ...args], variables).finished;
   const read = async (variables: Variables): Promise<string> => {
     const { stdout, stderr } = await kv(variables, "get", "k");
     return stdout + stderr;
@@ -73,6 +74,8 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
     CHOSEN,
   ]);
   expect((await raftctl.run("local", "env", "--user", "b")).stderr).toContain("matches several");
+  expect(await kv(a, "del", "k", "--cluster=it")).toMatchObject({ code: 64 });
+  expect((await raftctl.run("user", "remove", "default/a")).stderr).toContain("created again");
   for (const [name, variables] of Object.entries({ a, b, guest, c })) {
     expect(await kv(variables, "put", "k", `of ${name}`)).toMatchObject({ code: 0 });
   }

@@ -108,7 +108,7 @@ it("records every way to write below the chosen prefixes, and nothing else", asy
   await ann.delete("s/missing");
   await ann.exchange(
     "v3lockpb.Lock/Lock",
-    v3lockpb.LockRequest.encode({ name: latin1("s"), lease }).finish(),
+    v3lockpb.LockRequest.encode({ name: latin1("s/lock"), lease }).finish(),
   );
   await revoke(otherLease);
   await revoke(lease);

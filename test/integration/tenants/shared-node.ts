@@ -74,7 +74,7 @@ export class SharedNode {
 
   /** Opens a single connection, which never reconnects. The caller must close it. */
   openSession(pair: KeyPair): ClientHttp2Session {
-    return connect(`https://${this.node.addresses.client}`, tlsOptions(this.#memberCa, pair));
+    return connect(`https://${this.node.addresses.client}`, tlsOptions(this.memberCa, pair));
   }
 
   async logIn(name: string, password: string): Promise<UserClient> {

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { timeoutSeconds } from "../shell/command-line.ts";
+import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import type { KvClientOptions } from "./kv-client.ts";
@@ -14,7 +14,7 @@ import {
   namespaceOf,
   rootFolder,
 } from "../clusters/local-clusters.ts";
-import { givenLogin } from "./login.ts";
+import { givenLogin, LOCAL_USER_VARIABLE } from "./login.ts";
 import { readToken } from "../../../operator/local-host/local-host.ts";
 import { ownNodeFor } from "../shell/own-node.ts";
 import { parseEndpoints } from "./parse-endpoints.ts";
@@ -141,6 +141,14 @@ async function givenEndpoints(context: CommandContext): Promise<GivenEndpoints |
   if (ownNode !== null) {
     return endpointsOf(context, "ETCDCTL_ENDPOINTS", fromEnvironment || ownNode.clientAddress);
   }
+  if (environment[LOCAL_USER_VARIABLE]) {
+    if (fromEnvironment === "" || command.values.has("cluster")) {
+      throw usage(
+        `this shell acts as the user ${environment[LOCAL_USER_VARIABLE]}, which needs ETCDCTL_ENDPOINTS and excludes --cluster: to act as a cluster's owner, run unset ${LOCAL_USER_VARIABLE}`,
+      );
+    }
+    return endpointsOf(context, "ETCDCTL_ENDPOINTS", fromEnvironment);
+  }
   if (fromEnvironment === "" || command.values.has("cluster")) {
     return null;
   }
@@ -171,7 +179,9 @@ async function endpointsOf(
   text: string,
 ): Promise<GivenEndpoints> {
   const endpoints = parseEndpoints(option, text);
-  const owner = await localOwner(context, endpoints);
+  const owner = context.environment[LOCAL_USER_VARIABLE]
+    ? undefined
+    : await localOwner(context, endpoints);
   const security = clientSecurity(context, text, owner?.tls?.client);
   const login = givenLogin(context);
   return login === null

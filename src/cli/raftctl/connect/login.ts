@@ -1,6 +1,12 @@
 import type { CommandContext } from "../shell/context.ts";
 import { usage } from "../shell/command-line.ts";
 
+/**
+ * `local env --user` sets this variable. It makes raftctl connect as etcdctl would, because a
+ * command that is meant for one tenant must not reach the keys of all with the owner's token.
+ */
+export const LOCAL_USER_VARIABLE = "RAFTCTL_LOCAL_USER";
+
 /** A user of the etcd API. */
 export interface Login {
   readonly name: string;

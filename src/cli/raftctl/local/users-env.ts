@@ -5,6 +5,7 @@ import { CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE } from "../../../tls/certifica
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { clientUrls, type LocalCluster } from "../clusters/local-clusters.ts";
+import { LOCAL_USER_VARIABLE } from "../connect/login.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -53,7 +54,10 @@ export async function userEnvironment(
   }
   // Variables that are left from another user would let a client log in as that user.
   const unset: string[] = [];
-  const exported = [`ETCDCTL_ENDPOINTS=${endpoints.join(",")}`];
+  const exported = [
+    `${LOCAL_USER_VARIABLE}=${keyText(user.metadata)}`,
+    `ETCDCTL_ENDPOINTS=${endpoints.join(",")}`,
+  ];
   for (const [option, value] of Object.entries(options)) {
     const variable = `ETCDCTL_${option.toUpperCase()}`;
     if (value === undefined) {

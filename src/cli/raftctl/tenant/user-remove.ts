@@ -4,6 +4,7 @@ import { declaringResource } from "../../../operator/users/managed-user.ts";
 import { clusterKeyOf, toRaftUser } from "../../../operator/users/raft-user.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { findCluster } from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
@@ -41,7 +42,7 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
 }
 
 /**
- * Checks that the user is no longer declared by a RaftUser resource in Kubernetes.
+ * Checks that the user is no longer declared by a RaftUser resource.
  *
  * @throws CliError if a RaftUser resource declares this user, or might do so; HostError.
  */
@@ -64,8 +65,14 @@ async function requireNoRaftUser(
     }
     return;
   }
-  // A cluster outside Kubernetes has no RaftUser resources.
   if (!isInKubernetes(context)) {
+    const { users = [] } = (await findCluster(context)).state;
+    if (users.some(({ metadata }) => keyText(metadata) === keyText(key))) {
+      throw new CliError(
+        `${user.name} has a RaftUser, so it would be created again. Check its spec.retentionPolicy, remove it from the manifest, and run local up -f again`,
+        EXIT_CODE.failure,
+      );
+    }
     return;
   }
   // The Kubernetes client is imported lazily, because it takes half a second to load.
