@@ -336,11 +336,12 @@ export class CallServer {
       served.calls.end(RPC_CODE.OK, (clock.now() - startedAtMs) / 1000);
       if (response instanceof Uint8Array) {
         call.answer(response);
+        code = RPC_CODE.OK;
       } else {
         call.trace?.enter("sending");
-        await call.answerInParts(response, () => this.#limitUnread(call, served));
+        const isSent = await call.answerInParts(response, () => this.#limitUnread(call, served));
+        code = isSent ? RPC_CODE.OK : RPC_CODE.CANCELLED;
       }
-      code = RPC_CODE.OK;
     } finally {
       this.#end(call, served);
       if (call.trace !== undefined) {

@@ -42,11 +42,12 @@ export class UnaryCall extends Http2Call {
   /**
    * Sends the response part by part, as fast as the client reads it, and then the status.
    * `limitWait` is called for each part, and its result is disposed when the client has read it.
+   * Resolves to false if the client has left before the end.
    *
    * @throws the error from producing a part. The stream is then reset, so the client knows that the
    * response is incomplete.
    */
-  async answerInParts(answer: DividedAnswer, limitWait: () => Disposable): Promise<void> {
+  async answerInParts(answer: DividedAnswer, limitWait: () => Disposable): Promise<boolean> {
     this.beginMessage(answer);
     try {
       for await (const part of answer.parts) {
@@ -56,7 +57,7 @@ export class UnaryCall extends Http2Call {
           await this.#taken.wait();
         }
         if (!this.stream.isOpen) {
-          return;
+          return false;
         }
       }
     } catch (error) {
@@ -66,6 +67,7 @@ export class UnaryCall extends Http2Call {
       throw error;
     }
     this.end();
+    return true;
   }
 
   override giveUp(error: RpcError): void {

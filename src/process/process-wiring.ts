@@ -167,14 +167,17 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const withdrawn: ServiceEnvironment = { ...host, running: parts.withdrawnNode };
   const calls = new CallMetrics({ registry });
   const etcdRegistry = createEtcdRegistry(registry, calls);
+  const audit = new AuditLog({ clock, logger: parts.auditLogger ?? logger });
   return new Ports(options, {
     services: withTracing(createPortServices(host, { withdrawn, token: adminToken }), options, {
       ...parts,
+      audit,
       activity,
       meters,
       machine,
     }),
     clientHttp: createGateway({
+      audit,
       host,
       registry: etcdRegistry,
       isOwnName: ownNames(options, {
@@ -188,6 +191,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     registry,
     etcdRegistry,
     metrics: calls,
+    onClosed: () => audit.flush(),
     sharing: {
       fairness,
       isLoginRequired: () => assigned()?.kv?.auth.state.mode === "Require",
@@ -215,14 +219,14 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
 function withTracing(
   services: PortServices,
   options: NodeProcessOptions,
-  parts: PortParts & Pick<Tracing, "activity" | "meters" | "machine">,
+  parts: PortParts & Pick<Tracing, "audit" | "activity" | "meters" | "machine">,
 ): PortServices {
-  const { clock, logger, auditLogger = logger, diskTime, activity, meters, machine } = parts;
+  const { clock, logger, audit, diskTime, activity, meters, machine } = parts;
   const tracing = {
     slowMs: options.slowRequestMs,
     auditedPrefixes: options.auditedPrefixes.map((prefix) => Buffer.from(prefix)),
     slow: new SlowLog({ clock, logger }),
-    audit: new AuditLog({ clock, logger: auditLogger }),
+    audit,
     clock,
     diskTime,
     activity,

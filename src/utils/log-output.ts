@@ -17,6 +17,12 @@ export class LogOutput {
   /** The lines that are not written yet. The first may be the rest of a partly written line. */
   readonly #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
+  #dropped = 0;
+  readonly #tryWrite: typeof tryWrite;
+
+  constructor(write: typeof tryWrite = tryWrite) {
+    this.#tryWrite = write;
+  }
 
   write(line: string): void {
     const bytes = Buffer.from(line);
@@ -26,12 +32,19 @@ export class LogOutput {
     if (this.#waitingBytes > WAITING_BYTES_MAX && this.#waiting.length > 1) {
       this.#waiting.pop();
       this.#waitingBytes -= bytes.length;
+      this.#dropped += 1;
+    } else if (this.#dropped > 0 && this.#waiting.length === 0) {
+      // Whoever reads the audit log must be able to see that it has a gap.
+      const msg = "log lines were dropped because the log could not be written";
+      const notice = { level: "error", time: new Date().toISOString(), count: this.#dropped, msg };
+      this.#dropped = 0;
+      this.write(`${JSON.stringify(notice)}\n`);
     }
   }
 
   #writeWaiting(): void {
     for (let [first] = this.#waiting; first !== undefined; [first] = this.#waiting) {
-      const written = tryWrite(first);
+      const written = this.#tryWrite(first);
       if (written === null) {
         return;
       }

@@ -135,7 +135,9 @@ class MethodGuard {
   }
 
   async #admitLater(context: RpcContext): Promise<void> {
+    context.trace?.enter("consensus");
     await this.#dependencies.access.running().node.read({ deadlineMs: context.deadlineMs });
+    context.trace?.enter("other");
     const refusal = this.#identify(context);
     if (refusal !== null) {
       this.#noteAnonymous(context);

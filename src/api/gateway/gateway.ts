@@ -6,6 +6,9 @@ import type { Identity } from "../../tls/policy.ts";
 import { whyNotCall, type TokenHolder } from "../auth/callers.ts";
 import type { ServiceEnvironment } from "../service-environment.ts";
 import { isShared } from "../tenants/work-share.ts";
+import { UNPROVEN } from "../../model/caller.ts";
+import type { AuditLog } from "../tracing/audit-log.ts";
+import { callerFields } from "../tracing/log-fields.ts";
 import { type HealthAccess, clientChecks } from "./health.ts";
 import { TEXT_FIELDS, findHealthPage, urlOf } from "./health-pages.ts";
 import { answerError } from "./json-errors.ts";
@@ -21,6 +24,7 @@ export interface GatewayDependencies {
     TokenHolder &
     Pick<ServiceEnvironment, "etcdRelease" | "fairness" | "meters">;
   readonly registry: Registry;
+  readonly audit: Pick<AuditLog, "recordRepeatable">;
   /** Whether a host name is one of this cluster's. */
   readonly isOwnName: (name: string) => boolean;
 }
@@ -86,7 +90,7 @@ function sharingParty(
 async function answerPage(
   exchange: HttpExchange,
   { url, identity }: { readonly url: URL; readonly identity: Identity | null },
-  { host, registry }: Omit<GatewayDependencies, "isOwnName">,
+  { host, audit, registry }: Omit<GatewayDependencies, "isOwnName">,
 ): Promise<void> {
   const { pathname } = url;
   const healthPage = findHealthPage(url, { health: host, checks: clientChecks(host) });
@@ -106,6 +110,14 @@ async function answerPage(
     );
   } else {
     const refusal = whyNotServeMetrics(exchange, identity, host);
+    if (refusal?.code === RPC_CODE.UNAUTHENTICATED) {
+      const who = callerFields({ caller: UNPROVEN, identity, peer: exchange.peerName });
+      audit.recordRepeatable("loginFailed", {
+        method: pathname,
+        ...who,
+        outcome: "UNAUTHENTICATED",
+      });
+    }
     if (refusal !== null) {
       answerError(exchange, refusal);
       return;

@@ -208,7 +208,9 @@ class AuthService {
     context: RpcContext,
   ): Promise<etcdserverpb.AuthenticateResponse.$Shape> {
     const { tokens, passwords, meters } = this.#dependencies;
+    context.trace?.enter("consensus");
     const { header, auth } = await this.read(context);
+    context.trace?.enter("other");
     if (auth.mode === "Off") {
       throw refusal(AUTH_NOT_ENABLED);
     }

@@ -260,6 +260,7 @@ class MaintenanceService {
   }
 
   snapshot(context: RpcContext): AsyncIterable<etcdserverpb.SnapshotResponse.$Shape> {
+    context.trace?.enter("sending");
     return this.#snapshots.send(this.#snapshotResponses(context), {
       call: context,
       isProven: this.#dependencies.token.accepts(context.header("authorization")),

@@ -24,8 +24,8 @@ export class AuditLog {
   }
 
   /**
-   * Records an event that changed nothing, and that a client can cause in a loop. Its repeats from
-   * the same host are counted and written as one line, so that they cannot flood the log.
+   * Records an event that a client can cause in a loop. Its repeats from the same host are counted
+   * and written as one line, so that they cannot flood the log.
    */
   recordRepeatable(event: AuditEvent, fields: LogFields): void {
     const full = { event, ...fields, client: String(fields["client"]).replace(/:\d+$/, "") };
@@ -37,13 +37,14 @@ export class AuditLog {
       return;
     }
     if (this.#repeated.size === 0) {
-      this.#clock.after(PERIOD_MS, () => this.#endPeriod());
+      this.#clock.after(PERIOD_MS, () => this.flush());
     }
     this.#repeated.set(JSON.stringify(line), { line, repeats: 0 });
     this.record(event, fields);
   }
 
-  #endPeriod(): void {
+  /** Writes the repeats that were counted so far. */
+  flush(): void {
     for (const { line, repeats } of this.#repeated.values()) {
       if (repeats > 0) {
         this.#logger.info("audit", { ...line, repeats });

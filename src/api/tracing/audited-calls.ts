@@ -57,7 +57,7 @@ export interface EndedCall {
   readonly event: AuditEvent;
   readonly method: string;
   readonly call: TracedCall;
-  /** The decoded request, or null if the call was refused before it was read. */
+  /** The decoded request, or null if it was not read. */
   readonly request: unknown;
   readonly code: number;
 }
@@ -83,7 +83,7 @@ export function auditCall(
   if (hasNoEffect) {
     return;
   }
-  if (request === null || code === RPC_CODE.PERMISSION_DENIED) {
+  if ((request === null && code !== RPC_CODE.OK) || code === RPC_CODE.PERMISSION_DENIED) {
     audit.recordRepeatable(event, fields);
   } else {
     audit.record(event, { ...fields, request: loggedValue(request) });

@@ -9,6 +9,7 @@ import type {
 } from "../../state-machine/kv/commands/operations.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { isEmpty, keyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
+import type { KeySpace } from "../tenants/key-space.ts";
 import type { AuditLog } from "./audit-log.ts";
 import { keyFields, type LogFields, loggedText } from "./log-fields.ts";
 
@@ -20,6 +21,7 @@ export interface WriteAudit {
   readonly prefixes: readonly Uint8Array[];
   readonly machine: Pick<KvStateMachine, "hasLeaseKeyWith">;
   readonly audit: Pick<AuditLog, "record">;
+  readonly space: KeySpace;
   /** Says who proposed the command, and by which method. */
   readonly origin: () => LogFields;
 }
@@ -27,7 +29,7 @@ export interface WriteAudit {
 /** Prepares to record what an encoded command changes below the audited prefixes. */
 export function auditWrite(
   data: Uint8Array,
-  { prefixes, machine, audit, origin }: WriteAudit,
+  { prefixes, machine, audit, space, origin }: WriteAudit,
 ): AuditedWrite | null {
   const command = decodeKvCommand(data);
   // The keys of a lease must be looked up now, because they are gone after its revocation.
@@ -37,17 +39,17 @@ export function auditWrite(
           .filter((prefix) => machine.hasLeaseKeyWith(command.id, prefix))
           .map((prefix) => ({
             op: "revoke",
-            lease: String(command.id),
+            lease: space.lease(command.id).toString(16),
             prefix: loggedText(prefix),
           }))
-      : changesOf(command, null, prefixes);
+      : changesOf(command, null, { prefixes, space });
   if (possible.length === 0) {
     return null;
   }
   return (encoded) => {
     const result = encoded === null ? null : decodeKvResult(encoded);
     const changes =
-      command.type === "leaseRevoke" ? possible : changesOf(command, result, prefixes);
+      command.type === "leaseRevoke" ? possible : changesOf(command, result, { prefixes, space });
     const outcome =
       result === null ? { outcome: "UNKNOWN" } : { outcome: "OK", revision: result.revision };
     for (let at = 0; at < changes.length; at += CHANGES_A_LINE) {
@@ -64,14 +66,16 @@ export function auditWrite(
 function changesOf(
   command: KvCommand | KvTxnOperation,
   result: KvResult | KvTxnOperationResult | null,
-  prefixes: readonly Uint8Array[],
+  { prefixes, space }: Pick<WriteAudit, "prefixes" | "space">,
 ): readonly LogFields[] {
   if (command.type === "txn") {
     return result?.type === "txn"
       ? (result.succeeded ? command.success : command.failure).flatMap((operation, at) =>
-          changesOf(operation, result.results[at] ?? null, prefixes),
+          changesOf(operation, result.results[at] ?? null, { prefixes, space }),
         )
-      : [...command.success, ...command.failure].flatMap((one) => changesOf(one, null, prefixes));
+      : [...command.success, ...command.failure].flatMap((one) =>
+          changesOf(one, null, { prefixes, space }),
+        );
   }
   const isWrite =
     command.type === "put" || command.type === "deleteRange" || command.type === "deleteLargeRange";
@@ -79,7 +83,7 @@ function changesOf(
     return [];
   }
   if (command.type === "put") {
-    const lease = command.lease === 0 ? {} : { lease: String(command.lease) };
+    const lease = command.lease === 0 ? {} : { lease: space.lease(command.lease).toString(16) };
     return [{ op: "put", ...keyFields(command), ...lease }];
   }
   const deleted = result?.type === "deleteRange" ? result.deleted : undefined;

@@ -1,10 +1,11 @@
 import type { RpcMethod, RpcService, TracedCall } from "../../grpc/rpc.ts";
 import { RPC_CODE, rpcCodeName } from "../../grpc/rpc-error.ts";
 import type { AuditedWrite, CallPhase, CallTrace, TracedKeys } from "../../model/call-trace.ts";
-import { CLUSTER } from "../../model/caller.ts";
+import { CLUSTER, tenantOfCaller } from "../../model/caller.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { BusyTime } from "../../utils/busy-time.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { keySpaceOf } from "../tenants/key-space.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import type { Activity } from "../usage/activity.ts";
 import type { AuditEvent, AuditLog } from "./audit-log.ts";
@@ -90,6 +91,13 @@ class Trace implements CallTrace {
     this.#phase = phase;
     this.#phaseStartMs = nowMs;
     this.#diskBeforeMs = diskNowMs;
+    if (phase === "sending" && this.#method.event !== null) {
+      // A download gives data away long before it ends, and the member may die in between.
+      this.#method.tracing.audit.record(this.#method.event, {
+        ...this.#origin(),
+        outcome: "STARTED",
+      });
+    }
   }
 
   requested(message: unknown): void {
@@ -102,7 +110,14 @@ class Trace implements CallTrace {
     const { auditedPrefixes: prefixes, audit } = this.#method.tracing;
     const machine = prefixes.length === 0 ? null : this.#method.tracing.machine();
     return (
-      machine && auditWrite(command, { prefixes, machine, audit, origin: () => this.#origin() })
+      machine &&
+      auditWrite(command, {
+        prefixes,
+        machine,
+        audit,
+        space: keySpaceOf(this.#call),
+        origin: () => this.#origin(),
+      })
     );
   }
 
@@ -114,6 +129,8 @@ class Trace implements CallTrace {
       this.#audit("loginFailed", RPC_CODE.UNAUTHENTICATED);
     } else if (event !== null) {
       this.#audit(event, code);
+    } else {
+      this.#auditVisit(code);
     }
     if (port === "admin") {
       return;
@@ -145,6 +162,19 @@ class Trace implements CallTrace {
       tracing.machine()?.auth.state.users.has(name) === true;
     const request = event === this.#method.event ? this.#request : null;
     auditCall({ event, method, call: this.#identified(), request, code }, { ...tracing, isUser });
+  }
+
+  /** Records a call in which the owner acts as a tenant, as `tenant save` and `restore` do. */
+  #auditVisit(code: number): void {
+    const { caller } = this.#call;
+    const { audit, machine } = this.#method.tracing;
+    const tenant = tenantOfCaller(caller)?.prefix;
+    if (
+      tenant !== undefined &&
+      (caller?.kind !== "user" || machine()?.auth.state.tenantOf(caller.name) === null)
+    ) {
+      audit.recordRepeatable("admin", { ...this.#origin(), tenant, outcome: rpcCodeName(code) });
+    }
   }
 
   #slowFields(code: number): LogFields {

@@ -11,6 +11,8 @@ export const KEY_START_BYTES = 512;
 const PREFIX_BYTES_MAX = 128;
 /** The most prefixes in one response. */
 const LISTED_MAX = 1000;
+/** The most first segments that get a sum of their own for the prefixes that are not listed. */
+const RESTS_MAX = 500;
 /**
  * Matches the first two segments of a key, which are the resource type for Kubernetes. The types of
  * an API group (which has a dot in its name) and the two types below `services` have a third one.
@@ -42,10 +44,15 @@ export function chosenPrefix(tenant: string, auth: AuthState): string {
   return prefix;
 }
 
+type Row = readonly [prefix: string, figures: Figures];
+
 /** One row of a response. `usage.proto` describes its fields. */
-export type PrefixUsage =
-  | { readonly tenant: string; readonly prefix: Uint8Array; readonly figures: Figures }
-  | { readonly isRest: true; readonly figures: Figures };
+export interface PrefixUsage {
+  readonly tenant: string;
+  readonly prefix: Uint8Array;
+  readonly figures: Figures;
+  readonly isRest: boolean;
+}
 
 export interface PrefixTableOptions {
   /** The table keeps at least this many prefixes, and at most twice as many. */
@@ -56,7 +63,7 @@ export interface PrefixTableOptions {
 
 /**
  * Adds up figures by key prefix in bounded memory. When the table is full, its lighter half is
- * merged into one sum for each tenant. Totals therefore stay exact, whatever the keys are.
+ * merged into sums for shorter prefixes. Totals therefore stay exact, whatever the keys are.
  */
 export class PrefixTable {
   readonly #options: PrefixTableOptions;
@@ -89,41 +96,47 @@ export class PrefixTable {
     return figures;
   }
 
-  /** Lists the heaviest prefixes of one tenant, or of all keys for "", and the sum of the rest. */
+  /** Lists the heaviest prefixes of one tenant, or of all keys for "", and sums of the rest. */
   list(tenantPrefix: string): PrefixUsage[] {
-    const isChosen = ([prefix]: readonly [string, Figures]): boolean =>
-      prefix.startsWith(tenantPrefix);
-    const rows = this.#sorted().filter(isChosen);
-    const unlisted = [...rows.splice(LISTED_MAX), ...[...this.#rests].filter(isChosen)];
-    const rest = noFigures();
-    for (const [, figures] of unlisted) {
-      addFigures(rest, figures);
-    }
-    const listed = rows.map(([stored, figures]) => {
+    const isChosen = ([prefix]: Row): boolean => prefix.startsWith(tenantPrefix);
+    const rows = this.#sorted(this.#rows).filter(isChosen);
+    const rests = new Map<string, Figures>();
+    this.#merge([...this.#sorted(this.#rests).filter(isChosen), ...rows.splice(LISTED_MAX)], rests);
+    const usageOf = ([stored, figures]: Row, isRest: boolean): PrefixUsage => {
       const own = this.#tenantOf(stored);
-      return {
-        tenant: this.#users.get(own) ?? own,
-        prefix: fromByteString(stored.slice(own.length)),
-        figures,
-      };
-    });
-    return unlisted.length === 0 ? listed : [...listed, { isRest: true, figures: rest }];
+      const prefix = fromByteString(stored.slice(own.length));
+      return { tenant: this.#users.get(own) ?? own, prefix, figures, isRest };
+    };
+    return [
+      ...rows.map((row) => usageOf(row, false)),
+      ...[...rests].map((row) => usageOf(row, true)),
+    ];
   }
 
-  #sorted(): [string, Figures][] {
+  #sorted(rows: Iterable<Row>): Row[] {
     const { weightOf } = this.#options;
-    return [...this.#rows].toSorted((one, other) => weightOf(other[1]) - weightOf(one[1]));
+    return [...rows].toSorted((one, other) => weightOf(other[1]) - weightOf(one[1]));
   }
 
   #shrink(): void {
-    const rows = this.#sorted();
-    for (const [prefix, figures] of rows.splice(this.#options.kept)) {
-      const tenant = this.#tenantOf(prefix);
-      const rest = this.#rests.get(tenant) ?? noFigures();
-      addFigures(rest, figures);
-      this.#rests.set(tenant, rest);
-    }
+    const rows = this.#sorted(this.#rows);
+    this.#merge(rows.splice(this.#options.kept), this.#rests);
     this.#rows = new Map(rows);
+  }
+
+  /** Adds rows to the sum for their first segment, or for their tenant beyond `RESTS_MAX`. */
+  #merge(rows: readonly Row[], rests: Map<string, Figures>): void {
+    for (const [prefix, figures] of rows) {
+      const tenant = this.#tenantOf(prefix);
+      const parent = prefix.slice(
+        0,
+        Math.max(tenant.length, prefix.indexOf("/", tenant.length + 1) + 1),
+      );
+      const name = rests.size < RESTS_MAX || rests.has(parent) ? parent : tenant;
+      const rest = rests.get(name) ?? noFigures();
+      addFigures(rest, figures);
+      rests.set(name, rest);
+    }
   }
 
   #tenantOf(key: string): string {

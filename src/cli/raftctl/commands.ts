@@ -35,7 +35,7 @@ export const COMMANDS: readonly CommandRow[] = [
     name: "local up",
     usage: "[NAME | -f FILE]",
     arguments: { min: 0, max: 1 },
-    options: ["file", "cluster", "detach", "state-machine", ...LOCAL, "timeout"],
+    options: ["file", "cluster", "detach", "state-machine", "yes", ...LOCAL, "timeout"],
     timeoutSeconds: 120,
     summary:
       "run a cluster on this machine: a new one with three members, a stopped one, or one from a manifest",

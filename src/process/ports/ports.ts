@@ -39,6 +39,8 @@ export interface PortsDependencies {
   /** The node's metrics plus those with etcd's names. */
   readonly etcdRegistry: Registry;
   readonly metrics: CallMetrics;
+  /** Called once no more calls can arrive. */
+  readonly onClosed: () => void;
   /** What the client port needs to share its connections and memory among users. */
   readonly sharing: ConnectionSharesDependencies;
   readonly revocations: Revocations;
@@ -255,6 +257,7 @@ export class Ports {
 
   async close(): Promise<void> {
     this.cut();
+    this.#dependencies.onClosed();
     await this.#http.close();
   }
 }

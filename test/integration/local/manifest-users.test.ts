@@ -29,7 +29,7 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
   const up = ["local", "up", "--detach", "--timeout", "600"];
   const apply = async (...users: readonly string[]): Promise<void> => {
     await raftctl.specify(CLUSTER + users.join(""));
-    await succeed(...up, "-f", raftctl.manifest);
+    await succeed(...up, "--yes", "-f", raftctl.manifest);
   };
   const variablesOf = async (name: string, before: Variables = {}): Promise<Variables> => {
     const script = `${await succeed("local", "env", "--user", name)}env`;
@@ -108,6 +108,7 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
   await raftctl.specify(CLUSTER + user("a", "access: Root"));
   const refused = await raftctl.run(...up, "-f", raftctl.manifest);
   expect(refused.stderr).toContain("spec.access cannot be changed, from Tenant to Root");
+  expect(refused.stderr).toContain("RaftUser default/c, whose keys would be deleted");
   expect(existsSync(fileOf("default/c"))).toBe(true);
 
   // Two users are revoked, and the other two are removed.

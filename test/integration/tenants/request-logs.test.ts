@@ -73,9 +73,11 @@ it("records failed logins, changes to users and administrative calls, without se
   await ann.put("key", SECRET);
   await ann.compact(2);
   await shared.root.compact(2);
+  await shared.connect({ headers: { ...shared.root.login.headers, "raft-tenant": "ann" } }).list();
+  await fetch(`http://${shared.node.addresses.client}/metrics`, { headers: { token: SECRET } });
   await shared.root.exchange("etcdserverpb.Maintenance/Snapshot", Buffer.alloc(0));
 
-  await eventually(() => expect(linesWith("Maintenance/Snapshot")).not.toEqual([]));
+  await eventually(() => expect(linesWith("Maintenance/Snapshot")).toHaveLength(2));
   expect(linesWith('"msg":"audit"')).toMatchObject([
     { event: "admin", method: "raft.v1.Admin/Bootstrap", caller: "cluster" },
     { event: "userChange", method: "raft.v1.Admin/SetAuthMode" },
@@ -87,7 +89,10 @@ it("records failed logins, changes to users and administrative calls, without se
     { event: "userChange", user: "ann", outcome: "PERMISSION_DENIED" },
     { event: "userChange", caller: "cluster", outcome: "OK", request: { name: "bob" } },
     { event: "admin", method: "etcdserverpb.KV/Compact", request: { revision: 2 } },
-    { event: "admin", method: "etcdserverpb.Maintenance/Snapshot" },
+    { event: "admin", method: "etcdserverpb.KV/Range", caller: "cluster", tenant: "tenants/ann/" },
+    { event: "loginFailed", method: "/metrics" },
+    { event: "admin", method: "etcdserverpb.Maintenance/Snapshot", outcome: "STARTED" },
+    { event: "admin", method: "etcdserverpb.Maintenance/Snapshot", outcome: "OK" },
   ]);
   for (const secret of [SECRET, shared.node.token, ann.login.headers?.["token"] ?? ""]) {
     expect(linesWith(secret)).toEqual([]);
@@ -113,6 +118,9 @@ it("records every way to write below the chosen prefixes, and nothing else", asy
   await revoke(otherLease);
   await revoke(lease);
   await ann.delete("\0", "\0");
+  await shared
+    .connect({ headers: { ...shared.root.login.headers, "raft-tenant": "ann" } })
+    .put("s/4", SECRET);
   const data = encodeKvCommand(put("raw/1", SECRET));
   await shared.root.exchange(
     "raft.v1.Client/Propose",
@@ -124,9 +132,21 @@ it("records every way to write below the chosen prefixes, and nothing else", asy
     { user: "ann", revision: 2, changes: [{ op: "put", key: String.raw`tenants/ann/s/\x0a1` }] },
     { method: "etcdserverpb.KV/Txn", changes: [{ key: "tenants/ann/s/2" }] },
     { method: "v3lockpb.Lock/Lock", user: "ann" },
-    { changes: [{ op: "revoke", prefix: "tenants/ann/s/" }] },
+    { changes: [{ op: "revoke", lease: lease.toString(16), prefix: "tenants/ann/s/" }] },
     { changes: [{ op: "delete", rangeEnd: "tenants/ann0", deleted: 2 }] },
+    { caller: "cluster", changes: [{ key: "tenants/ann/s/4" }] },
     { caller: "cluster", changes: [{ key: "raw/1" }] },
   ]);
   expect(linesWith(SECRET)).toEqual([]);
+});
+
+it("writes the count of repeated failures when the member stops", async () => {
+  const { shared, linesWith } = await setup();
+  const client = shared.connect({ headers: { token: SECRET } });
+  await Promise.allSettled(Array.from({ length: 20 }, () => client.list()));
+
+  shared.node.kill("SIGTERM");
+  await shared.node.exited;
+
+  await eventually(() => expect(linesWith('"repeats":')).not.toEqual([]));
 });

@@ -1,5 +1,6 @@
 import { Registry } from "prom-client";
 import { NodeMetrics } from "../../../src/core/node-metrics.ts";
+import { BusyTime } from "../../../src/utils/busy-time.ts";
 
 const NAMES: readonly string[] = Object.keys(new NodeMetrics({ registry: new Registry() }));
 
@@ -11,5 +12,6 @@ export function createSilentMetrics(): NodeMetrics {
   return {
     ...Object.fromEntries(NAMES.map((name) => [name, silent])),
     observeWith: ignore,
+    diskTime: new BusyTime(),
   } as unknown as NodeMetrics;
 }

@@ -82,6 +82,8 @@ const WRONG: Readonly<Record<string, readonly [string, string][]>> = {
     ["1h", '"1h"'],
   ],
   "watch-progress-seconds": [["0", "from 1"]],
+  "slow-request-ms": [["1s", "from 0"]],
+  "audit-write-prefixes": [["a/*", "without wildcards"]],
   "check-interval-seconds": [["59", "0 or an integer from 60"]],
   "check-bytes-per-second": [["1000", "from 1048576"]],
   "new-formats-after-seconds": [["-1", "from 0"]],

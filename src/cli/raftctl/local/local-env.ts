@@ -9,6 +9,7 @@ import {
   exportLine,
   isUp,
 } from "../clusters/local-clusters.ts";
+import { LOCAL_USER_VARIABLE } from "../connect/login.ts";
 import { userEnvironment } from "./users-env.ts";
 
 /**
@@ -31,10 +32,13 @@ export async function localEnv(context: CommandContext): Promise<ExitCode> {
     terminal.out(await userEnvironment(context, cluster, user));
     return EXIT_CODE.ok;
   }
+  const unset = context.environment[LOCAL_USER_VARIABLE]
+    ? `unset ${LOCAL_USER_VARIABLE} ETCDCTL_USER ETCDCTL_PASSWORD ETCDCTL_CERT ETCDCTL_KEY; `
+    : "";
   terminal.out(
     command.flags.has("json")
       ? JSON.stringify({ endpoints, ...clientFiles(cluster) })
-      : exportLine(cluster),
+      : unset + exportLine(cluster),
   );
   return EXIT_CODE.ok;
 }

@@ -89,7 +89,13 @@ export async function prepareCluster(
     const hasTls = before.resource?.status?.tls !== undefined;
     await checkFields(context, manifest, { folder, key, runsKeys, hasTls });
     const cluster = preview(before, manifest.written, rethrow);
-    await checkUsers(manifest.users, { folder, cluster, stored: before.users ?? [], runsKeys });
+    await checkUsers(manifest.users, {
+      folder,
+      cluster,
+      stored: before.users ?? [],
+      runsKeys,
+      mayDeleteKeys: context.command.flags.has("yes"),
+    });
   }
   if (written !== null || isNew) {
     const document = written ?? (await newDocument(context, { key, folder, before }));

@@ -20,6 +20,8 @@ interface Target {
   readonly stored: readonly LocalUser[];
   /** False if the cluster runs a custom state machine. */
   readonly runsKeys: boolean;
+  /** True if leaving a user out of the manifest may delete its keys. */
+  readonly mayDeleteKeys: boolean;
 }
 
 /**
@@ -32,6 +34,15 @@ export async function checkUsers(users: readonly DeclaredUser[], target: Target)
   const problems: string[] = [];
   for (const user of users) {
     problems.push(...(await problemsOf(user, target)).map(user.explain));
+  }
+  // A misspelled kind or an older file also leaves a user out, and that must not cost its keys.
+  for (const { metadata, spec } of target.mayDeleteKeys ? [] : target.stored) {
+    const isLeftOut = metadata.deletionTimestamp === undefined && !findUser(users, metadata);
+    if (isLeftOut && spec.retentionPolicy.whenDeleted === "Delete") {
+      problems.push(
+        `the manifest leaves out the RaftUser ${keyText(metadata)}, whose keys would be deleted with it: add it again, or confirm the deletion with --yes`,
+      );
+    }
   }
   if (problems.length > 0) {
     throw new CliError(problems.join("\n"), EXIT_CODE.configuration);

@@ -53,7 +53,7 @@ export function mergePrefixes(
 ): readonly PrefixRow[] {
   const merged = new Map<
     string,
-    Pick<PrefixRow, "tenant" | "prefix"> & { readonly sum: Figures }
+    Pick<PrefixRow, "tenant" | "prefix" | "isRest"> & { readonly sum: Figures }
   >();
   for (const { prefixes, seconds } of [
     ...activities,
@@ -62,7 +62,8 @@ export function mergePrefixes(
     for (const usage of prefixes.map((one) => new raft.v1.PrefixUsage(one))) {
       const names = {
         tenant: escaped(usage.tenant) || null,
-        prefix: usage.isRest ? null : bytesOnOneLine(usage.prefix),
+        prefix: bytesOnOneLine(usage.prefix),
+        isRest: usage.isRest,
       };
       const row = merged.get(JSON.stringify(names)) ?? { ...names, sum: noFigures() };
       addFigures(row.sum, perSecond(usage.figures, seconds));

@@ -8,16 +8,15 @@ import { pause } from "../shell/pause.ts";
 import type { Screen } from "../shell/terminal.ts";
 import { fit } from "../status/member-table.ts";
 import { clockTime } from "../status/status.ts";
+import { drawTable } from "./draw-table.ts";
 import { SORT_FIELDS, type SortField } from "./merge-usage.ts";
 import { UsageReader, type UsageRequest } from "./usage-reader.ts";
-import { type UsageTable, usageTables } from "./usage-tables.ts";
+import { usageTables } from "./usage-tables.ts";
 
 const PRINTED_ROWS = 20;
 /** The lines of a screen that hold no rows: the title, headings, notes and gaps. */
 const OTHER_LINES = 8;
 const PROGRESS_MS = 2000;
-/** Names are shortened to make room for the numbers, but not below this width. */
-const NAME_COLUMNS_MIN = 20;
 
 /** Runs `raftctl top`. It updates a terminal until Ctrl-C, and otherwise prints once. */
 export async function top(context: CommandContext): Promise<ExitCode> {
@@ -101,28 +100,6 @@ async function showLive(
       await pause(seconds * 1000, signal);
     }
   }
-}
-
-function drawTable(
-  { headings, nameColumns, rows, omitted }: UsageTable,
-  columns: number,
-): readonly string[] {
-  const all = [headings.map((heading) => heading.toUpperCase()), ...rows];
-  const widths = headings.map((_, at) => Math.max(...all.map((row) => row[at]?.length ?? 0)));
-  let excess = widths.reduce((sum, width) => sum + width + 2, -2) - columns;
-  for (const [at, width] of widths.slice(0, nameColumns).entries()) {
-    const cut = Math.max(0, Math.min(excess, width - NAME_COLUMNS_MIN));
-    widths[at] = width - cut;
-    excess -= cut;
-  }
-  const cellOf = (text: string, at: number): string => {
-    const width = widths[at] ?? 0;
-    return at < nameColumns ? fit(text, width).padEnd(width) : text.padStart(width);
-  };
-  const lines = all.map((row) => row.map(cellOf).join("  "));
-  return omitted === 0
-    ? lines
-    : [...lines, `and ${omitted} more (see --limit, --sort and --tenant)`];
 }
 
 function rowsOf(command: Command, otherwise: number): number {

@@ -22,6 +22,8 @@ const COUNT = clientMethod("raft.v1.Usage", "CountPrefixes", {
   response: raft.v1.CountPrefixesResponse,
 });
 const POLL_MS = 200;
+/** A live view waits only this long for a member that hangs, so that it keeps being updated. */
+const LIVE_TIMEOUT_SECONDS = 3;
 /** Port-forwards stay open until the program ends, so new ones are opened at most this often. */
 const FORWARDS_KEPT_MS = 60_000;
 
@@ -54,7 +56,9 @@ export class UsageReader {
   async read(request: UsageRequest): Promise<UsageView> {
     const { seconds, tenant, sort, signal } = request;
     const { endpoints, advice } = await this.#find();
-    const deadlineMs = (seconds + timeoutSeconds(this.#context.command)) * 1000;
+    const { command } = this.#context;
+    const isLive = request.onCounting === undefined && !command.values.has("timeout");
+    const deadlineMs = (seconds + (isLive ? LIVE_TIMEOUT_SECONDS : timeoutSeconds(command))) * 1000;
     const problems: string[] = [];
     const ask = async <Answer>(
       endpoint: AdminEndpoint,

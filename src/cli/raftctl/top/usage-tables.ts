@@ -55,7 +55,7 @@ function userCells(user: UserRow): readonly string[] {
 }
 
 function prefixCells(row: PrefixRow): readonly string[] {
-  const prefix = row.prefix === "" ? "(no prefix)" : (row.prefix ?? "(all others)");
+  const prefix = row.isRest ? `${row.prefix}* (others)` : row.prefix || "(no prefix)";
   return [
     row.tenant ?? "-",
     prefix,

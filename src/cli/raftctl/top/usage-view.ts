@@ -21,8 +21,10 @@ export interface UserRow extends UsageRow {
 
 export interface PrefixRow extends UsageRow {
   readonly tenant: string | null;
-  /** The escaped prefix as its tenant sees it, or null for the sum of all unlisted prefixes. */
-  readonly prefix: string | null;
+  /** The escaped prefix as its tenant sees it. */
+  readonly prefix: string;
+  /** True for the sum of everything below the prefix that has no row of its own. */
+  readonly isRest: boolean;
   /** The prefix's part of all stored bytes in the table, from 0 to 1. */
   readonly storedShare: number | null;
 }

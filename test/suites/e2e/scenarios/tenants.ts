@@ -13,6 +13,7 @@ import { waitReady } from "../clients.ts";
 import { checkSeparate, flood } from "../flooded-tenants.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
+import { inManualFolder, runManual } from "../manual-shell.ts";
 import { runInShell } from "../shell.ts";
 
 /** These names are those of the page. */
@@ -157,6 +158,13 @@ async function shareCluster(context: ScenarioContext): Promise<void> {
     await using second = await step("another, with the same --etcd-prefix", () => start("vc2"));
     const servers = [first, second];
     await step("each sees only its own objects", () => checkSeparate(servers));
+    await step("top shows the resource types of one tenant", async () => {
+      const script = `kubectl raft top ${CLUSTER.name} --tenant ${TEAM}/vc1`;
+      const table = await inManualFolder(context, (folder) =>
+        runManual(context, { ...CLUSTER, script, folder }),
+      );
+      check(/vc1 +\/registry\/clusterroles\//.test(table) && !table.includes("vc2"), table);
+    });
     using client = new SecretClient(address, await secretOf(context, "flood"));
     await step("a third tenant floods the store, and only it is delayed or refused", async () => {
       const answers = await flood({

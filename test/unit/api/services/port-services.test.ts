@@ -147,6 +147,7 @@ describe("the services of a node", () => {
       "raft.v1.Checks",
       "raft.v1.Client",
       "raft.v1.ManagedUsers",
+      "raft.v1.Usage",
     ]);
     expect(namesOf(peer)).toEqual([
       "raft.v1.Leases",

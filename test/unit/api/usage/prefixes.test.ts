@@ -31,6 +31,11 @@ it("keeps the heavy prefixes and exact totals, however many prefixes there are",
 
   const keysOf = (tenant: string): number =>
     table.list(tenant).reduce((sum, { figures }) => sum + figures.keys, 0);
+  expect(table.list("").at(-1)).toMatchObject({
+    tenant: "ann",
+    prefix: Buffer.from("jobs/"),
+    isRest: true,
+  });
   expect(table.list("").length).toBeLessThanOrEqual(21);
   expect(table.list("")[0]).toMatchObject({ tenant: "tenants/b/", figures: { keys: 20_000 } });
   expect(["", "tenants/a/", "tenants/b/"].map(keysOf)).toEqual([30_000, 10_000, 20_000]);

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import { mergeUsers, sortUsage } from "../../../../../src/cli/raftctl/top/merge-usage.ts";
+import { drawTable } from "../../../../../src/cli/raftctl/top/draw-table.ts";
+import { usageTables } from "../../../../../src/cli/raftctl/top/usage-tables.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 
 function member(seconds: number, users: Readonly<Record<string, raft.v1.UsageFigures.$Shape>>) {
@@ -34,4 +36,14 @@ it.each([
   ]);
 
   expect(sortUsage(users, field)[0]?.name).toBe(first);
+});
+
+it("fits a narrow terminal, and still shows the refused calls", () => {
+  const users = mergeUsers([member(1, { ["n".repeat(60)]: { storedBytes: 5e8, refused: 77 } })]);
+  const lines = usageTables({ users, prefixes: [], problems: [] }, 5).flatMap((table) =>
+    drawTable(table, 79),
+  );
+
+  expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(79);
+  expect(lines[1]).toMatch(/^n+… +477 MiB .* 77\b/);
 });
