@@ -72,7 +72,8 @@ export function auditCall(
     // A name that belongs to no user is left out, because it may be a password in the wrong field.
     const name = fieldOf(request, "name");
     const named = typeof name === "string" && isUser(name) ? { user: loggedText(name) } : {};
-    if (code !== RPC_CODE.OK) {
+    // Without a leader the password is not checked, and an outage must not look like guessing.
+    if (code !== RPC_CODE.OK && code !== RPC_CODE.UNAVAILABLE) {
       audit.recordRepeatable(event, { ...fields, ...named });
     }
     return;

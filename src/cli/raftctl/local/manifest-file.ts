@@ -7,6 +7,7 @@ import { isJsonObject } from "../../../operator/crd/schema.ts";
 import type { JsonObject } from "../../../operator/crd/schema.ts";
 import { parseManifest } from "../../../operator/crd/spec.ts";
 import type { RaftClusterManifest } from "../../../operator/crd/spec.ts";
+import { closestWord } from "../../../utils/closest-word.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { readDocuments } from "../../yaml/documents.ts";
 import { decodeText, YamlError } from "../../yaml/source-text.ts";
@@ -147,6 +148,16 @@ function chooseCluster(
     );
   }
   const others = resources.filter(({ kind }) => kind !== KIND && kind !== USER_KIND);
+  // Skipping a misspelled RaftUser would delete the user that it declares.
+  const misspelled = others.find(
+    ({ kind }) => /^r/i.test(kind) && closestWord(kind, [USER_KIND]) !== null,
+  );
+  if (misspelled !== undefined) {
+    throw new CliError(
+      `${name}:${misspelled.line}: kind ${JSON.stringify(misspelled.kind)} is unknown: did you mean ${USER_KIND}?`,
+      EXIT_CODE.configuration,
+    );
+  }
   if (others.length > 0) {
     input.terminal.note(
       `${name}: only the ${KIND} and its ${USER_KIND}s are run here, not ${listed(others)}`,

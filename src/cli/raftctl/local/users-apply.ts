@@ -35,7 +35,7 @@ export async function checkUsers(users: readonly DeclaredUser[], target: Target)
   for (const user of users) {
     problems.push(...(await problemsOf(user, target)).map(user.explain));
   }
-  // A misspelled kind or an older file also leaves a user out, and that must not cost its keys.
+  // A misspelled name or an older file also leaves a user out, and that must not cost its keys.
   for (const { metadata, spec } of target.mayDeleteKeys ? [] : target.stored) {
     const isLeftOut = metadata.deletionTimestamp === undefined && !findUser(users, metadata);
     if (isLeftOut && spec.retentionPolicy.whenDeleted === "Delete") {

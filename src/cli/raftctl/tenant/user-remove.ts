@@ -1,13 +1,12 @@
 import { keyText } from "../../../operator/crd/names.ts";
 import { type ManagedUser, UserAdminClient } from "../../../operator/facts/user-admin.ts";
 import { declaringResource } from "../../../operator/users/managed-user.ts";
-import { clusterKeyOf, toRaftUser } from "../../../operator/users/raft-user.ts";
+import { clusterKeyOf, toRaftUser, userNameOf } from "../../../operator/users/raft-user.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { findCluster } from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import type { Asked } from "../status/node-answers.ts";
 import { withAdminMember } from "./user-admin-member.ts";
 
@@ -48,10 +47,20 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
  */
 async function requireNoRaftUser(
   context: CommandContext,
-  { resource }: Asked,
+  { resource, folder }: Asked,
   user: Pick<ManagedUser, "name" | "command">,
 ): Promise<void> {
   const { command, clock, signal } = context;
+  if (folder !== null) {
+    const { users = [] } = (await findCluster(context)).state;
+    if (users.some((declared) => userNameOf(declared) === user.name)) {
+      throw new CliError(
+        `${user.name} has a RaftUser, so it would be created again. Check its spec.retentionPolicy, remove it from the manifest, and run local up -f again`,
+        EXIT_CODE.failure,
+      );
+    }
+    return;
+  }
   const key = declaringResource(user);
   if (key === null) {
     return;
@@ -61,16 +70,6 @@ async function requireNoRaftUser(
       throw new CliError(
         `without Kubernetes it cannot be checked whether the RaftUser ${keyText(key)} still exists: use kubectl raft user remove, or add --yes if you know that it is gone`,
         EXIT_CODE.usage,
-      );
-    }
-    return;
-  }
-  if (!isInKubernetes(context)) {
-    const { users = [] } = (await findCluster(context)).state;
-    if (users.some(({ metadata }) => keyText(metadata) === keyText(key))) {
-      throw new CliError(
-        `${user.name} has a RaftUser, so it would be created again. Check its spec.retentionPolicy, remove it from the manifest, and run local up -f again`,
-        EXIT_CODE.failure,
       );
     }
     return;

@@ -21,6 +21,7 @@ it.each([
     SECURE + user("limits: {storage: 1k}"),
   ],
   ["limits is an unknown field: a manifest has", `${SECURE}${user("")}limits: {}`],
+  ["did you mean RaftUser?", SECURE + resource("Raftuser", "u", "clusterName: a")],
   ["spec.limit is an unknown field", SECURE + user("limit: {}")],
   ["metadata.name must be a name of", SECURE + user("", "../u")],
   ["metadata.namespace must hold", SECURE + user("", "u, namespace: ..")],
