@@ -21214,6 +21214,9 @@ export namespace raft {
             /** CountPrefixesResponse rowsRead. */
             rowsRead: number;
 
+            /** CountPrefixesResponse ageSeconds. */
+            ageSeconds: number;
+
             /**
              * Creates a new CountPrefixesResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -21264,6 +21267,9 @@ export namespace raft {
 
                 /** CountPrefixesResponse rowsRead */
                 rowsRead?: (number|null);
+
+                /** CountPrefixesResponse ageSeconds */
+                ageSeconds?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -49099,6 +49099,7 @@ export const raft = $root.raft = (() => {
              * @property {boolean|null} [isCounted] CountPrefixesResponse isCounted
              * @property {boolean|null} [isCounting] CountPrefixesResponse isCounting
              * @property {number|null} [rowsRead] CountPrefixesResponse rowsRead
+             * @property {number|null} [ageSeconds] CountPrefixesResponse ageSeconds
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -49164,6 +49165,14 @@ export const raft = $root.raft = (() => {
             CountPrefixesResponse.prototype.rowsRead = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * CountPrefixesResponse ageSeconds.
+             * @member {number} ageSeconds
+             * @memberof raft.v1.CountPrefixesResponse
+             * @instance
+             */
+            CountPrefixesResponse.prototype.ageSeconds = 0;
+
+            /**
              * Creates a new CountPrefixesResponse instance using the specified properties.
              * @function create
              * @memberof raft.v1.CountPrefixesResponse
@@ -49204,6 +49213,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isCounting);
                 if (message.rowsRead != null && $Object.hasOwnProperty.call(message, "rowsRead") && (typeof message.rowsRead === "object" ? message.rowsRead.low || message.rowsRead.high : message.rowsRead !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.rowsRead);
+                if (message.ageSeconds != null && $Object.hasOwnProperty.call(message, "ageSeconds") && message.ageSeconds !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.ageSeconds);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -49281,6 +49292,15 @@ export const raft = $root.raft = (() => {
                                 message.rowsRead = value;
                             else
                                 delete message.rowsRead;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.ageSeconds = value;
+                            else
+                                delete message.ageSeconds;
                             continue;
                         }
                     }

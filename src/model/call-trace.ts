@@ -23,6 +23,8 @@ export interface CallTrace {
   requested(message: unknown): void;
   /** Is told of an encoded command before it is proposed. Returns null unless it is audited. */
   proposing(command: Uint8Array): AuditedWrite | null;
+  /** Records in the audit log that an administrative action begins. */
+  announce(request: Readonly<Record<string, number>>): void;
   /** Ends the call with a gRPC status code. */
   end(code: number): void;
 }

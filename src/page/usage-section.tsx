@@ -41,7 +41,7 @@ export function UsageSection(): JSX.Element {
 }
 
 function Table({ table }: { readonly table: UsageTable }): JSX.Element {
-  const { title, headings, nameColumns, rows, omitted } = table;
+  const { title, headings, nameColumns, rows, omitted, note } = table;
   const classOf = (column: number): string => (column < nameColumns ? "name" : "number");
   return (
     <div class="usage" role="region" aria-label={title} tabIndex={0}>
@@ -67,6 +67,7 @@ function Table({ table }: { readonly table: UsageTable }): JSX.Element {
           ))}
         </tbody>
       </table>
+      {note !== null && <p class="aside">{note}</p>}
       {omitted > 0 && (
         <p class="aside">
           The command <code>top</code> shows {countText(omitted)} more.

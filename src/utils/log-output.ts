@@ -7,17 +7,19 @@ const STANDARD_ERROR = 2;
  */
 const WAITING_BYTES_MAX = 2 ** 20;
 const RETRY_MS = 10;
+const FULL_RETRY_MS = 1000;
 
 /**
  * Writes log lines to standard error synchronously, because the last line before an exit is the
  * most important one. Never throws: a full disk under the log must not end the program or change
- * its exit code. Lines that cannot be written are kept, and written before the next one that can.
+ * its exit code. Lines that cannot be written are kept, and tried again every second.
  */
 export class LogOutput {
   /** The lines that are not written yet. The first may be the rest of a partly written line. */
   readonly #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
   #dropped = 0;
+  #isRetryDue = false;
   readonly #tryWrite: typeof tryWrite;
 
   constructor(write: typeof tryWrite = tryWrite) {
@@ -33,6 +35,18 @@ export class LogOutput {
       this.#waiting.pop();
       this.#waitingBytes -= bytes.length;
       this.#dropped += 1;
+    }
+    this.#settle();
+  }
+
+  #settle(): void {
+    if (this.#waiting.length > 0 && !this.#isRetryDue) {
+      this.#isRetryDue = true;
+      setTimeout(() => {
+        this.#isRetryDue = false;
+        this.#writeWaiting();
+        this.#settle();
+      }, FULL_RETRY_MS).unref();
     } else if (this.#dropped > 0 && this.#waiting.length === 0) {
       // Whoever reads the audit log must be able to see that it has a gap.
       const msg = "log lines were dropped because the log could not be written";

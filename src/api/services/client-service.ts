@@ -10,6 +10,7 @@ import {
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { ProposalResult } from "../../node.ts";
 import { decodeKvCommand, encodeCalled } from "../../state-machine/kv/commands/command.ts";
+import type { KvCommand } from "../../state-machine/kv/commands/operations.ts";
 import { decodeKvQuery } from "../../state-machine/kv/commands/query.ts";
 import {
   decodeOpenResult,
@@ -130,8 +131,9 @@ async function propose(
 ): Promise<raft.v1.ProposeResponse.$Shape> {
   const sequence = checkInteger(request.sequence, "sequence");
   const { node, stateMachine, kv, leases } = access.running();
+  let decoded: KvCommand | null = null;
   if (kv !== null && leases !== null) {
-    checkRawCommand(request.data, { machine: kv, leases });
+    decoded = checkRawCommand(request.data, { machine: kv, leases });
     if (kv.auth.state.mode === "Allow") {
       checkRawAccess(() => decodeKvCommand(request.data), { caller }, kv);
     }
@@ -141,7 +143,10 @@ async function propose(
   if (request.requireLeader) {
     checkLeader(node);
   }
-  const audited = trace?.proposing(command);
+  const audited = decoded && trace?.proposing(command);
+  if (decoded?.type === "compact") {
+    trace?.announce({ compact: decoded.revision });
+  }
   trace?.enter("consensus");
   let outcome: ProposalResult;
   try {

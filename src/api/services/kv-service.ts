@@ -215,6 +215,7 @@ class KvService {
     }
     const turn = this.#afford(command, context, context);
     using _turn = turn === null ? null : await turn;
+    context.trace?.enter("reading");
     const { header, result } = await proposeDeletion(command, this.#stepsOf(context));
     assert(result.type === "deleteRange", "a deletion is answered as one");
     traceRows(context, result.deleted);

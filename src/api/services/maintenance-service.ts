@@ -260,7 +260,8 @@ class MaintenanceService {
   }
 
   snapshot(context: RpcContext): AsyncIterable<etcdserverpb.SnapshotResponse.$Shape> {
-    context.trace?.enter("sending");
+    // A download gives data away long before it ends, and the member may die in between.
+    context.trace?.announce({});
     return this.#snapshots.send(this.#snapshotResponses(context), {
       call: context,
       isProven: this.#dependencies.token.accepts(context.header("authorization")),

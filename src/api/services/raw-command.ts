@@ -10,9 +10,13 @@ import { checkLeaseGrant, type LeaseGrantDependencies } from "../lease/grant-lea
  * allowed, with the same limits. Internal commands are refused, because they carry values that only
  * a member can be trusted to supply, such as which leases have expired.
  *
+ * @returns the decoded command, or null if it is malformed.
  * @throws RpcError
  */
-export function checkRawCommand(data: Uint8Array, dependencies: LeaseGrantDependencies): void {
+export function checkRawCommand(
+  data: Uint8Array,
+  dependencies: LeaseGrantDependencies,
+): KvCommand | null {
   const command = decode(data);
   if (command !== null && callerOf(data).kind !== "anonymous") {
     throw new RpcError(
@@ -27,10 +31,10 @@ export function checkRawCommand(data: Uint8Array, dependencies: LeaseGrantDepend
     case "txn":
     case "compact":
     case "leaseRevoke":
-      return;
+      return command;
     case "leaseGrant":
       checkLeaseGrant(command, dependencies);
-      return;
+      return command;
     case "deleteLargeRange":
     case "sweep":
     case "leaseExpire":
@@ -40,7 +44,7 @@ export function checkRawCommand(data: Uint8Array, dependencies: LeaseGrantDepend
         `only members may propose the command ${command.type}: use the etcd API`,
       );
     default:
-      assertNever(command);
+      return assertNever(command);
   }
 }
 

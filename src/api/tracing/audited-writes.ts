@@ -39,7 +39,7 @@ export function auditWrite(
           .filter((prefix) => machine.hasLeaseKeyWith(command.id, prefix))
           .map((prefix) => ({
             op: "revoke",
-            lease: space.lease(command.id).toString(16),
+            lease: space.lease(command.id).toString(16).padStart(16, "0"),
             prefix: loggedText(prefix),
           }))
       : changesOf(command, null, { prefixes, space });
@@ -83,7 +83,10 @@ function changesOf(
     return [];
   }
   if (command.type === "put") {
-    const lease = command.lease === 0 ? {} : { lease: space.lease(command.lease).toString(16) };
+    const lease =
+      command.lease === 0
+        ? {}
+        : { lease: space.lease(command.lease).toString(16).padStart(16, "0") };
     return [{ op: "put", ...keyFields(command), ...lease }];
   }
   const deleted = result?.type === "deleteRange" ? result.deleted : undefined;

@@ -91,13 +91,10 @@ class Trace implements CallTrace {
     this.#phase = phase;
     this.#phaseStartMs = nowMs;
     this.#diskBeforeMs = diskNowMs;
-    if (phase === "sending" && this.#method.event !== null) {
-      // A download gives data away long before it ends, and the member may die in between.
-      this.#method.tracing.audit.record(this.#method.event, {
-        ...this.#origin(),
-        outcome: "STARTED",
-      });
-    }
+  }
+
+  announce(request: Readonly<Record<string, number>>): void {
+    this.#method.tracing.audit.record("admin", { ...this.#origin(), outcome: "STARTED", request });
   }
 
   requested(message: unknown): void {

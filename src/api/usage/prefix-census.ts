@@ -31,7 +31,11 @@ interface Count {
 export class PrefixCensus {
   readonly #clock: Clock;
   #running: Count | null = null;
-  #result: { readonly table: PrefixTable; readonly reusedUntilMs: number } | null = null;
+  #result: {
+    readonly table: PrefixTable;
+    readonly startMs: number;
+    readonly reusedUntilMs: number;
+  } | null = null;
   #failure: { readonly error: unknown } | null = null;
   #idle: Disposable | null = null;
 
@@ -63,6 +67,7 @@ export class PrefixCensus {
     }
     return {
       prefixes: this.#result?.table.list(tenantPrefix) ?? [],
+      ageSeconds: Math.round((startMs - (this.#result?.startMs ?? startMs)) / 1000),
       isCounted: this.#result !== null,
       isCounting: this.#running !== null,
       rowsRead: this.#running?.rowsRead ?? 0,
@@ -87,7 +92,7 @@ export class PrefixCensus {
       const nowMs = this.#clock.now();
       if (next === null) {
         const reusedMs = Math.max(REUSE_MS_MIN, REUSE_FACTOR * (nowMs - startMs));
-        this.#result = { table, reusedUntilMs: nowMs + reusedMs };
+        this.#result = { table, startMs, reusedUntilMs: nowMs + reusedMs };
         this.#running = null;
       } else {
         // The rest leaves at least half of the time to clients.

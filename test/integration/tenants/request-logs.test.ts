@@ -121,6 +121,10 @@ it("records every way to write below the chosen prefixes, and nothing else", asy
   await shared
     .connect({ headers: { ...shared.root.login.headers, "raft-tenant": "ann" } })
     .put("s/4", SECRET);
+  const compaction = raft.v1.ProposeRequest.encode({
+    data: encodeKvCommand({ type: "compact", revision: 2 }),
+  });
+  await shared.root.exchange("raft.v1.Client/Propose", compaction.finish());
   const data = encodeKvCommand(put("raw/1", SECRET));
   await shared.root.exchange(
     "raft.v1.Client/Propose",
@@ -128,11 +132,16 @@ it("records every way to write below the chosen prefixes, and nothing else", asy
   );
 
   await eventually(() => expect(linesWith('"raw/1"')).not.toEqual([]));
+  expect(linesWith('"compact":2')).toMatchObject([{ event: "admin" }]);
   expect(linesWith('"event":"write"')).toMatchObject([
     { user: "ann", revision: 2, changes: [{ op: "put", key: String.raw`tenants/ann/s/\x0a1` }] },
     { method: "etcdserverpb.KV/Txn", changes: [{ key: "tenants/ann/s/2" }] },
     { method: "v3lockpb.Lock/Lock", user: "ann" },
-    { changes: [{ op: "revoke", lease: lease.toString(16), prefix: "tenants/ann/s/" }] },
+    {
+      changes: [
+        { op: "revoke", lease: lease.toString(16).padStart(16, "0"), prefix: "tenants/ann/s/" },
+      ],
+    },
     { changes: [{ op: "delete", rangeEnd: "tenants/ann0", deleted: 2 }] },
     { caller: "cluster", changes: [{ key: "tenants/ann/s/4" }] },
     { caller: "cluster", changes: [{ key: "raw/1" }] },

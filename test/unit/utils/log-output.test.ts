@@ -1,7 +1,9 @@
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { LogOutput } from "../../../src/utils/log-output.ts";
 
 it("says how many lines it has dropped while the log could not be written", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
   const lines: string[] = [];
   let isFull = true;
   const output = new LogOutput((bytes) => {
@@ -16,7 +18,7 @@ it("says how many lines it has dropped while the log could not be written", () =
   }
 
   isFull = false;
-  output.write("next\n");
+  vi.advanceTimersByTime(1000);
 
-  expect(lines.slice(1024)).toEqual(["next\n", expect.stringContaining('"count":6')]);
+  expect(lines.slice(1024)).toEqual([expect.stringContaining('"count":6')]);
 });

@@ -9,7 +9,7 @@ const DISPENSABLE = ["Limit", "Keys", "Calls/s", "Watches", "Connections", "Dela
 
 /** Lays out a table in lines of at most `width` characters, as far as that is possible. */
 export function drawTable(
-  { headings, nameColumns, rows, omitted }: UsageTable,
+  { headings, nameColumns, rows, omitted, note }: UsageTable,
   width: number,
 ): readonly string[] {
   const all = [headings.map((heading) => heading.toUpperCase()), ...rows];
@@ -35,7 +35,6 @@ export function drawTable(
       })
       .join(GAP),
   );
-  return omitted === 0
-    ? lines
-    : [...lines, `and ${omitted} more (see --limit, --sort and --tenant)`];
+  const more = omitted === 0 ? null : `and ${omitted} more (see --limit, --sort and --tenant)`;
+  return [...lines, more, note].filter((line) => line !== null);
 }

@@ -15,7 +15,7 @@ import { usageTables } from "./usage-tables.ts";
 
 const PRINTED_ROWS = 20;
 /** The lines of a screen that hold no rows: the title, headings, notes and gaps. */
-const OTHER_LINES = 8;
+const OTHER_LINES = 9;
 const PROGRESS_MS = 2000;
 
 /** Runs `raftctl top`. It updates a terminal until Ctrl-C, and otherwise prints once. */
@@ -52,6 +52,7 @@ export async function top(context: CommandContext): Promise<ExitCode> {
           seconds,
           users: users.slice(0, rowsMax),
           prefixes: prefixes.slice(0, rowsMax),
+          countedSecondsAgo: view.countedSecondsAgo,
           problems,
         })
       : usageTables(view, rowsMax)

@@ -85,8 +85,13 @@ export class UsageReader {
     }
     this.#members = activities[0]?.members ?? null;
     const census = await ask(counter, countPrefixes(counter, request, deadlineMs));
+    const users = sortUsage(mergeUsers(activities), sort);
+    if (users.some(({ kind, storedBytes }) => kind === "tenant" && storedBytes === null)) {
+      problems.push("the members are still counting what some tenants store");
+    }
     return {
-      users: sortUsage(mergeUsers(activities), sort),
+      users,
+      countedSecondsAgo: census?.isCounted === true ? census.ageSeconds : null,
       prefixes: sortUsage(mergePrefixes(activities, census), sort),
       problems: problems.toSorted(),
     };

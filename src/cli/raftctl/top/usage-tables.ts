@@ -10,6 +10,8 @@ export interface UsageTable {
   readonly rows: readonly (readonly string[])[];
   /** The number of rows that were left out. */
   readonly omitted: number;
+  /** A remark to show below the table, or null. */
+  readonly note: string | null;
 }
 
 /** The response to the live page's request for the usage. */
@@ -18,10 +20,11 @@ export interface UsagePage {
   readonly problems: readonly string[];
 }
 
+const FRESH_SECONDS = 5;
 const SHARED_HEADINGS = ["Keys", "Calls/s", "Work/s", "Delayed/s", "Refused/s", "Watches"];
 
 export function usageTables(
-  { users, prefixes }: UsageView,
+  { users, prefixes, countedSecondsAgo }: UsageView,
   rowsMax: number,
 ): readonly UsageTable[] {
   return [
@@ -29,6 +32,7 @@ export function usageTables(
       title: "By user",
       headings: ["User", "Stored", "Limit", "Used", ...SHARED_HEADINGS, "Connections"],
       nameColumns: 1,
+      note: null,
       rows: users.slice(0, rowsMax).map(userCells),
       omitted: Math.max(0, users.length - rowsMax),
     },
@@ -36,10 +40,18 @@ export function usageTables(
       title: "By key prefix",
       headings: ["Tenant", "Prefix", "Stored", "Share", ...SHARED_HEADINGS],
       nameColumns: 2,
+      note: ageNote(countedSecondsAgo),
       rows: prefixes.slice(0, rowsMax).map(prefixCells),
       omitted: Math.max(0, prefixes.length - rowsMax),
     },
   ];
+}
+
+function ageNote(seconds: number | null): string | null {
+  if (seconds === null) {
+    return "The stored data is not counted yet.";
+  }
+  return seconds > FRESH_SECONDS ? `The stored data was counted ${seconds} s ago.` : null;
 }
 
 function userCells(user: UserRow): readonly string[] {

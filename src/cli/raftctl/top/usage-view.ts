@@ -33,6 +33,8 @@ export interface PrefixRow extends UsageRow {
 export interface UsageView {
   readonly users: readonly UserRow[];
   readonly prefixes: readonly PrefixRow[];
+  /** The age of the stored bytes and keys of the prefixes, or null until they are counted. */
+  readonly countedSecondsAgo: number | null;
   /** One sentence for each member whose figures are missing. */
   readonly problems: readonly string[];
 }

@@ -40,10 +40,12 @@ it.each([
 
 it("fits a narrow terminal, and still shows the refused calls", () => {
   const users = mergeUsers([member(1, { ["n".repeat(60)]: { storedBytes: 5e8, refused: 77 } })]);
-  const lines = usageTables({ users, prefixes: [], problems: [] }, 5).flatMap((table) =>
-    drawTable(table, 79),
-  );
+  const lines = usageTables(
+    { users, prefixes: [], problems: [], countedSecondsAgo: 40 },
+    5,
+  ).flatMap((table) => drawTable(table, 79));
 
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(79);
+  expect(lines.at(-1)).toBe("The stored data was counted 40 s ago.");
   expect(lines[1]).toMatch(/^n+… +477 MiB .* 77\b/);
 });
