@@ -27,6 +27,11 @@ export class LogOutput {
   }
 
   write(line: string): void {
+    if (this.#dropped > 0) {
+      // The notice about dropped lines belongs where they are missing, which is before this line.
+      this.#writeWaiting();
+      this.#settle();
+    }
     const bytes = Buffer.from(line);
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
