@@ -43,6 +43,7 @@ export class NodeMetrics {
   /** Counts linearizable reads. The label `outcome` says how each one ended. */
   readonly readsTotal: TalliedCounter<"outcome">;
   /** Ticks that were missed while the event loop was blocked; they are not repeated. */
+  readonly turnsTotal: TalliedCounter<never>;
   readonly ticksMissedTotal: Counter;
   readonly inboxDepth: Gauge;
   readonly proposalsPending: Gauge;
@@ -128,6 +129,11 @@ export class NodeMetrics {
       name: "raft_reads_total",
       help: "Linearizable read points by outcome",
       labelNames: ["outcome"],
+      registers,
+    });
+    this.turnsTotal = new TalliedCounter({
+      name: "raft_turns_total",
+      help: "Turns of the run loop; calls that arrive together share one",
       registers,
     });
     this.ticksMissedTotal = new Counter({

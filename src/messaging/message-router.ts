@@ -198,12 +198,14 @@ export class MessageRouter {
   async run(): Promise<void> {
     const { electionGuard, yieldToIo, processor, snapshots, compactor, loopTasks } =
       this.#dependencies;
+    const countTurn = this.#dependencies.metrics.turnsTotal.tally({});
     await processor.replay();
     electionGuard.start();
     this.#ticks.start();
     try {
       while (!this.#isStopping) {
         this.#turnSinceMs = this.#dependencies.clock.now();
+        countTurn();
         this.routeWaiting();
         await this.processRaftOutput();
         snapshots.settle();
