@@ -1,4 +1,4 @@
-#!/usr/bin/env -S node --max-semi-space-size=16
+#!/usr/bin/env -S node --max-semi-space-size=16 --no-memory-reducer
 import { ALL_CRASH_POINTS } from "../process/crash-points.ts";
 import { nodeOptionsHelp, parseNodeOptions } from "../process/options.ts";
 import type { FailureReason, ProcessOutcome } from "../process/process-outcome.ts";

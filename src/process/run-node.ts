@@ -7,6 +7,7 @@ import { AdminToken } from "../api/admin-token.ts";
 import { createCrashPointHook } from "../utils/crash-point.ts";
 import { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { collectOldObjectsLater, limitGarbage } from "./memory/heap-growth.ts";
+import { optimizeEarly } from "./early-optimization.ts";
 import { heapFlags, restartWithHeap, startAgain } from "./memory/heap-restart.ts";
 import { type MemoryPlan, memoryLimit, planMemory } from "./memory/memory-plan.ts";
 import type { NodeProcess } from "./node-process.ts";
@@ -54,6 +55,7 @@ function readMemoryPlan(options: NodeProcessOptions, logger: Logger): MemoryPlan
  */
 export async function runNode(options: NodeProcessOptions): Promise<ProcessOutcome> {
   collectOldObjectsLater();
+  optimizeEarly();
   const logger = createLogger({ level: options.logLevel, name: "raft-node" });
   let node: NodeProcess | null = null;
   let signals = 0;

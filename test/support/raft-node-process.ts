@@ -119,9 +119,13 @@ export class RaftNodeProcess {
     const build = options.program ?? OTHER_BUILD;
     const given = options.args ?? [];
     const hasTicks = given.some((argument) => argument.startsWith("--tick-ms="));
+    const [runtime, ...script] =
+      build === undefined ? commandOf("raft-node") : [process.execPath, build];
     const command = [
       ...(options.wrapper ?? []),
-      ...(build === undefined ? commandOf("raft-node") : [process.execPath, build]),
+      runtime,
+      ...(await shebangFlags(script.at(-1) ?? "")),
+      ...script,
       `--data-dir=${join(options.folder, "data")}`,
       `--admin-token-file=${tokenFile}`,
       `--advertise-peer-address=${peerAddress}`,
@@ -251,4 +255,9 @@ export async function range(
     etcdserverpb.RangeRequest.encode(request).finish(),
   );
   return message === null ? null : etcdserverpb.RangeResponse.decode(message);
+}
+
+/** Returns the Node.js flags that a program gets when it is started by its name, as in a pod. */
+export async function shebangFlags(file: string): Promise<readonly string[]> {
+  return /^#!.* node (.+)/.exec(await readFile(file, "utf8"))?.[1]?.split(" ") ?? [];
 }

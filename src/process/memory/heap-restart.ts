@@ -26,7 +26,13 @@ export interface RestartHost {
   ) => void;
 }
 
-export const YOUNG_SPACE_FLAG: string = `--max-semi-space-size=${SEMI_SPACE_MIB}`;
+const YOUNG_SPACE_FLAG: string = `--max-semi-space-size=${SEMI_SPACE_MIB}`;
+
+/**
+ * The Node.js flags in the shebang line of `raft-node`. V8's memory reducer takes a lightly loaded
+ * member for an idle one, and its collections discard optimized code.
+ */
+export const START_FLAGS: readonly string[] = [YOUNG_SPACE_FLAG, "--no-memory-reducer"];
 
 /**
  * Returns the Node.js flags that limit the heap. The limit is the old space plus three semi-spaces,

@@ -1,13 +1,13 @@
-import { YOUNG_SPACE_FLAG } from "../../../process/memory/heap-restart.ts";
+import { START_FLAGS } from "../../../process/memory/heap-restart.ts";
 import { programCommand } from "../../program-command.ts";
 
 /**
  * Returns the command line that starts a local node: the `raft-node` of this installation, with the
- * Node.js flag that its shebang line has.
+ * Node.js flags that its shebang line has.
  */
 export function nodeCommand(): readonly [string, ...string[]] {
   const [runtime, ...program] = programCommand("raft-node");
-  return [runtime, YOUNG_SPACE_FLAG, ...program];
+  return [runtime, ...START_FLAGS, ...program];
 }
 
 /** The command that starts this program again. */
