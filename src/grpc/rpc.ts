@@ -77,6 +77,12 @@ export interface RpcContext {
    * that the client does not receive.
    */
   destroyConnection(): void;
+  /**
+   * Offers a stream's requests to `take` as soon as they arrive, which saves several promises for
+   * each. This happens only while the method waits for its next request, so the order is kept. If
+   * `take` returns false, the method receives the request as usual. `take` must not throw.
+   */
+  offerRequests?(take: (request: Uint8Array) => boolean): void;
   /** True if a unary method may produce its response in parts (as a `DividedAnswer`). */
   readonly takesParts?: boolean;
   /** Collects what the call does. It is missing if the service is not traced. */

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
-import { MessageReader, ownedPart, type WireMessage } from "./grpc-wire.ts";
+import { MessageReader, ownedPart, wholeMessage, type WireMessage } from "./grpc-wire.ts";
 import { Http2Call, type Http2CallDependencies, type Http2CallOptions } from "./http2-call.ts";
 import type { MessagePacer } from "./message-pacer.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
@@ -43,6 +43,8 @@ export class StreamCall extends Http2Call {
   readonly #arrived = new WakeUp();
   readonly #taken = new WakeUp();
   #isWhole = false;
+  #isWaitingForRequest = false;
+  #take: ((request: Uint8Array) => boolean) | null = null;
   /**
    * True once the streaming call's remaining request messages will never be read, so that they can
    * be discarded.
@@ -95,7 +97,9 @@ export class StreamCall extends Http2Call {
           throw new RpcError(RPC_CODE.CANCELLED, "the client ended the stream");
         } else {
           isInBurst = false;
+          this.#isWaitingForRequest = true;
           await this.#arrived.wait();
+          this.#isWaitingForRequest = false;
         }
       }
     } finally {
@@ -135,8 +139,25 @@ export class StreamCall extends Http2Call {
     this.#arrived.ring();
   }
 
+  offerRequests(take: (request: Uint8Array) => boolean): void {
+    this.#take = take;
+  }
+
+  /** Returns true if the bytes are exactly the next request, and the method has taken it. */
+  #offer(bytes: Buffer): boolean {
+    if (this.#take === null || !this.#isWaitingForRequest || this.#isArriving) {
+      return false;
+    }
+    const message = wholeMessage(bytes, this.messageBytesMax);
+    if (message === null || message.isCompressed || !this.#take(message.bytes)) {
+      return false;
+    }
+    this.traffic.receivedBytes += message.bytes.byteLength;
+    return true;
+  }
+
   override receiveData(bytes: Buffer): void {
-    if (this.#isAbandoned) {
+    if (this.#isAbandoned || this.#offer(bytes)) {
       this.stream.consume(bytes.length);
       return;
     }

@@ -344,6 +344,7 @@ export class GrpcTransport implements Transport {
         },
         {
           requests: source,
+          context,
           clock: this.#dependencies.clock,
           metrics: this.#metricsOf(hello.from.nodeId),
           receive: (message) => this.#receiver?.receive(message),

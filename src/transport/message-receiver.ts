@@ -1,7 +1,7 @@
 import type { NodeId } from "../raft/index.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Hello } from "./hello.ts";
-import type { PeerRequests } from "./peer-requests.ts";
+import type { PeerCallContext, PeerRequests } from "./peer-requests.ts";
 import { decodeFrame, encodeReceived, type Frame } from "./stream-codec.ts";
 import { malformed } from "./transport-error.ts";
 import type { PeerMetrics } from "./transport-metrics.ts";
@@ -19,6 +19,7 @@ const PASSED_ON: ReadonlySet<PeerMessage["type"]> = new Set([
 
 export interface MessageReceiverDependencies {
   readonly requests: PeerRequests;
+  readonly context: PeerCallContext;
   readonly clock: Clock;
   readonly metrics: PeerMetrics;
   readonly receive: (message: PeerMessage) => void;
@@ -48,11 +49,12 @@ export async function* receiveMessages(
   },
   dependencies: MessageReceiverDependencies,
 ): AsyncIterable<Uint8Array> {
-  const { requests, clock, metrics, receive, onVolumesReported } = dependencies;
+  const { requests, context, clock, metrics, receive, onVolumesReported } = dependencies;
   yield encodeReceived(0);
   let lastNumber = 0;
   let answeredAtMs = clock.now();
-  for (let bytes = await requests.next(); bytes !== null; bytes = await requests.next()) {
+  const isAnswerDue = (nowMs: number): boolean => nowMs - answeredAtMs >= options.answerIntervalMs;
+  const receiveFrame = (bytes: Uint8Array): void => {
     const frame = decodeFrame(bytes);
     if (frame.number !== lastNumber + 1) {
       throw malformed("frame number", `must be ${lastNumber + 1}, found ${frame.number}`);
@@ -64,8 +66,19 @@ export async function* receiveMessages(
     for (const message of frame.messages) {
       receive(message);
     }
+  };
+  // Most frames need no response, so this generator does not have to be resumed for them.
+  requests.intercept(context, (bytes, nowMs) => {
+    if (isAnswerDue(nowMs)) {
+      return false;
+    }
+    receiveFrame(bytes);
+    return true;
+  });
+  for (let bytes = await requests.next(); bytes !== null; bytes = await requests.next()) {
+    receiveFrame(bytes);
     const now = clock.now();
-    if (now - answeredAtMs >= options.answerIntervalMs) {
+    if (isAnswerDue(now)) {
       answeredAtMs = now;
       yield encodeReceived(lastNumber);
     }

@@ -33,6 +33,8 @@ const IN_FLIGHT_FRAMES_MAX = 4;
  */
 const TIMED_FRAMES = 1024;
 /** The gRPC status code with which a peer refuses a handshake that it will never accept. */
+const SETTLED: Promise<void> = Promise.resolve();
+
 const GRPC_FAILED_PRECONDITION = 9;
 const GRPC_UNIMPLEMENTED = 12;
 
@@ -218,6 +220,7 @@ export class PeerLink {
   /** Sends the queued messages now, instead of in the microtask that is scheduled for it. */
   flush(): void {
     if (this.#isFlushScheduled) {
+      this.#isFlushScheduled = false;
       this.#flush();
     }
   }
@@ -446,12 +449,12 @@ export class PeerLink {
   #scheduleFlush(): void {
     if (!this.#isFlushScheduled && this.#state.name === "open") {
       this.#isFlushScheduled = true;
-      queueMicrotask(() => {
-        this.#isFlushScheduled = false;
-        this.#flush();
-      });
+      // `queueMicrotask` would cost more, because Node.js creates an AsyncResource for each call.
+      void SETTLED.then(this.#flushScheduled);
     }
   }
+
+  readonly #flushScheduled = (): void => this.flush();
 
   #flush(): void {
     while (

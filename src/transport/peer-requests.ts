@@ -1,4 +1,5 @@
 import type { Clock } from "../utils/clock.ts";
+import { toError } from "../utils/thrown.ts";
 
 /**
  * What the handler of a peer's incoming stream needs to know of its gRPC call; the server provides
@@ -11,6 +12,8 @@ export interface PeerCallContext {
   readonly peer?: string;
   /** Sets a trailer that is sent with the status. */
   setTrailer(name: string, value: string): void;
+  /** Offers requests to `take` while the handler waits for one; see `RpcContext`. */
+  offerRequests?(take: (request: Uint8Array) => boolean): void;
 }
 
 /**
@@ -55,6 +58,25 @@ export class PeerRequests {
       this.#waitingSinceMs = null;
       this.#rejectWait = null;
     }
+  }
+
+  /**
+   * Lets `take` handle requests while `next` is pending, without resolving it. `next` returns the
+   * requests for which `take` returns false, and rejects if `take` throws.
+   */
+  intercept(context: PeerCallContext, take: (request: Uint8Array, nowMs: number) => boolean): void {
+    context.offerRequests?.((request) => {
+      if (this.#failure !== null) {
+        return false;
+      }
+      this.#waitingSinceMs = this.#clock.now();
+      try {
+        return take(request, this.#waitingSinceMs);
+      } catch (error) {
+        this.fail(toError(error));
+        return true;
+      }
+    });
   }
 
   /**

@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { TalliedCounter } from "../utils/tallied-counter.ts";
 import type { NodeId } from "../raft/index.ts";
 
 /** The buckets for round trips range from members in one rack to a link that stalls. */
@@ -22,10 +23,10 @@ export interface PeerMetrics {
 
 /** Traffic between members, by peer. The metrics registry belongs to the process. */
 export class TransportMetrics {
-  readonly #framesSentTotal: Counter<"peer">;
-  readonly #bytesSentTotal: Counter<"peer">;
-  readonly #framesReceivedTotal: Counter<"peer">;
-  readonly #bytesReceivedTotal: Counter<"peer">;
+  readonly #framesSentTotal: TalliedCounter<"peer">;
+  readonly #bytesSentTotal: TalliedCounter<"peer">;
+  readonly #framesReceivedTotal: TalliedCounter<"peer">;
+  readonly #bytesReceivedTotal: TalliedCounter<"peer">;
   readonly #roundTripSeconds: Histogram<"peer">;
   readonly #connectsTotal: Counter<"peer">;
   readonly #connected: Gauge<"peer">;
@@ -37,8 +38,8 @@ export class TransportMetrics {
   constructor(dependencies: { readonly registry: Registry }) {
     const registers = [dependencies.registry];
     const labelNames = ["peer"] as const;
-    const counter = (name: string, help: string): Counter<"peer"> =>
-      new Counter({ name, help, labelNames, registers });
+    const counter = (name: string, help: string): TalliedCounter<"peer"> =>
+      new TalliedCounter({ name, help, labelNames, registers });
     const gauge = (name: string, help: string): Gauge<"peer"> =>
       new Gauge({ name, help, labelNames, registers });
     this.#framesSentTotal = counter(
@@ -86,10 +87,10 @@ export class TransportMetrics {
   ofPeer(nodeId: NodeId): PeerMetrics {
     const peer = String(nodeId);
     const labels = { peer };
-    const framesSent = this.#framesSentTotal.labels(labels);
-    const bytesSent = this.#bytesSentTotal.labels(labels);
-    const framesReceived = this.#framesReceivedTotal.labels(labels);
-    const bytesReceived = this.#bytesReceivedTotal.labels(labels);
+    const framesSent = this.#framesSentTotal.tally(labels);
+    const bytesSent = this.#bytesSentTotal.tally(labels);
+    const framesReceived = this.#framesReceivedTotal.tally(labels);
+    const bytesReceived = this.#bytesReceivedTotal.tally(labels);
     const roundTrip = this.#roundTripSeconds.labels(labels);
     const connects = this.#connectsTotal.labels(labels);
     const connected = this.#connected.labels(labels);
@@ -97,15 +98,16 @@ export class TransportMetrics {
     connected.set(0);
     const dropped = this.#droppedTotal.labels(labels);
     const queue = this.#queueMessages.labels(labels);
+    let queuedMessages: number | null = null;
     const snapshotBytes = this.#snapshotBytesTotal.labels(labels);
     return {
       framesSent: (bytes) => {
-        framesSent.inc();
-        bytesSent.inc(bytes);
+        framesSent();
+        bytesSent(bytes);
       },
       framesReceived: (bytes) => {
-        framesReceived.inc();
-        bytesReceived.inc(bytes);
+        framesReceived();
+        bytesReceived(bytes);
       },
       roundTrip: (seconds) => roundTrip.observe(seconds),
       connected: () => {
@@ -114,7 +116,12 @@ export class TransportMetrics {
       },
       disconnected: () => connected.set(0),
       dropped: (count) => dropped.inc(count),
-      queued: (messages) => queue.set(messages),
+      queued: (messages) => {
+        if (messages !== queuedMessages) {
+          queuedMessages = messages;
+          queue.set(messages);
+        }
+      },
       snapshotSent: (outcome) => this.#snapshotsTotal.inc({ peer, outcome }),
       snapshotBytes: (bytes) => snapshotBytes.inc(bytes),
     };
@@ -123,11 +130,15 @@ export class TransportMetrics {
   /** Removes the metrics of a peer that has left. */
   forget(nodeId: NodeId): void {
     const labels = { peer: String(nodeId) };
-    for (const metric of [
+    for (const counter of [
       this.#framesSentTotal,
       this.#bytesSentTotal,
       this.#framesReceivedTotal,
       this.#bytesReceivedTotal,
+    ]) {
+      counter.forget(labels);
+    }
+    for (const metric of [
       this.#roundTripSeconds,
       this.#connectsTotal,
       this.#connected,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { Counter, type LabelValues } from "prom-client";
 
 interface Tally<Label extends string> {
@@ -11,17 +12,17 @@ interface Tally<Label extends string> {
  * here, and passed on when the metrics are read.
  */
 export class TalliedCounter<Label extends string> extends Counter<Label> {
-  readonly #tallies: Tally<Label>[] = [];
+  #tallies: Tally<Label>[] = [];
 
   /**
    * Returns a function that increments the counter with these labels. Call this once and keep the
    * function, instead of calling it for each request.
    */
-  tally(labels: LabelValues<Label>): () => void {
+  tally(labels: LabelValues<Label>): (amount?: number) => void {
     const tally = { labels, count: 0 };
     this.#tallies.push(tally);
-    return () => {
-      tally.count += 1;
+    return (amount = 1) => {
+      tally.count += amount;
     };
   }
 
@@ -40,6 +41,12 @@ export class TalliedCounter<Label extends string> extends Counter<Label> {
       }
       count();
     };
+  }
+
+  /** Removes the series with these labels. Its functions from `tally` no longer count. */
+  forget(labels: LabelValues<Label>): void {
+    this.#tallies = this.#tallies.filter((tally) => !isDeepStrictEqual(tally.labels, labels));
+    this.remove(labels);
   }
 
   override async get(): ReturnType<Counter<Label>["get"]> {

@@ -108,8 +108,9 @@ export class ClientStream {
       return;
     }
     this.#queue.push({ pieces: [...pieces], written, leftBytes: totalBytes(pieces) });
-    this.#pump();
     // No other stream shares this connection, so waiting to batch frames would gain nothing.
+    this.#output.expectFlush();
+    this.#pump();
     this.#output.flush();
   }
 

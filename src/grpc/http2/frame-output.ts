@@ -83,6 +83,11 @@ export class FrameOutput {
     }
   }
 
+  /** Announces that the caller is about to call `flush`, so that none has to be scheduled. */
+  expectFlush(): void {
+    this.#isScheduled = true;
+  }
+
   /** Writes the nine-byte header of a frame (RFC 9113 section 4.1). */
   beginFrame(head: FrameHead): void {
     const slab = this.#slabFor(FRAME_HEAD_BYTES);
@@ -178,9 +183,11 @@ export class FrameOutput {
       this.#slab = null;
     }
     const chunks = this.#chunks;
-    [this.#slabsWriting, this.#slabsUsed] = [this.#slabsUsed, this.#slabsWriting];
-    [this.#callbacksWriting, this.#callbacks] = [this.#callbacks, this.#callbacksWriting];
-    const [first] = chunks;
+    this.#slabsWriting = this.#slabsUsed;
+    this.#slabsUsed = [];
+    this.#callbacksWriting = this.#callbacks;
+    this.#callbacks = [];
+    const first = chunks[0];
     if (first === undefined) {
       this.#settleWrite();
       return;
