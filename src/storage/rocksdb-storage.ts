@@ -5,6 +5,7 @@ import { type CrashPointHook, NO_CRASH_POINTS } from "../utils/crash-point.ts";
 import { FORMAT_VERSION_FIRST, FORMAT_VERSION_VALUE_FILES } from "../model/format-versions.ts";
 import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../model/key-value.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
+import { andThen, type Pending } from "../utils/pending.ts";
 import type { BatchWriter } from "./writer/batch-writer.ts";
 import type { StorageCrashPoint } from "./crash-points.ts";
 import type { EntryWindow } from "./log/entry-window.ts";
@@ -287,7 +288,8 @@ export class RocksDbStorage implements Storage {
 
   async writeBatch(operations: PersistOperations): Promise<void> {
     this.#checkOpen();
-    await this.#latch.exclusive("writeBatch", async () => {
+    this.#latch.enter("writeBatch");
+    try {
       const { snapshot, entries } = operations;
       const before = this.#state;
       const next = statePersisted(before, operations);
@@ -337,12 +339,15 @@ export class RocksDbStorage implements Storage {
         this.#flushInBackground();
         await this.#values.installed(next.log);
       }
-    });
+    } finally {
+      this.#latch.leave();
+    }
   }
 
   async apply(operations: ApplyOperations): Promise<void> {
     this.#checkOpen();
-    await this.#latch.exclusive("apply", async () => {
+    this.#latch.enter("apply");
+    try {
       const next = stateApplied(this.#state, operations);
       const { generation } = next.log;
       const writes = [
@@ -361,7 +366,9 @@ export class RocksDbStorage implements Storage {
         this.#hasDeleted = true;
         this.#values.collectSoon();
       }
-    });
+    } finally {
+      this.#latch.leave();
+    }
   }
 
   async stage(options: { readonly formatVersion?: number } = {}): Promise<StagedState> {
@@ -391,7 +398,7 @@ export class RocksDbStorage implements Storage {
         }
         await this.#latch.run(async () => {
           const { operations, bytes, written } = values.append(writes);
-          await allWritten([this.#write(operations, { sync: false }), written]);
+          await allWritten(() => this.#write(operations, { sync: false }), written);
           this.#spaceWatch.wrote(bytes, 1);
         });
       },
@@ -602,7 +609,7 @@ export class RocksDbStorage implements Storage {
     { sync, appended }: { readonly sync: boolean; readonly appended: AppendedValues },
   ): Promise<void> {
     await this.#latch.run(() =>
-      allWritten([this.#measured("persist", operations, { sync }), appended.durable]),
+      allWritten(() => this.#measured("persist", operations, { sync }), appended.durable),
     );
     this.#spaceWatch.wrote(appended.bytes, 1);
   }
@@ -625,43 +632,49 @@ export class RocksDbStorage implements Storage {
     }
   }
 
-  async #measured(
+  #measured(
     kind: "persist" | "apply",
     operations: readonly WriteOperation[],
     options: { readonly sync: boolean },
-  ): Promise<void> {
+  ): Pending {
+    const metrics = this.#metrics;
+    if (metrics === null) {
+      return this.#write(operations, options);
+    }
     const startedAtMs = performance.now();
-    await this.#write(operations, options);
-    this.#metrics?.observeWrite({
-      kind,
-      synced: options.sync,
-      bytes: bytesOf(operations),
-      seconds: (performance.now() - startedAtMs) / 1000,
+    return andThen(this.#write(operations, options), () => {
+      metrics.observeWrite({
+        kind,
+        synced: options.sync,
+        bytes: bytesOf(operations),
+        seconds: (performance.now() - startedAtMs) / 1000,
+      });
+      return null;
     });
   }
 
-  async #write(
-    operations: readonly WriteOperation[],
-    options: { readonly sync: boolean },
-  ): Promise<void> {
+  #write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending {
     if (operations.length === 0 && !options.sync) {
-      return;
+      return null;
     }
-    await this.#latch.run(() => this.#writer.write(operations, options));
-    this.#spaceWatch.wrote(bytesOf(operations));
-    for (const column of this.#heldLogs.wrote(operations)) {
-      await this.#flush(column);
-    }
+    const writing = this.#latch.run(() => this.#writer.write(operations, options));
+    return andThen(writing, () => {
+      this.#spaceWatch.wrote(bytesOf(operations));
+      const due = this.#heldLogs.wrote(operations);
+      return due.length === 0 ? null : this.#flush(due);
+    });
   }
 
   /**
-   * Makes RocksDB flush a column family's memtables soon, and delete the write-ahead log that was
-   * kept for them.
+   * Makes RocksDB flush the memtables of these column families soon, and delete the write-ahead log
+   * that was kept for them.
    */
-  async #flush(column: ColumnName): Promise<void> {
-    for (const batch of this.#heldLogs.flushBatches(column)) {
-      await this.#latch.run(() => this.#writer.write(batch, { sync: false }));
-      this.#spaceWatch.wrote(bytesOf(batch), 1);
+  async #flush(columns: readonly ColumnName[]): Promise<void> {
+    for (const column of columns) {
+      for (const batch of this.#heldLogs.flushBatches(column)) {
+        await this.#latch.run(() => this.#writer.write(batch, { sync: false }));
+        this.#spaceWatch.wrote(bytesOf(batch), 1);
+      }
     }
   }
 
@@ -671,9 +684,7 @@ export class RocksDbStorage implements Storage {
    * family, so that one is flushed last.
    */
   async #flushAll(): Promise<void> {
-    for (const column of COLUMN_NAMES.toReversed()) {
-      await this.#flush(column);
-    }
+    await this.#flush(COLUMN_NAMES.toReversed());
   }
 
   async #deleteRanges(ranges: readonly KeyRange[]): Promise<void> {

@@ -1,5 +1,6 @@
 import { assert } from "../utils/assert.ts";
 import { NumberMap } from "../utils/number-map.ts";
+import type { Pending } from "../utils/pending.ts";
 import { StorageError } from "./types.ts";
 
 /**
@@ -28,6 +29,16 @@ export class WriteLatch {
    * @throws StorageError if any earlier write has failed. It is the error of the first such write.
    */
   async exclusive<T>(name: string, work: () => Promise<T>): Promise<T> {
+    this.enter(name);
+    try {
+      return await work();
+    } finally {
+      this.leave();
+    }
+  }
+
+  /** Like `exclusive`, for the writes of every request. The caller must call `leave` afterwards. */
+  enter(name: string): void {
     assert(
       this.#inFlight === null,
       "one write at a time: {} was called while {} is in flight",
@@ -36,11 +47,10 @@ export class WriteLatch {
     );
     this.check();
     this.#inFlight = name;
-    try {
-      return await work();
-    } finally {
-      this.#inFlight = null;
-    }
+  }
+
+  leave(): void {
+    this.#inFlight = null;
   }
 
   /**
@@ -48,20 +58,37 @@ export class WriteLatch {
    * all later writes. Only writes of the rows of a snapshot that is not installed yet may run
    * concurrently with the store's single writer (the method `exclusive`).
    */
-  async run<T>(write: () => Promise<T>): Promise<T> {
+  run<Result extends Pending>(write: () => Result): Result {
     this.check();
-    const running = write();
+    let running: Result;
+    try {
+      running = write();
+    } catch (error) {
+      this.#remember(error);
+      throw error;
+    }
+    if (running !== null) {
+      this.#follow(running);
+    }
+    return running;
+  }
+
+  /** These callbacks are registered first, so they run before the writer learns the outcome. */
+  #follow(running: Promise<unknown>): void {
     const key = this.#running.nextKey();
     this.#running.set(key, running);
-    try {
-      return await running;
-    } catch (error) {
-      if (error instanceof StorageError) {
-        this.#failure ??= error;
-      }
-      throw error;
-    } finally {
-      this.#running.delete(key);
+    running.then(
+      () => this.#running.delete(key),
+      (error: unknown) => {
+        this.#running.delete(key);
+        this.#remember(error);
+      },
+    );
+  }
+
+  #remember(error: unknown): void {
+    if (error instanceof StorageError) {
+      this.#failure ??= error;
     }
   }
 

@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { checkSafeInteger, type Entry, type EntryType, type LogIndex } from "../../raft/types.ts";
 import { crc32c } from "../../utils/crc32c.ts";
 import { readUint32, readUint64, writeUint32, writeUint64 } from "../../utils/bytes.ts";
@@ -58,7 +59,7 @@ export function encodeRun(entries: readonly Entry[], files: Pick<ValueFiles, "fi
   for (const [at, entry] of entries.entries()) {
     byteLength += recordBytes(entry, places[at] ?? null);
   }
-  const bytes = new Uint8Array(byteLength);
+  const bytes = Buffer.allocUnsafe(byteLength);
   let at = 0;
   for (const [number, entry] of entries.entries()) {
     at = writeEntry(bytes, at, { entry, place: places[number] ?? null });

@@ -1,5 +1,6 @@
 import type { Entry, LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
+import type { Pending } from "../../utils/pending.ts";
 import { LARGE_VALUE_BYTES } from "../../model/key-value.ts";
 import { raftKey } from "../key-layout.ts";
 import { OpenReaders } from "../readers/open-readers.ts";
@@ -329,10 +330,12 @@ export function readValuesSynced(db: RocksDb): LogPlace | null {
 }
 
 /**
- * Waits for all writes to finish, even if one fails, and then rejects with the first error, if any.
+ * Begins `write` beside the write of large values that is already running. Waits for both to
+ * finish, even if one fails, and then rejects with the first error, if any.
  */
-export async function allWritten(writes: readonly Promise<void>[]): Promise<void> {
-  for (const result of await Promise.allSettled(writes)) {
+export async function allWritten(write: () => Pending, values: Promise<void>): Promise<void> {
+  const writing = new Promise((resolve) => resolve(write()));
+  for (const result of await Promise.allSettled([writing, values])) {
     if (result.status === "rejected") {
       throw result.reason;
     }

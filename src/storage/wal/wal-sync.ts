@@ -47,10 +47,10 @@ export class WalSync {
    * holds. It must be called directly after the method `runWrite` has performed the write that is
    * to become durable.
    */
-  async sync(): Promise<void> {
+  sync(): Promise<void> {
     const file = this.#file;
     assert(file !== null, "only a write to a known file is synced");
-    await file.use<void>((done) => fdatasync(file.descriptor, done));
+    return file.use<void>((done) => fdatasync(file.descriptor, done));
   }
 
   /**

@@ -1,9 +1,10 @@
+import type { Pending } from "../../utils/pending.ts";
 import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 
 /** Writes batches to the database, in the order of the calls. */
 export interface BatchWriter {
-  /** Writes one atomic batch; with `sync` it is durable when this resolves. @throws StorageError */
-  write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Promise<void>;
+  /** Writes one atomic batch; with `sync` it is durable once it has finished. @throws StorageError */
+  write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending;
   /** Deletes all keys of a range, without a sync. @throws StorageError */
   deleteRange(range: KeyRange): Promise<void>;
   /** Closes files that RocksDB may have deleted: these use space as long as they are open. */
@@ -20,11 +21,9 @@ export class ThreadBatchWriter implements BatchWriter {
     this.#db = dependencies.db;
   }
 
-  async write(
-    operations: readonly WriteOperation[],
-    options: { readonly sync: boolean },
-  ): Promise<void> {
+  write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending {
     this.#db.write(operations, options);
+    return null;
   }
 
   async deleteRange(range: KeyRange): Promise<void> {

@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
 import { assert } from "../../utils/assert.ts";
+import type { Pending } from "../../utils/pending.ts";
 import { encodeBatch } from "./batch-codec.ts";
 import type { BatchWriter } from "./batch-writer.ts";
 import type { WriterRequest, WriterResponse, WriterThreadData } from "./batch-writer-protocol.ts";
@@ -80,23 +81,21 @@ export class WorkerBatchWriter implements BatchWriter {
     return writer;
   }
 
-  async write(
-    operations: readonly WriteOperation[],
-    options: { readonly sync: boolean },
-  ): Promise<void> {
+  write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending {
     const { sync } = options;
     if (this.#pending.length === 0 && isSmall(operations)) {
       this.#checkAlive();
       if (!sync) {
         this.#db.write(operations, options);
-        return;
+        return null;
       }
-      if (this.#wal.isKnown && (await this.#writeAndSync(operations))) {
-        return;
+      const syncing = this.#wal.isKnown ? this.#writeAndSync(operations) : null;
+      if (syncing !== null) {
+        return syncing;
       }
     }
     const batch = encodeBatch(operations);
-    await this.#request({ kind: "write", batch, sync }, [batch.buffer]);
+    return this.#request({ kind: "write", batch, sync }, [batch.buffer]);
   }
 
   releaseFiles(): void {
@@ -119,21 +118,22 @@ export class WorkerBatchWriter implements BatchWriter {
 
   /**
    * Writes a batch in this thread without a sync, and then calls fdatasync on the write-ahead log
-   * file in the thread pool. Returns false if the batch did not go to the file that is open for
+   * file in the thread pool. Returns null if the batch did not go to the file that is open for
    * syncing, for example because RocksDB has begun a new one. The caller must then write the batch
    * again with RocksDB's own sync option.
    */
-  async #writeAndSync(operations: readonly WriteOperation[]): Promise<boolean> {
+  #writeAndSync(operations: readonly WriteOperation[]): Promise<void> | null {
+    const fail = (error: unknown): never => {
+      throw this.#db.writeError(error);
+    };
     try {
       if (!this.#wal.runWrite(() => this.#db.write(operations, { sync: false }))) {
-        return false;
+        return null;
       }
       const { lastSequence } = this.#db;
-      await this.#wal.sync();
-      this.#db.syncedThrough(lastSequence);
-      return true;
+      return this.#wal.sync().then(() => this.#db.syncedThrough(lastSequence), fail);
     } catch (error) {
-      throw this.#db.writeError(error);
+      return fail(error);
     }
   }
 

@@ -47,14 +47,14 @@ describe("a run of entries", () => {
         fc.nat({ max: Number.MAX_SAFE_INTEGER - 10 }),
         (fields, first) => {
           const entries: Entry[] = fields.map((field, at) => ({ ...field, index: first + at }));
-          expect(decodeRun(encodeRun(entries, whole), first)).toEqual(entries);
+          expect(decodeRun(new Uint8Array(encodeRun(entries, whole)), first)).toEqual(entries);
         },
       ),
     );
   });
 
   it("tells of every single flipped bit which entry is damaged", () => {
-    const run = encodeRun(entriesOf(5, 6, 1), whole);
+    const run = new Uint8Array(encodeRun(entriesOf(5, 6, 1), whole));
     const half = run.byteLength / 2;
 
     for (let bit = 0; bit < run.byteLength * 8; bit += 1) {
@@ -69,7 +69,7 @@ describe("a run of entries", () => {
   });
 
   it("tells of a run that was cut short, and of an entry in another's place", () => {
-    const run = encodeRun(entriesOf(5, 6, 1), whole);
+    const run = new Uint8Array(encodeRun(entriesOf(5, 6, 1), whole));
 
     expect(detailOf(run.subarray(0, run.byteLength - 1), 5)).toMatchObject({ index: 6 });
     expect(detailOf(run.subarray(0, 0), 5)).toMatchObject({ code: "CORRUPTION", index: 5 });
@@ -77,7 +77,7 @@ describe("a run of entries", () => {
   });
 
   it("says of a newer version that it is newer, not damaged", () => {
-    const run = encodeRun([entry(5, 1)], whole);
+    const run = new Uint8Array(encodeRun([entry(5, 1)], whole));
     run[4] = ENTRY_VERSION + 1;
     const end = run.byteLength - 4;
     new DataView(run.buffer).setUint32(end, crc32c(run, { end }));
