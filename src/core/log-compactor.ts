@@ -114,6 +114,13 @@ function findNext(
   return known >= firstIndex ? known : next;
 }
 
+/**
+ * Between two ticks, the compactor looks for work only after this many entries have been applied,
+ * or the log has grown by this many bytes. Looking costs more than the rest of a small turn.
+ */
+const LOOK_AFTER_ENTRIES = 16;
+const LOOK_AFTER_BYTES: number = 32 * 1024;
+
 export interface LogCompactorDependencies {
   readonly storage: Storage;
   readonly stateMachine: Pick<StateMachine, "appliedIndex">;
@@ -134,10 +141,20 @@ export interface LogCompactorDependencies {
 export class LogCompactor {
   readonly #options: LogRetention;
   readonly #dependencies: LogCompactorDependencies;
+  #lookAtIndex: LogIndex = 0;
+  #lookAtBytes = 0;
 
   constructor(options: LogRetention, dependencies: LogCompactorDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
+  }
+
+  /** True if so much has been written that `compactIfDue` should not wait for the next tick. */
+  get hasNewWork(): boolean {
+    const { storage } = this.#dependencies;
+    return (
+      storage.appliedIndex() >= this.#lookAtIndex || storage.logSizes().bytes >= this.#lookAtBytes
+    );
   }
 
   /**
@@ -161,6 +178,8 @@ export class LogCompactor {
     if (index !== null) {
       await this.#compact(index);
     }
+    this.#lookAtIndex = storage.appliedIndex() + LOOK_AFTER_ENTRIES;
+    this.#lookAtBytes = storage.logSizes().bytes + LOOK_AFTER_BYTES;
     // Ask the storage to reclaim disk space when any member of the cluster is short of space, even
     // if this one is not. Members with volumes of the same size have about as little left, and
     // would run short next.

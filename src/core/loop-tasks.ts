@@ -18,6 +18,10 @@ export class LoopTasks {
   #waiting: Task[] = [];
   #stopped: RaftError | null = null;
 
+  get isAnyWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   /**
    * Queues a task for the run loop, and resolves with its result. The task must be short. Any error
    * that is not a RaftError is fatal to the node.

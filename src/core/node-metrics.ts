@@ -1,4 +1,5 @@
-import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "prom-client";
+import { BatchedHistogram } from "../utils/batched-histogram.ts";
 import { BusyTime } from "../utils/busy-time.ts";
 import { TalliedCounter } from "../utils/tallied-counter.ts";
 
@@ -23,8 +24,8 @@ export class NodeMetrics {
   /** Counts sent protocol messages. The label `type` is the type of the message. */
   readonly messagesSentTotal: TalliedCounter<"type">;
   readonly messagesReceivedTotal: TalliedCounter<"type">;
-  readonly persistDurationSeconds: Histogram;
-  readonly applyDurationSeconds: Histogram;
+  readonly persistDurationSeconds: BatchedHistogram;
+  readonly applyDurationSeconds: BatchedHistogram;
   /** The time for which the run loop has waited for writes to the storage. */
   readonly diskTime: BusyTime = new BusyTime();
   /** Raft messages from peers that were dropped because the run loop's input queue was full. */
@@ -83,13 +84,13 @@ export class NodeMetrics {
       labelNames: ["type"],
       registers,
     });
-    this.persistDurationSeconds = new Histogram({
+    this.persistDurationSeconds = new BatchedHistogram({
       name: "raft_persist_duration_seconds",
       help: "Time to write one batch of entries and Raft state, its sync included",
       buckets: DURATION_BUCKETS_SECONDS,
       registers,
     });
-    this.applyDurationSeconds = new Histogram({
+    this.applyDurationSeconds = new BatchedHistogram({
       name: "raft_apply_duration_seconds",
       help: "Time to apply one batch of committed entries, its write included",
       buckets: DURATION_BUCKETS_SECONDS,

@@ -9,11 +9,12 @@ import {
   type Term,
 } from "../raft/index.ts";
 import type { Command, CommandResult, StateMachine } from "../state-machine/types.ts";
-import type { MemberBook, StagedSnapshot, Storage } from "../storage/types.ts";
+import type { MemberBook, PersistOperations, StagedSnapshot, Storage } from "../storage/types.ts";
 import type { Transport } from "../transport/types.ts";
 import { assert, assertNever } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
+import { andThen, type Pending } from "../utils/pending.ts";
 import type { KeyValueWrite } from "../model/key-value.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
@@ -23,7 +24,8 @@ import { updateMemberBook } from "./members/member-book.ts";
 import type { OutgoingSnapshots } from "./snapshots/outgoing-snapshots.ts";
 import type { PeerDirectory } from "./members/peer-directory.ts";
 import type { AppliedEntry } from "./requests/proposals.ts";
-import { isPersistEmpty, type RaftOutput } from "./raft-output.ts";
+import { isPersistEmpty, type OutboundMessage, type RaftOutput } from "./raft-output.ts";
+import { LateCommits } from "./leadership/late-commits.ts";
 import { SpareHeartbeats } from "./leadership/spare-heartbeats.ts";
 import type { StateMarks } from "./state-marks.ts";
 
@@ -64,6 +66,7 @@ export interface OutputProcessorDependencies {
  */
 interface ApplySlice {
   readonly entries: readonly Entry[];
+  /** The commands that the state machine was given. It may have stopped before the last one. */
   readonly commands: readonly Command[];
   /**
    * The state machine's result for each command of this batch of committed entries, in log order.
@@ -94,7 +97,10 @@ export class OutputProcessor {
    */
   readonly #machineSkipThrough: LogIndex;
   readonly #spare: SpareHeartbeats;
+  readonly #lateCommits: LateCommits;
   readonly #countSent: (type: Message["type"]) => void;
+  readonly #observePersist: (seconds: number) => void;
+  readonly #observeApply: (seconds: number) => void;
   /** The term of the last HardState that is on disk. */
   #durableTerm: Term;
 
@@ -103,10 +109,11 @@ export class OutputProcessor {
     this.#durableTerm = dependencies.storage.initialState().hardState.term;
     this.#machineSkipThrough = dependencies.stateMachine.appliedIndex();
     this.#countSent = dependencies.metrics.messagesSentTotal.tallyBy("type");
-    this.#spare = new SpareHeartbeats({
-      clock: dependencies.clock,
-      send: (message) => this.#sendNow(message),
-    });
+    this.#observePersist = dependencies.metrics.persistDurationSeconds.observer();
+    this.#observeApply = dependencies.metrics.applyDurationSeconds.observer();
+    const send = (message: Message): void => this.#sendNow(message);
+    this.#spare = new SpareHeartbeats({ clock: dependencies.clock, send });
+    this.#lateCommits = new LateCommits({ clock: dependencies.clock, send });
   }
 
   /**
@@ -116,12 +123,13 @@ export class OutputProcessor {
    *
    * @throws StorageError | InvariantError | RaftError STATE_MACHINE, all of them fatal.
    */
-  async process(output: RaftOutput): Promise<void> {
+  process(output: RaftOutput): Pending {
     this.sendImmediateMessages(output);
     const staged = output.snapshot === null ? null : this.applySnapshot(output.snapshot);
-    await this.persist(output, staged);
-    this.sendPersistedMessages(output);
-    await this.applyCommittedEntries(output.committedEntries);
+    return andThen(this.persist(output, staged), () => {
+      this.sendPersistedMessages(output);
+      return this.applyCommittedEntries(output.committedEntries);
+    });
   }
 
   /**
@@ -129,8 +137,7 @@ export class OutputProcessor {
    * The transport has a queue for each peer and never waits, so a dead peer delays nobody.
    */
   sendImmediateMessages(output: RaftOutput): void {
-    const immediate = output.outboundMessages.filter((message) => !message.requirePersistence);
-    if (immediate.length === 0) {
+    if (!output.outboundMessages.some(isImmediate)) {
       return;
     }
     assert(
@@ -141,15 +148,7 @@ export class OutputProcessor {
       this.#durableTerm,
     );
     this.#dependencies.crashPoint("node-before-send-immediate");
-    for (const { message } of immediate) {
-      this.#send(message);
-    }
-    if (output.persistOps.entries.length > 0) {
-      // The leader is about to write new entries to its own disk. Flush the append messages first,
-      // so that the peers write the entries at the same time. Waking the disk writer thread can
-      // take the CPU away from this thread for longer than a message needs to reach the peers.
-      this.#dependencies.transport.flush?.();
-    }
+    this.#sendAll(output, isImmediate);
   }
 
   /**
@@ -172,20 +171,23 @@ export class OutputProcessor {
    * applied one anyway. That saves a write, and the stored commit index is never behind the applied
    * one.
    */
-  async persist(output: RaftOutput, staged: StagedSnapshot | null): Promise<void> {
+  persist(output: RaftOutput, staged: StagedSnapshot | null): Pending {
+    const { persistOps } = output;
+    const operations = staged === null ? persistOps : { ...persistOps, snapshot: staged };
+    return isPersistEmpty(operations) || isCoveredByApply(output) ? null : this.#write(operations);
+  }
+
+  async #write(operations: PersistOperations): Promise<void> {
     const { storage, stateMachine, peers, listener, metrics, clock, crashPoint } =
       this.#dependencies;
-    const operations = { ...output.persistOps, snapshot: staged };
-    if (isPersistEmpty(operations) || isCoveredByApply(output)) {
-      return;
-    }
+    const { snapshot: staged } = operations;
     crashPoint("node-before-persist");
     const startMs = clock.now();
     metrics.diskTime.begin(startMs);
     await storage.writeBatch(operations);
     const endMs = clock.now();
     metrics.diskTime.end(endMs);
-    metrics.persistDurationSeconds.observe((endMs - startMs) / 1000);
+    this.#observePersist((endMs - startMs) / 1000);
     crashPoint("node-after-persist");
     if (operations.mustSync) {
       this.#durableTerm = operations.hardState?.term ?? this.#durableTerm;
@@ -203,14 +205,11 @@ export class OutputProcessor {
    * output's entries and HardState were durable.
    */
   sendPersistedMessages(output: RaftOutput): void {
-    const persisted = output.outboundMessages.filter((message) => message.requirePersistence);
-    if (persisted.length === 0) {
+    if (!output.outboundMessages.some(isPersisted)) {
       return;
     }
     this.#dependencies.crashPoint("node-before-send-persisted");
-    for (const { message } of persisted) {
-      this.#send(message);
-    }
+    this.#sendAll(output, isPersisted);
   }
 
   /**
@@ -220,24 +219,18 @@ export class OutputProcessor {
    * would do so again at each start. After a crash between two batches, the applied index is that
    * of the first batch.
    */
-  async applyCommittedEntries(entries: readonly Entry[]): Promise<void> {
-    const { marks } = this.#dependencies;
-    for (let rest = entries; rest[0] !== undefined; ) {
-      const count = Math.min(rest.length, (marks?.next ?? Infinity) - rest[0].index + 1);
-      const lastIndex = rest[0].index + count - 1;
-      await this.#applyEntries(count === rest.length ? rest : rest.slice(0, count));
-      marks?.applied(lastIndex);
-      rest = rest.slice(count);
-    }
+  applyCommittedEntries(entries: readonly Entry[]): Pending {
+    return entries.length === 0 ? null : this.#applyEntries(entries);
   }
 
-  async #applyEntries(entries: readonly Entry[]): Promise<void> {
-    const { clock } = this.#dependencies;
-    let rest = entries;
-    let commands: readonly Command[] = entries.filter(
-      (entry) => isCommand(entry) && entry.index > this.#machineSkipThrough,
-    );
-    while (rest.length > 0) {
+  async #applyEntries(committed: readonly Entry[]): Promise<void> {
+    const { clock, marks } = this.#dependencies;
+    for (let rest = committed; rest[0] !== undefined; ) {
+      const firstIndex = rest[0].index;
+      const offered = firstOf(rest, (marks?.next ?? Infinity) - firstIndex + 1);
+      const commands = offered.filter(
+        (entry) => isCommand(entry) && entry.index > this.#machineSkipThrough,
+      );
       const startMs = clock.now();
       const stateWrites: KeyValueWrite[] = [];
       const results = await this.#applyCommands(commands, stateWrites);
@@ -245,17 +238,10 @@ export class OutputProcessor {
       // The state machine may have stopped before the last command; `next` is the first command
       // that it has not applied. Write all entries before `next` in this batch, so that those that
       // are not commands (such as configuration changes) need no batch of their own.
-      const length =
-        next === undefined ? rest.length : rest.findIndex(({ index }) => index === next.index);
-      await this.#writeSlice({
-        entries: rest.slice(0, length),
-        commands: commands.slice(0, results.length),
-        results,
-        stateWrites,
-        startMs,
-      });
-      rest = rest.slice(length);
-      commands = commands.slice(results.length);
+      const entries = next === undefined ? offered : firstOf(offered, next.index - firstIndex);
+      await this.#writeSlice({ entries, commands, results, stateWrites, startMs });
+      marks?.applied(firstIndex + entries.length - 1);
+      rest = rest.slice(entries.length);
     }
   }
 
@@ -309,7 +295,7 @@ export class OutputProcessor {
     });
     const endMs = clock.now();
     metrics.diskTime.end(endMs);
-    metrics.applyDurationSeconds.observe((endMs - slice.startMs) / 1000);
+    this.#observeApply((endMs - slice.startMs) / 1000);
     crashPoint("node-after-apply");
     stateMachine.applied(last.index);
     if (configuration !== null) {
@@ -365,6 +351,7 @@ export class OutputProcessor {
     change: ConfChangeRequest,
     before: MemberBook,
   ): AppliedConfiguration {
+    this.#lateCommits.reset();
     const confState = this.#dependencies.configuration.applyConfChange(change);
     return {
       confState,
@@ -414,10 +401,19 @@ export class OutputProcessor {
     return results;
   }
 
-  #send(message: Message): void {
-    if (!this.#spare.holdBack(message)) {
-      this.#sendNow(message);
+  #sendAll(output: RaftOutput, isDue: (message: OutboundMessage) => boolean): void {
+    for (const outbound of output.outboundMessages) {
+      const { message } = outbound;
+      if (
+        isDue(outbound) &&
+        !this.#lateCommits.holdBack(message) &&
+        !this.#spare.holdBack(message)
+      ) {
+        this.#sendNow(message);
+      }
     }
+    // The messages leave now, so that the peers work on them while this node writes or applies.
+    this.#dependencies.transport.flush?.();
   }
 
   #sendNow(message: Message): void {
@@ -448,6 +444,19 @@ function isCoveredByApply({ persistOps, snapshot, committedEntries }: RaftOutput
     lastApplied > 0 &&
     Math.max(hardState?.commit ?? 0, commitIndex ?? 0) <= lastApplied
   );
+}
+
+function isImmediate({ requirePersistence }: OutboundMessage): boolean {
+  return !requirePersistence;
+}
+
+function isPersisted({ requirePersistence }: OutboundMessage): boolean {
+  return requirePersistence;
+}
+
+/** Returns the first `count` items, without a copy if those are all of them. */
+function firstOf<Item>(items: readonly Item[], count: number): readonly Item[] {
+  return count >= items.length ? items : items.slice(0, count);
 }
 
 function isCommand(entry: Entry): boolean {

@@ -219,15 +219,14 @@ export class RaftCore {
     this.#softState = ready.softState ?? this.#softState;
     this.#hardState = ready.hardState ?? this.#hardState;
     this.#commit = this.#hardState.commit;
+    const immediate = ready.messages.map((message) => this.#outbound(message, false));
+    const persisted = ready.persistedMessages.map((message) => this.#outbound(message, true));
     return {
       kind: "ready",
       number: ready.number,
       role: this.#softState.role,
       term: this.#hardState.term,
-      outboundMessages: [
-        ...ready.messages.map((message) => this.#outbound(message, false)),
-        ...ready.persistedMessages.map((message) => this.#outbound(message, true)),
-      ],
+      outboundMessages: persisted.length === 0 ? immediate : [...immediate, ...persisted],
       persistOps: {
         entries: ready.entries,
         hardState: ready.hardState,

@@ -1,4 +1,5 @@
-import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "prom-client";
+import { BatchedHistogram } from "../utils/batched-histogram.ts";
 import type { RpcShape } from "./rpc.ts";
 import { type RpcCode, rpcCodeName } from "./rpc-error.ts";
 
@@ -45,7 +46,7 @@ export interface MessageTraffic {
 
 /** The metrics of calls and connections, over all gRPC ports of a process. */
 export class CallMetrics {
-  readonly #seconds: Histogram<"grpc_service" | "grpc_method">;
+  readonly #seconds: BatchedHistogram<"grpc_service" | "grpc_method">;
   readonly #methods = new Map<string, MethodCalls>();
   readonly #traffic = new Map<string, MessageTraffic>();
   /** For each server, a function that counts the calls that have no response yet. */
@@ -70,7 +71,7 @@ export class CallMetrics {
         }
       },
     });
-    this.#seconds = new Histogram({
+    this.#seconds = new BatchedHistogram({
       name: "grpc_server_handling_seconds",
       help: "Time from a request's arrival to its answer, unary calls only",
       labelNames: ["grpc_service", "grpc_method"],
@@ -125,8 +126,7 @@ export class CallMetrics {
     let calls = this.#methods.get(key);
     if (calls === undefined) {
       const labels = { grpc_service: name.service, grpc_method: name.method };
-      const seconds = this.#seconds.labels(labels);
-      calls = new MethodCalls(name, (value) => seconds.observe(value));
+      calls = new MethodCalls(name, this.#seconds.observer(labels));
       this.#methods.set(key, calls);
     }
     return calls;

@@ -286,7 +286,7 @@ export class CallServer {
     };
     if (isUnary) {
       const { listener } = route;
-      new UnaryCall(options, { ...shared, listener }).limitBy(clientDeadlineMs);
+      new UnaryCall(options, shared, listener).limitBy(clientDeadlineMs);
     } else {
       const call = new StreamCall(options, { ...shared, messagePacer: this.#messagePacer });
       call.limitBy(clientDeadlineMs);

@@ -16,13 +16,9 @@ export interface UnaryListener {
   failed(call: UnaryCall, error: unknown): void;
 }
 
-export interface UnaryCallDependencies extends Http2CallDependencies {
-  readonly listener: UnaryListener;
-}
-
 /** A call with one request. */
 export class UnaryCall extends Http2Call {
-  readonly #dependencies: UnaryCallDependencies;
+  readonly #listener: UnaryListener;
   /** Reassembles a request that arrives in several pieces. It is null until that is needed. */
   #reader: MessageReader | null = null;
   #request: WireMessage | null = null;
@@ -33,9 +29,13 @@ export class UnaryCall extends Http2Call {
   #isTold = false;
   readonly #taken = new WakeUp();
 
-  constructor(options: Http2CallOptions, dependencies: UnaryCallDependencies) {
+  constructor(
+    options: Http2CallOptions,
+    dependencies: Http2CallDependencies,
+    listener: UnaryListener,
+  ) {
     super(options, dependencies);
-    this.#dependencies = dependencies;
+    this.#listener = listener;
     this.arrive();
   }
 
@@ -154,13 +154,13 @@ export class UnaryCall extends Http2Call {
 
   #tell(request: Uint8Array): void {
     this.traffic.receivedBytes += request.byteLength;
-    this.#dependencies.listener.requested(this, request);
+    this.#listener.requested(this, request);
   }
 
   #refuse(error: unknown): void {
     this.#isTold = true;
     this.#reader = null;
     this.#request = null;
-    this.#dependencies.listener.failed(this, error);
+    this.#listener.failed(this, error);
   }
 }

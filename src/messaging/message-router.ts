@@ -21,12 +21,14 @@ import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
+import { andThen, type Pending } from "../utils/pending.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import type { ApplicationInput } from "./application-input.ts";
 import { ForwardedProposals } from "./forwarded-proposals.ts";
 import { messageBytes } from "./message-size.ts";
 import { type ConfigChangeInput, ProposalRouter } from "./proposal-router.ts";
 import { TickSource } from "./tick-source.ts";
+import { TurnPacer } from "./turn-pacer.ts";
 
 export interface MessageRouterOptions {
   readonly nodeId: NodeId;
@@ -67,12 +69,6 @@ export interface MessageRouterDependencies {
  * loop. No cluster has more peers.
  */
 const DISCOVERIES_MAX = 64;
-
-/**
- * Before each iteration, the run loop yields to the event loop up to this many times, so that more
- * proposals can arrive and share one fsync. It stops earlier if no new proposal has arrived.
- */
-const GATHERINGS_MAX = 8;
 
 /**
  * The run loop, and the only caller that steps the Raft algorithm. Each turn (iteration) steps all
@@ -196,29 +192,41 @@ export class MessageRouter {
    * the Raft algorithm is never stepped again.
    */
   async run(): Promise<void> {
-    const { electionGuard, yieldToIo, processor, snapshots, compactor, loopTasks } =
-      this.#dependencies;
+    const { electionGuard, processor, snapshots, compactor, loopTasks } = this.#dependencies;
     const countTurn = this.#dependencies.metrics.turnsTotal.tally({});
+    const pacer = new TurnPacer(this.#dependencies);
     await processor.replay();
     electionGuard.start();
     this.#ticks.start();
     try {
       while (!this.#isStopping) {
         this.#turnSinceMs = this.#dependencies.clock.now();
+        this.#wakeUp.clear();
         countTurn();
+        const isTick = this.#ticks.isDue;
         this.routeWaiting();
-        await this.processRaftOutput();
+        const processing = this.processRaftOutput();
+        if (processing !== null) {
+          await processing;
+        }
         snapshots.settle();
-        await compactor.compactIfDue();
-        await loopTasks.run();
+        if (isTick || compactor.hasNewWork) {
+          await compactor.compactIfDue();
+        }
+        if (loopTasks.isAnyWaiting) {
+          await loopTasks.run();
+        }
         this.#observeTransfers();
         if (this.#hasWork()) {
           this.#wakeUp.ring();
         }
         this.#turnSinceMs = null;
+        const hasSlept = !this.#wakeUp.isRung;
         await this.#wakeUp.wait();
-        await yieldToIo();
-        await this.#gatherProposals();
+        const pause = pacer.beforeTurn(hasSlept);
+        if (pause !== null) {
+          await pause;
+        }
       }
     } finally {
       this.#ticks.stop();
@@ -258,11 +266,8 @@ export class MessageRouter {
       this.#countReceived(snapshot.type);
       core.receiveRaftMessage(snapshot);
     }
-    transfers.startWaiting((request) => this.#proposalRouter.startTransfer(request));
-    const configChanges = this.#configChanges;
-    this.#configChanges = [];
-    for (const input of configChanges) {
-      this.#proposalRouter.routeConfigChange(input);
+    if (transfers.isAnyPending || this.#configChanges.length > 0) {
+      this.#routeAdminRequests();
     }
     this.#proposalRouter.routeProposals();
     this.#routeReads();
@@ -294,6 +299,14 @@ export class MessageRouter {
     }
   }
 
+  #routeAdminRequests(): void {
+    const { transfers } = this.#dependencies;
+    transfers.startWaiting((request) => this.#proposalRouter.startTransfer(request));
+    for (const input of this.#configChanges.splice(0)) {
+      this.#proposalRouter.routeConfigChange(input);
+    }
+  }
+
   #routeReports(): void {
     const { core, peers } = this.#dependencies;
     for (const peer of this.#discoveries.values()) {
@@ -314,17 +327,22 @@ export class MessageRouter {
    * Processes the Raft algorithm's next Ready, if any, and the LightReady that follows it (as in
    * raft-rs): sends the messages, persists the entries and applies those that are committed.
    */
-  async processRaftOutput(): Promise<void> {
-    const { core, processor, reads, storage, crashPoint } = this.#dependencies;
+  processRaftOutput(): Pending {
+    const { core, processor, crashPoint } = this.#dependencies;
     const output = core.processReady();
     if (output === null) {
-      return;
+      return null;
     }
     crashPoint("node-after-ready");
-    await processor.process(output);
-    const light = core.advanceAppend();
-    this.#advanceApply(output);
-    await processor.process(light);
+    return andThen(processor.process(output), () => {
+      const light = core.advanceAppend();
+      this.#advanceApply(output);
+      return andThen(processor.process(light), () => this.#finishOutput(output, light));
+    });
+  }
+
+  #finishOutput(output: RaftOutput, light: RaftOutput): null {
+    const { core, reads, storage } = this.#dependencies;
     this.#advanceApply(light);
     core.finish();
     this.#observeLeader();
@@ -332,20 +350,7 @@ export class MessageRouter {
     this.#proposalRouter.release();
     this.#forwarded.release();
     this.#areReadsHeld = false;
-  }
-
-  /**
-   * Yields to the event loop for as long as new proposals keep arriving, so that they share one
-   * fsync on each member. Many clients send at almost the same moment, because the run loop's last
-   * iteration answered all of them at once.
-   */
-  async #gatherProposals(): Promise<void> {
-    const { proposals, yieldToIo } = this.#dependencies;
-    let gathered = 1;
-    for (let time = 0; time < GATHERINGS_MAX && proposals.queuedCount > gathered; time += 1) {
-      gathered = proposals.queuedCount;
-      await yieldToIo();
-    }
+    return null;
   }
 
   /**

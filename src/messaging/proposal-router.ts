@@ -81,16 +81,13 @@ export class ProposalRouter {
    */
   routeProposals(): void {
     const { core, proposals } = this.#dependencies;
-    if (this.#isHeld || this.#isUntilTick) {
+    if (!this.hasWork) {
       return;
     }
     const batch = proposals.nextBatch({
       entriesMax: this.#options.batchEntriesMax,
       bytesMax: this.#options.batchBytesMax,
     });
-    if (batch.length === 0) {
-      return;
-    }
     const result = core.propose(batch);
     switch (result.kind) {
       case "appended":

@@ -124,7 +124,7 @@ export interface KeyValueView {
    * deleted after the view was opened may be missing from the result. If a view lacks this method,
    * use `get`.
    */
-  readonly getWrittenOnce?: (request: RowsRequest) => readonly RowRead[];
+  readonly getWrittenOnce?: ((request: RowsRequest) => readonly RowRead[]) | undefined;
   /**
    * Runs `read` without loading the tails of large values, which are the parts stored in separate
    * files. Tails are often not in memory, and `readTails` can load them afterwards without blocking

@@ -122,7 +122,12 @@ export function releasePostponedReads(raft: Raft, role: LeaderRole): void {
 function numberRead(raft: Raft, role: LeaderRole, request: ReadRequest): void {
   raft.readSequence += 1;
   const sequence = raft.readSequence;
-  role.reads.number({ ...request, sequence, index: raft.log.committed });
+  role.reads.number({
+    from: request.from,
+    context: request.context,
+    sequence,
+    index: raft.log.committed,
+  });
   const own = role.progress.get(raft.id);
   if (own !== undefined) {
     own.ackedRead = sequence;
@@ -167,9 +172,10 @@ export function encodeReadSequence(sequence: number): Uint8Array {
     return EMPTY_BYTES;
   }
   const bytes = new Uint8Array(8);
-  const view = new DataView(bytes.buffer);
-  view.setUint32(0, Math.floor(sequence / 2 ** 32));
-  view.setUint32(4, sequence % 2 ** 32);
+  // A DataView would make V8 move these few bytes out of its heap, which is slow.
+  for (let at = 7, rest = sequence; rest > 0; at -= 1, rest = Math.floor(rest / 256)) {
+    bytes[at] = rest % 256;
+  }
   return bytes;
 }
 
@@ -181,6 +187,5 @@ export function decodeReadSequence(context: Uint8Array): number {
   if (context.length !== 8) {
     return 0;
   }
-  const view = new DataView(context.buffer, context.byteOffset, context.byteLength);
-  return view.getUint32(0) * 2 ** 32 + view.getUint32(4);
+  return context.reduce((sequence, byte) => sequence * 256 + byte, 0);
 }

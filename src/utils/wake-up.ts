@@ -7,6 +7,15 @@ export class WakeUp {
   #isRung = false;
   #wake: (() => void) | null = null;
 
+  get isRung(): boolean {
+    return this.#isRung;
+  }
+
+  /** Forgets earlier calls of `ring`. The waiting task calls it before it looks for all its work. */
+  clear(): void {
+    this.#isRung = false;
+  }
+
   ring(): void {
     this.#isRung = true;
     this.#wake?.();

@@ -31,7 +31,7 @@ export class LeadershipTransfers {
   }
 
   get isStartDue(): boolean {
-    return [...this.#transfers].some(({ target }) => target === null);
+    return this.isAnyPending && [...this.#transfers].some(({ target }) => target === null);
   }
 
   get isAnyPending(): boolean {

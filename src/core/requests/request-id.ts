@@ -78,7 +78,7 @@ export class RequestIds {
 
 /** Decodes the request id in an entry's context. Returns null if the bytes are not a request id. */
 export function decodeRequestId(context: Uint8Array): RequestId | null {
-  if (context.length !== REQUEST_ID_BYTES || context[0] !== REQUEST_ID_VERSION) {
+  if (!isRequestId(context)) {
     return null;
   }
   return {
@@ -86,6 +86,15 @@ export function decodeRequestId(context: Uint8Array): RequestId | null {
     startNonce: readUint64(context, NONCE_OFFSET),
     sequence: readUint64(context, SEQUENCE_OFFSET),
   };
+}
+
+/** Returns the node that has proposed the entry with this context, or null if it has no id. */
+export function requesterOf(context: Uint8Array): NodeId | null {
+  return isRequestId(context) ? readUint64(context, NODE_ID_OFFSET) : null;
+}
+
+function isRequestId(context: Uint8Array): boolean {
+  return context.length === REQUEST_ID_BYTES && context[0] === REQUEST_ID_VERSION;
 }
 
 function writeId(bytes: Uint8Array, offset: number, value: number): void {

@@ -10,6 +10,8 @@ export interface WaitLimits {
   readonly signal: AbortSignal | undefined;
 }
 
+const ignore = (): void => undefined;
+
 /**
  * Represents one caller that waits for an answer. Only the first answer has an effect. When the
  * deadline passes or the signal aborts, `giveUp` is called and must reject the waiter. It is never
@@ -19,8 +21,8 @@ export class Waiter<T> {
   readonly answer: Promise<T>;
   readonly #deadline: Disposable;
   readonly #listening: Disposable | null;
-  #resolve: (value: T) => void = () => undefined;
-  #reject: (error: RaftError) => void = () => undefined;
+  #resolve: (value: T) => void = ignore;
+  #reject: (error: RaftError) => void = ignore;
 
   constructor(
     { deadlineMs, signal }: WaitLimits,

@@ -131,9 +131,10 @@ export class ClusterSpace {
    * alive forever by repeating it to each other.
    */
   tightVolumes(): readonly MemberVolume[] {
-    const heard = this.#reports().flatMap(({ from, volumes }) =>
-      volumes.filter(({ nodeId }) => nodeId === from),
-    );
+    const heard: MemberVolume[] = [];
+    for (const { from, volumes } of this.#reports()) {
+      heard.push(...volumes.filter(({ nodeId }) => nodeId === from));
+    }
     const space = this.#storage.space?.();
     return space !== undefined &&
       (space.isShort || space.freeBytes < TELL_BELOW_MARGINS * space.marginBytes)

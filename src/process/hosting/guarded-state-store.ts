@@ -56,9 +56,8 @@ export function guardStateStore(dependencies: {
       return {
         appliedIndex: view.appliedIndex,
         get: (key) => guard(() => view.get(key)),
-        ...(getWrittenOnce === undefined
-          ? {}
-          : { getWrittenOnce: (request) => guard(() => getWrittenOnce.call(view, request)) }),
+        getWrittenOnce:
+          getWrittenOnce && ((request) => guard(() => getWrittenOnce.call(view, request))),
         postponeTails: (read) => {
           const { result, readTails } = postponeTails(view, read);
           return { result, readTails: () => guard(readTails)?.catch(report) ?? null };

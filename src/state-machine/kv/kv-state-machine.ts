@@ -384,7 +384,12 @@ export class KvStateMachine implements StateMachine {
     for (;;) {
       const writes: KeyValueWrite[] = [];
       try {
-        const results = await this.#attempt(commands, {
+        for (const { data } of commands) {
+          for (const bounds of countedBounds(data)) {
+            await this.#countWithin(bounds);
+          }
+        }
+        const results = this.#attempt(commands, {
           write: (write) => void writes.push(write),
         });
         for (const write of writes) {
@@ -402,18 +407,12 @@ export class KvStateMachine implements StateMachine {
   }
 
   /** Makes one attempt to apply the commands. A failed attempt leaves no lasting changes. */
-  async #attempt(
-    commands: readonly Command[],
-    batch: StateBatch,
-  ): Promise<readonly CommandResult[]> {
+  #attempt(commands: readonly Command[], batch: StateBatch): readonly CommandResult[] {
     this.#views.assertOpen();
     assert(
       this.#pending === null,
       "apply was called before the last batch was reported as applied",
     );
-    for (const bounds of commands.flatMap(({ data }) => countedBounds(data))) {
-      await this.#countWithin(bounds);
-    }
     this.#storesOnce ||= this.#mayStoreOnce();
     const pending = new KvBatch(
       {

@@ -164,12 +164,9 @@ export function hideSessionRows(store: StateStore): StateStore {
       const view = store.view();
       const { getWrittenOnce } = view;
       return {
-        ...(getWrittenOnce === undefined
-          ? {}
-          : {
-              getWrittenOnce: (request) =>
-                withoutSessions(request, getWrittenOnce.call(view, request)),
-            }),
+        getWrittenOnce:
+          getWrittenOnce &&
+          ((request) => withoutSessions(request, getWrittenOnce.call(view, request))),
         appliedIndex: view.appliedIndex,
         get: (key) => (isSessionKey(key) ? null : view.get(key)),
         scan: (range) => {

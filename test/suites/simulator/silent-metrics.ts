@@ -8,7 +8,15 @@ const NAMES: readonly string[] = Object.keys(new NodeMetrics({ registry: new Reg
 export function createSilentMetrics(): NodeMetrics {
   const ignore = (): void => undefined;
   const tallyBy = (): (() => void) => ignore;
-  const silent = { inc: ignore, set: ignore, observe: ignore, dec: ignore, tally: tallyBy, tallyBy };
+  const silent = {
+    inc: ignore,
+    set: ignore,
+    observe: ignore,
+    dec: ignore,
+    tally: tallyBy,
+    observer: tallyBy,
+    tallyBy,
+  };
   return {
     ...Object.fromEntries(NAMES.map((name) => [name, silent])),
     observeWith: ignore,

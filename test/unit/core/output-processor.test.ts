@@ -202,6 +202,11 @@ function persisting(entries: readonly Entry[], parts: Partial<RaftOutput> = {}):
   });
 }
 
+/** Returns the error of a step, whether it throws at once or rejects later. */
+function failureOf(step: () => unknown): Promise<unknown> {
+  return rejection(Promise.resolve().then(step));
+}
+
 describe("the five steps", () => {
   it("come in order: immediate messages, one batch, the other messages, state machine, one apply, answers", async () => {
     const { processor, events } = await setUp();
@@ -283,7 +288,7 @@ describe("an immediate message", () => {
   it.each(["follower", "preCandidate", "candidate"] as const)("is a bug on a %s", async (role) => {
     const { processor, transport } = await setUp();
 
-    const error = await rejection(
+    const error = await failureOf(() =>
       processor.process(createOutput({ role, outboundMessages: [outbound(2, false)] })),
     );
 
@@ -295,7 +300,7 @@ describe("an immediate message", () => {
     const { processor, transport } = await setUp();
     const ofTerm2 = createOutput({ term: 2, outboundMessages: [outbound(2, false)] });
 
-    const error = await rejection(processor.process(ofTerm2));
+    const error = await failureOf(() => processor.process(ofTerm2));
     expect(error).toBeInstanceOf(InvariantError);
     expect(String(error)).toContain("term 2 with 1 durable");
     await processor.process(
@@ -358,7 +363,7 @@ describe("a snapshot for a peer", () => {
   it("is a bug at an index that was never applied", async () => {
     const { processor, transport } = await setUp();
 
-    const error = await rejection(
+    const error = await failureOf(() =>
       processor.process(createOutput({ outboundMessages: [snapshotAt(2, false)] })),
     );
 
@@ -514,7 +519,7 @@ describe("a state machine that stops early", () => {
       });
       first.machine.batchCommandsMax = 1;
 
-      expect(await rejection(first.processor.process(persisting(ENTRIES)))).toBe(crash);
+      expect(await failureOf(() => first.processor.process(persisting(ENTRIES)))).toBe(crash);
       disk.crash({ unsyncedKept: disk.unsyncedCount });
 
       const second = await setUp({ disk });
@@ -564,7 +569,9 @@ describe("a state machine that stops early", () => {
           Array.from({ length: count }, () => ({ kind: "applied", result: EMPTY_BYTES })),
         );
 
-      const error = await rejection(processor.process(persisting([entry(2, "a"), entry(3, "b")])));
+      const error = await failureOf(() =>
+        processor.process(persisting([entry(2, "a"), entry(3, "b")])),
+      );
 
       expect(error).toBeInstanceOf(InvariantError);
       expect(String(error)).toContain(`${count} results for 2 commands, allowed are 1 to 2`);
@@ -614,7 +621,7 @@ describe("a known bug does not occur: a snapshot is applied before it is persist
   it("is a bug where its state was never received", async () => {
     const { processor, storage } = await setUp();
 
-    const error = await rejection(
+    const error = await failureOf(() =>
       processor.process(createOutput({ role: "follower", term: 3, snapshot, persistOps })),
     );
 

@@ -48,12 +48,12 @@ async function openCall(
       memory,
       inflateQueue: INFLATE_TURNS,
       identity: null,
-      listener: {
-        requested: (_call, bytes) => heard.push(Buffer.from(bytes).toString()),
-        failed: (failed, error) => {
-          errors.push(error);
-          failed.close();
-        },
+    },
+    {
+      requested: (_call, bytes) => heard.push(Buffer.from(bytes).toString()),
+      failed: (failed, error) => {
+        errors.push(error);
+        failed.close();
       },
     },
   );

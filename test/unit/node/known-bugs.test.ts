@@ -87,6 +87,8 @@ describe("a known bug does not occur: advance before persist", () => {
       await proposal;
     }
     await settle();
+    // The last commit of a burst of writes is announced a moment later.
+    harness.clock.advance(5);
 
     expect(transport.ofType("append").some(({ commit }) => commit >= 6)).toBe(true);
     expect(early).toEqual([]);

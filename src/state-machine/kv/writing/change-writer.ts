@@ -247,7 +247,14 @@ export class ChangeWriter {
       this.write({ key: changeKey(change), value });
     }
     const kind = record === null ? "delete" : "put";
-    this.#changes?.push({ ...change, kind, key: keyString, record, previous: replaced });
+    this.#changes?.push({
+      revision,
+      sub: change.sub,
+      kind,
+      key: keyString,
+      record,
+      previous: replaced,
+    });
     this.#setLatest(keyString, record, previous !== null);
   }
 

@@ -325,8 +325,10 @@ export class KvBatch {
     for (const write of this.#leases.finish()) {
       this.#batch.write(write);
     }
-    for (const write of authWrites(this.#authBefore, this.#auth)) {
-      this.#batch.write(write);
+    if (this.#auth !== this.#authBefore) {
+      for (const write of authWrites(this.#authBefore, this.#auth)) {
+        this.#batch.write(write);
+      }
     }
     for (const [keyString, record] of this.#written.entries()) {
       const key = latestKeyOfString(keyString);
