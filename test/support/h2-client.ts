@@ -55,8 +55,7 @@ export interface UnaryAnswer {
 
 interface Call {
   readonly resolve: (body: Buffer | null) => void;
-  /** Null if the messages are dropped. */
-  readonly pieces: Buffer[] | null;
+  readonly pieces: Buffer[];
 }
 
 export class H2Connection {
@@ -127,15 +126,6 @@ export class H2Connection {
 
   /** All messages of a response, each after its five-byte prefix; null if there is none. */
   call(path: string, message: Uint8Array): Promise<Buffer | null> {
-    return this.#start(path, message, []);
-  }
-
-  /** Takes the messages of a response without keeping them; resolves when it ends. */
-  async follow(path: string, message: Uint8Array): Promise<void> {
-    await this.#start(path, message, null);
-  }
-
-  #start(path: string, message: Uint8Array, pieces: Call["pieces"]): Promise<Buffer | null> {
     if (this.#failure !== null) {
       return Promise.reject(this.#failure);
     }
@@ -146,7 +136,7 @@ export class H2Connection {
     body.writeUInt32BE(message.length, 1);
     body.set(message, 5);
     return new Promise((resolve) => {
-      this.#calls.set(stream, { resolve, pieces });
+      this.#calls.set(stream, { resolve, pieces: [] });
       this.#write(
         frame({ type: FRAME.headers, flags: FLAG.endHeaders, stream }, this.#block(path)),
       );
@@ -232,7 +222,7 @@ export class H2Connection {
   #receiveFrame(head: { type: number; flags: number; stream: number }, payload: Buffer): void {
     switch (head.type) {
       case FRAME.data: {
-        this.#calls.get(head.stream)?.pieces?.push(Buffer.from(payload));
+        this.#calls.get(head.stream)?.pieces.push(Buffer.from(payload));
         break;
       }
       case FRAME.headers:

@@ -48,8 +48,12 @@ export class KubeApiServer implements AsyncDisposable {
     });
   }
 
-  /** Resolves once it is ready. */
-  static async start(program: string, { address, files }: ApiServerStore): Promise<KubeApiServer> {
+  /** Resolves once the API server is ready. `args` override the usual options. */
+  static async start(
+    program: string,
+    { address, files }: ApiServerStore,
+    args: readonly string[] = [],
+  ): Promise<KubeApiServer> {
     const folder = await createTempFolder("kube-apiserver-");
     const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
     const all = {
@@ -81,6 +85,7 @@ export class KubeApiServer implements AsyncDisposable {
         `--token-auth-file=${join(folder, "tokens.csv")}`,
         "--authorization-mode=RBAC",
         "--disable-admission-plugins=ServiceAccount",
+        ...args,
       ],
       { stdio: ["ignore", "ignore", "pipe"] },
     );
@@ -97,6 +102,22 @@ export class KubeApiServer implements AsyncDisposable {
   /** Replaces the files of the running process, as the kubelet does when a Secret changes. */
   updateFiles(files: ApiServerStore["files"]): Promise<void> {
     return writeFiles(this.#folder, files);
+  }
+
+  /** Writes a kubeconfig file for this API server, and returns its path. */
+  async writeKubeconfig(): Promise<string> {
+    const cluster = {
+      server: `https://127.0.0.1:${this.#port}`,
+      "certificate-authority": join(this.#folder, "apiserver.crt"),
+    };
+    const kubeconfig = JSON.stringify({
+      clusters: [{ name: "test", cluster }],
+      users: [{ name: "test", user: { token: TOKEN } }],
+      contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
+      "current-context": "test",
+    });
+    await writeFiles(this.#folder, { kubeconfig });
+    return join(this.#folder, "kubeconfig");
   }
 
   call(method: string, path: string, body?: object): Promise<ApiAnswer> {

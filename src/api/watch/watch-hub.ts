@@ -28,7 +28,7 @@ const REVISION_BYTES_MAX: number = 20 * 1024 * 1024;
 /** The largest message when one revision must be split. By default, clients accept up to 4 MiB. */
 export const MESSAGE_BYTES_MAX: number = 4 * 1024 * 1024 - 64 * 1024;
 
-const PROGRESS_INTERVAL_MS = 10_000;
+export const PROGRESS_INTERVAL_MS = 10_000;
 
 /** The key range and options that a client has requested for one watch. */
 export interface WatchRequest {

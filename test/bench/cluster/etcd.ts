@@ -13,6 +13,8 @@ export interface EtcdOptions {
   readonly members: number;
   /** A folder as for `raft-node --tls-dir`; null for plaintext. */
   readonly tlsDir: string | null;
+  /** Further options for every member. */
+  readonly args?: readonly string[];
 }
 
 /**
@@ -39,29 +41,32 @@ interface Place {
 export class EtcdCluster implements Subject {
   readonly #program: EtcdProgram;
   readonly #tlsDir: string | null;
+  readonly #args: readonly string[];
   readonly #folder: string;
   readonly #places: Place[];
 
   private constructor(parts: {
     readonly program: EtcdProgram;
     readonly tlsDir: string | null;
+    readonly args: readonly string[];
     readonly folder: string;
     readonly places: Place[];
   }) {
     this.#program = parts.program;
     this.#tlsDir = parts.tlsDir;
+    this.#args = parts.args;
     this.#folder = parts.folder;
     this.#places = parts.places;
   }
 
   static async start(options: EtcdOptions, program: EtcdProgram): Promise<EtcdCluster> {
-    const { tlsDir } = options;
+    const { tlsDir, args = [] } = options;
     const folder = await createTempFolder("bench-etcd-");
     const places: Place[] = [];
     for (let at = 0; at < options.members; at += 1) {
       places.push(await createPlace(at, tlsDir));
     }
-    const cluster = new EtcdCluster({ program, tlsDir, folder, places });
+    const cluster = new EtcdCluster({ program, tlsDir, args, folder, places });
     cluster.#startStopped("new");
     try {
       for (const { client } of places) {
@@ -165,6 +170,7 @@ export class EtcdCluster implements Subject {
           `--listen-metrics-urls=http://${place.metrics}`,
           `--quota-backend-bytes=${QUOTA_BYTES}`,
           ...(tlsDir === null ? [] : tlsArguments(tlsDir)),
+          ...this.#args,
         ],
         { stdio: "ignore" },
       );

@@ -28,8 +28,14 @@
  *     --keys N             1000000 under one prefix
  *     --objects N          200000 of 10 to 20 kB, used as by kube-apiserver; needs Go
  *     --join N             3000 MB of values, after which a new member is added and timed
- *     --tenants N          80 control planes on three members of ours with 1 GiB, by TLS. Without
- *                          --only, those of these six that are given are measured alone
+ *     --tenants N,N,...    20, 40 and 80 control planes on three members with 1 GiB, by TLS, for
+ *                          30 seconds each; needs Go. Without --only, those of these six that are
+ *                          given are measured alone
+ *     --model NAME         what each of these control planes does; recorded
+ *                            recorded         the same as a real, idle one (tenants/record.ts)
+ *                            synthetic        120 connections with a watch each; two gets and two
+ *                                             transactions of 2 kB a second
+ *                            silent           the same connections and watches without calls
  *     --neighbours         a quiet tenant beside a careless one, in about ten minutes. It is only
  *                          measured when asked for. --seconds is the time of each load; 5
  *     --rows a,b,...       its loads; all of range-compares, unread-streams, unread-watches,
@@ -76,7 +82,9 @@ import {
 import { type Cell, cellsOf, fill, type Row, runRounds } from "./rounds.ts";
 import { median } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
-import { formatTenants, measureTenants } from "./tenants.ts";
+import { describeModel, modelOf } from "./tenants/model.ts";
+import { formatTenants } from "./tenants/report.ts";
+import { measureTenants } from "./tenants/run.ts";
 import { formatWatches, measureWatches } from "./watches.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -240,14 +248,6 @@ const SCALES: Readonly<Record<ScaleName, (bench: Bench, count: number) => Promis
       formatJoin(figures, { megabytes, limitMib });
     return measureScale(bench, { measure: measureJoin, format }, count);
   },
-  tenants: async ({ options, say }, count) => {
-    const { programs, nodeArgs: args, runtimeFlags, seconds } = options;
-    // A p99 needs thousands of calls.
-    const setting = { program: programs[0] ?? null, args, runtimeFlags, seconds: 3 * seconds };
-    const figures = await measureTenants({ ...setting, progress: say }, count);
-    say(`\n${formatTenants(figures, count)}`);
-    return figures;
-  },
 };
 
 function warnOfEtcd(): void {
@@ -345,7 +345,18 @@ async function main(options: BenchOptions): Promise<number> {
     for (const { name, count } of options.scales) {
       await attempt(name, () => SCALES[name](bench, count));
     }
-    const { neighbours, programs, nodeArgs: args, runtimeFlags } = options;
+    const { tenants, neighbours, programs, nodeArgs: args, runtimeFlags } = options;
+    if (tenants !== null) {
+      await attempt("tenants", async () => {
+        bench.say(`\n${describeModel(modelOf(tenants.model))}`);
+        const found = await measureTenants(tenants, options);
+        bench.say(`\n${found.map(formatTenants).join("\n\n")}`);
+        if (found[0]?.steps.some((step) => step.failures > 0) === true) {
+          failures.push("calls of our tenants failed");
+        }
+        return found;
+      });
+    }
     if (neighbours !== null) {
       await attempt("neighbours", async () => {
         const variants = neighbours.variants.filter((one) => one !== "etcd" || findEtcd() !== null);

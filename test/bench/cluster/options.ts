@@ -5,12 +5,14 @@ import { BEHAVIOUR_NAMES } from "./neighbours/behaviours.ts";
 import type { NeighbourOptions } from "./neighbours/run.ts";
 import { VARIANTS } from "./neighbours/verdict.ts";
 import type { Target } from "./rounds.ts";
+import { MODEL_NAMES } from "./tenants/model.ts";
+import type { TenantOptions } from "./tenants/run.ts";
 
 /** What is measured apart from calls a second, each on fresh members. */
-export const SCALE_NAMES = ["watches", "leases", "keys", "objects", "join", "tenants"] as const;
+export const SCALE_NAMES = ["watches", "leases", "keys", "objects", "join"] as const;
 export type ScaleName = (typeof SCALE_NAMES)[number];
 
-const PART_NAMES = [...OPERATION_NAMES, "failover", ...SCALE_NAMES] as const;
+const PART_NAMES = [...OPERATION_NAMES, "failover", ...SCALE_NAMES, "tenants"] as const;
 const TARGETS = ["leader", "all"] as const;
 
 export interface BenchOptions {
@@ -21,6 +23,8 @@ export interface BenchOptions {
   readonly scales: readonly { readonly name: ScaleName; readonly count: number }[];
   /** Null unless `--neighbours` is given. */
   readonly neighbours: NeighbourOptions | null;
+  /** Null if tenants are not measured. */
+  readonly tenants: TenantOptions | null;
   readonly rounds: number;
   readonly seconds: number;
   /** Null for those that each operation is usually measured with. */
@@ -45,7 +49,7 @@ const FULL = {
   keys: "1000000",
   objects: "200000",
   join: "3000",
-  tenants: "80",
+  tenants: "20,40,80",
 };
 /** To see that everything works: too little for figures. */
 const SHORT: typeof FULL = {
@@ -57,11 +61,14 @@ const SHORT: typeof FULL = {
   keys: "10000",
   objects: "2000",
   join: "30",
-  tenants: "2",
+  tenants: "1,2",
 };
 
 /** In five seconds, the quiet tenant makes 200 calls of each kind. */
 const NEIGHBOUR_SECONDS = 5;
+
+/** This is a multiple of the progress interval, and gives a p99 more than a thousand calls. */
+const TENANT_SECONDS = 30;
 
 const SHORT_CLIENTS = "1,64";
 
@@ -97,6 +104,7 @@ function read(args: readonly string[]): BenchOptions {
       objects: { type: "string" },
       join: { type: "string" },
       tenants: { type: "string" },
+      model: { type: "string" },
       neighbours: { type: "boolean", default: false },
       rows: { type: "string" },
       variants: { type: "string" },
@@ -112,7 +120,7 @@ function read(args: readonly string[]): BenchOptions {
   const count = (name: keyof typeof FULL): number =>
     countOf(name, values[name] ?? defaults[name], name === "kills" ? 0 : 1);
   // Who says how many watches wants to see watches.
-  const counted = SCALE_NAMES.filter((name) => values[name] !== undefined);
+  const counted = [...SCALE_NAMES, "tenants" as const].filter((name) => values[name] !== undefined);
   const parts =
     values.only === undefined
       ? counted.length > 0 || values.neighbours
@@ -137,7 +145,19 @@ function read(args: readonly string[]): BenchOptions {
       "--variants etcd and --no-etcd leave nothing to measure: leave out one of them",
     );
   }
+  if (values.model !== undefined && !parts.includes("tenants")) {
+    throw new Error("--model selects the load of tenants: add --tenants or --only tenants");
+  }
+  const counts = (values.tenants ?? defaults.tenants)
+    .split(",")
+    .map((text) => countOf("tenants", text, 1));
+  const tenants = {
+    counts: [...new Set(counts)].sort((left, right) => left - right),
+    model: namesOf("model", values.model ?? "recorded", MODEL_NAMES)[0] ?? "recorded",
+    seconds: values.seconds === undefined && !values.short ? TENANT_SECONDS : count("seconds"),
+  };
   return {
+    tenants: parts.includes("tenants") ? tenants : null,
     neighbours: values.neighbours ? neighbours : null,
     operations: OPERATION_NAMES.filter((name) => parts.includes(name)),
     kills: parts.includes("failover") && !values.single ? count("kills") : 0,

@@ -15,8 +15,8 @@ describe("the options of the bench", () => {
         { name: "keys", count: 1_000_000 },
         { name: "objects", count: 200_000 },
         { name: "join", count: 3000 },
-        { name: "tenants", count: 80 },
       ],
+      tenants: { counts: [20, 40, 80], model: "recorded", seconds: 30 },
       target: "leader",
       hasEtcd: true,
     });
@@ -52,6 +52,8 @@ describe("the options of the bench", () => {
 
   it.each([
     [["--only=put,range"], /--only must be of put, get, .*tenants, found "range"/],
+    [["--tenants=20,x"], /--tenants must be an integer from 1 to \d+, found "x"/],
+    [["--only=put", "--model=silent"], /--model selects the load of tenants/],
     [["--by=java"], /--by must be of go, node, found "java"/],
     [["--target=followers"], /--target must be of leader, all, found "followers"/],
     [["--rounds=0"], /--rounds must be an integer from 1 to \d+, found "0"/],
