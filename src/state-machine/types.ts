@@ -74,6 +74,11 @@ export interface StateStore {
    * applied, when nothing is written. A store without this method is read only through views.
    */
   readonly readRows?: (request: RowsRequest) => readonly RowRead[];
+  /**
+   * Returns the index of the last batch whose write has finished. It fails like `view` if the store
+   * has given up its rows, but is much cheaper than the first view after a write.
+   */
+  readonly appliedIndex?: (() => LogIndex) | undefined;
 }
 
 /**

@@ -76,10 +76,19 @@ export class CountingStore implements StateStore {
   /** Of the values that a store with value files would have read. */
   valueBytes = 0;
   openViews = 0;
+  /** All views that were opened, including those that are closed again. */
+  views = 0;
+
+  appliedIndex(): number {
+    const view = this.inner.view();
+    view.close();
+    return view.appliedIndex;
+  }
 
   view(): KeyValueView & { readonly appliedIndex: number } {
     const view = this.inner.view();
     let isOpen = true;
+    this.views += 1;
     this.openViews += 1;
     return {
       appliedIndex: view.appliedIndex,

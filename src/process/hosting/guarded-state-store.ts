@@ -20,7 +20,7 @@ function isFatal(error: unknown): boolean {
  * concerns more than the client that asked for the row.
  */
 export function guardStateStore(dependencies: {
-  readonly storage: Pick<Storage, "stateView" | "readRows" | "isStateMissing">;
+  readonly storage: Pick<Storage, "stateView" | "readRows" | "appliedIndex" | "isStateMissing">;
   readonly failed: (error: unknown) => void;
   /**
    * Returns false while the state machine is being created, and true afterwards. This matters for a
@@ -65,6 +65,10 @@ export function guardStateStore(dependencies: {
         scan: (range) => guard(() => view.scan(range)),
         close: () => view.close(),
       };
+    },
+    appliedIndex: () => {
+      checkStateKept(storage);
+      return storage.appliedIndex();
     },
     readRows: (request) => guard(() => storage.readRows(request)),
   };

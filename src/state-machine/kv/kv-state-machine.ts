@@ -42,7 +42,12 @@ import {
 } from "./reading/changes.ts";
 import { hashSteps, type KvHash } from "./reading/hash.ts";
 import { storedRecords } from "./reading/latest-records.ts";
-import { isOfOneRecord, readOneRecord } from "./reading/one-record.ts";
+import {
+  isOfOneRecord,
+  type RecordSource,
+  readCachedRecord,
+  readOneRecord,
+} from "./reading/one-record.ts";
 import { openRange } from "./reading/open-range.ts";
 import { isProbablyLong, type OpenRange, type RangeSource, rangeSteps } from "./reading/range.ts";
 import { recentRecords } from "./reading/recent-records.ts";
@@ -66,7 +71,7 @@ import { decodeHead } from "./rows/stored-record.ts";
 import { storedCompaction, storedRevision, storesOnce } from "./rows/stored-state.ts";
 import { findValue, type ValueVersion } from "./rows/value-copies.ts";
 import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
-import { snapshotChunks } from "./snapshots/snapshot-writer.ts";
+import { snapshotInTurns } from "./snapshots/snapshot-turns.ts";
 import { applyTo, countedBounds, toRefusal } from "./writing/apply-commands.ts";
 import { KvBatch } from "./writing/kv-batch.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
@@ -581,6 +586,10 @@ export class KvStateMachine implements StateMachine {
     readonly result: KvRangeResult;
     readonly reading: Promise<void> | null;
   } {
+    const cached = this.#cachedRecord(request);
+    if (cached !== null) {
+      return { result: cached, reading: null };
+    }
     const view = this.#views.open();
     try {
       const { result, readTails } = postponeTails(view, () => this.#oneRecord(request, view));
@@ -592,18 +601,30 @@ export class KvStateMachine implements StateMachine {
     }
   }
 
+  #cachedRecord(request: KvRangeRequest): KvRangeResult | null {
+    this.#views.assertOpen();
+    // While a batch is being written, other reads may already see it, so the cache would be stale.
+    const isCurrent = this.#pending === null && this.#store.appliedIndex?.() === this.#appliedIndex;
+    return isCurrent && isOfOneRecord(request)
+      ? readCachedRecord(request.key, this.#recordSource())
+      : null;
+  }
+
+  #recordSource(): RecordSource {
+    return {
+      cache: this.#cache,
+      deletions: this.#deletions,
+      revision: this.#revision,
+      resultBytesMax: this.#rangeBytesMax,
+    };
+  }
+
   #oneRecord(request: KvRangeRequest, view: StoreView): KvRangeResult | null {
     // Use the record cache only if it is at the same applied index as the store view. A batch of
     // log entries may already be written to the store, but the cache gets its writes only once it
     // is reported as applied.
     return view.appliedIndex === this.#appliedIndex && isOfOneRecord(request)
-      ? readOneRecord(request.key, {
-          cache: this.#cache,
-          view,
-          deletions: this.#deletions,
-          revision: this.#revision,
-          resultBytesMax: this.#rangeBytesMax,
-        })
+      ? readOneRecord(request.key, this.#recordSource(), view)
       : null;
   }
 
@@ -810,7 +831,7 @@ export class KvStateMachine implements StateMachine {
     options.signal.throwIfAborted();
     const { view, release } = this.#views.keep();
     const chunks = new HeldChunks({
-      chunks: this.#snapshotInTurns(view, options),
+      chunks: snapshotInTurns(view, options, this.#views),
       release,
     });
     return { chunks, revision: storedRevision(view), appliedIndex: view.appliedIndex };
@@ -847,28 +868,6 @@ export class KvStateMachine implements StateMachine {
   async close(): Promise<void> {
     this.#views.close();
     this.#cache.clear();
-  }
-
-  async *#snapshotInTurns(
-    view: StoreView,
-    options: SnapshotOptions,
-  ): AsyncGenerator<Uint8Array, void, void> {
-    const { signal } = options;
-    this.#views.assertOpen();
-    const { appliedIndex } = view;
-    const revision = storedRevision(view);
-    for (const chunk of snapshotChunks(view, { ...options, revision, appliedIndex })) {
-      if (chunk instanceof Promise) {
-        await chunk;
-        this.#views.assertOpen();
-        continue;
-      }
-      signal.throwIfAborted();
-      if (chunk !== null) {
-        yield chunk;
-      }
-      await this.#views.pause(signal);
-    }
   }
 
   #rangeSource(view: StoreView): RangeSource {

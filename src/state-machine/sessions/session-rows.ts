@@ -160,6 +160,7 @@ export function hideSessionRows(store: StateStore): StateStore {
     ...(readRows === undefined
       ? {}
       : { readRows: (request) => withoutSessions(request, readRows(request)) }),
+    appliedIndex: store.appliedIndex?.bind(store),
     view: () => {
       const view = store.view();
       const { getWrittenOnce } = view;

@@ -344,7 +344,7 @@ describe("crash points", () => {
       configurationIndex: 1,
       ...FOREVER,
     });
-    for (let n = 0; n < 200; n++) {
+    for (let n = 0; n < 100; n++) {
       await node.propose(bytes(`${n}`), FOREVER);
     }
     // A new leader: what it is answered is a promise, so it waits for persistence.

@@ -9,11 +9,6 @@ import type { RecordCache } from "./record-cache.ts";
 
 export interface RecordSource {
   readonly cache: RecordCache;
-  /**
-   * A view of the store at the same applied index as the record cache, from which records are read
-   * on a cache miss.
-   */
-  readonly view: KeyValueView;
   readonly deletions: LargeDeletions;
   readonly revision: number;
   readonly resultBytesMax: number;
@@ -35,9 +30,14 @@ export function isOfOneRecord(request: KvRangeRequest): boolean {
  * The fast path for the most common read, that of a single key. It uses the cache, and adds the
  * record to it on a miss. Returns null if the record is too large, so that the general range code
  * produces the error.
+ * `view` must be at the same applied index as the cache.
  */
-export function readOneRecord(key: Uint8Array, source: RecordSource): KvRange | null {
-  const { cache, view, deletions, revision, resultBytesMax } = source;
+export function readOneRecord(
+  key: Uint8Array,
+  source: RecordSource,
+  view: KeyValueView,
+): KvRange | null {
+  const { cache } = source;
   const keyString = toByteString(key);
   let record = cache.get(keyString);
   if (record === null || isReference(record)) {
@@ -46,6 +46,20 @@ export function readOneRecord(key: Uint8Array, source: RecordSource): KvRange | 
       cache.keep(keyString, record);
     }
   }
+  return resultOf(key, record, source);
+}
+
+/** Like `readOneRecord`, but without a view. It also returns null unless the record is cached. */
+export function readCachedRecord(key: Uint8Array, source: RecordSource): KvRange | null {
+  const record = source.cache.get(toByteString(key));
+  return record === null || isReference(record) ? null : resultOf(key, record, source);
+}
+
+function resultOf(
+  key: Uint8Array,
+  record: Uint8Array | null,
+  { deletions, revision, resultBytesMax }: RecordSource,
+): KvRange | null {
   if (record === null || deletions.deletionOf(key, record) !== null) {
     return { kind: "range", revision, kvs: [], more: false, count: 0 };
   }
