@@ -48,6 +48,7 @@ export interface OutputProcessorDependencies {
   readonly outgoing: Pick<OutgoingSnapshots, "send">;
   /** Applies a configuration change in the Raft algorithm. */
   readonly configuration: { applyConfChange(change: ConfChangeRequest): ConfState };
+  readonly hasUnconfirmedReads: () => boolean;
   readonly listener: AppliedListener;
   /**
    * The log indexes at which a batch of committed entries must end, so that the state at exactly
@@ -111,9 +112,10 @@ export class OutputProcessor {
     this.#countSent = dependencies.metrics.messagesSentTotal.tallyBy("type");
     this.#observePersist = dependencies.metrics.persistDurationSeconds.observer();
     this.#observeApply = dependencies.metrics.applyDurationSeconds.observer();
+    const { clock, hasUnconfirmedReads } = dependencies;
     const send = (message: Message): void => this.#sendNow(message);
-    this.#spare = new SpareHeartbeats({ clock: dependencies.clock, send });
-    this.#lateCommits = new LateCommits({ clock: dependencies.clock, send });
+    this.#spare = new SpareHeartbeats({ clock, send, hasUnconfirmedReads });
+    this.#lateCommits = new LateCommits({ clock, send });
   }
 
   /**

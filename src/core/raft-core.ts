@@ -295,6 +295,11 @@ export class RaftCore {
     return this.#softState.role === "leader";
   }
 
+  /** Returns true if linearizable reads are waiting for responses to this leader's heartbeats. */
+  hasUnconfirmedReads(): boolean {
+    return this.#rawNode.hasUnconfirmedReads;
+  }
+
   /** Returns the leader that was known as of the last Ready, or null if none was. */
   leader(): NodeId | null {
     return this.#softState.leader;

@@ -150,6 +150,7 @@ export function createNodeParts(
     incoming,
     outgoing,
     configuration: core,
+    hasUnconfirmedReads: () => core.hasUnconfirmedReads(),
     listener: createListener(requests, { storage }),
     clock,
     metrics,

@@ -127,6 +127,11 @@ export interface RaftConfig {
    */
   readonly quietCommits: boolean;
   /**
+   * The leader answers a follower's linearizable read without a round of heartbeats if the two of
+   * them are a quorum. Default true, and false if omitted; etcd and raft-rs always send heartbeats.
+   */
+  readonly followersConfirmReads?: boolean;
+  /**
    * raft-rs: vote requests and refusals carry the sender's commit index. Default true. Danger when
    * false: a node that does not know of a committed membership change can block the election that
    * would inform it.
@@ -172,6 +177,7 @@ export const DEFAULT_RAFT_CONFIG: Omit<RaftConfig, "nodeId" | "applied"> = {
   priority: 0,
   batchAppend: true,
   quietCommits: true,
+  followersConfirmReads: true,
   commitInVotes: true,
   lightReady: true,
   termsSkippedMax: 0,
@@ -228,6 +234,10 @@ const RULES: { readonly [Option in keyof RaftConfig]: Rule } = {
   priority: ANY_INTEGER,
   batchAppend: TRUE_OR_FALSE,
   quietCommits: TRUE_OR_FALSE,
+  followersConfirmReads: {
+    allowed: TRUE_OR_FALSE.allowed,
+    allows: (value) => value === undefined || TRUE_OR_FALSE.allows(value),
+  },
   commitInVotes: TRUE_OR_FALSE,
   lightReady: TRUE_OR_FALSE,
   termsSkippedMax: integerFrom(0),

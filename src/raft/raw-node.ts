@@ -396,6 +396,12 @@ export class RawNode {
     return this.#raft.role.name === "leader" && this.#raft.term === term;
   }
 
+  /** True if this node leads, and linearizable reads are waiting for responses to heartbeats. */
+  get hasUnconfirmedReads(): boolean {
+    const { role } = this.#raft;
+    return role.name === "leader" && role.reads.newestSequence() > 0;
+  }
+
   // Internal steps.
 
   #propose(entries: readonly ProposedEntry[]): ProposeResult {

@@ -119,7 +119,25 @@ export function releasePostponedReads(raft: Raft, role: LeaderRole): void {
   }
 }
 
+/**
+ * Returns true if this leader and the follower that has forwarded a read are a quorum. The follower
+ * ignores a response from a lower term than its own. So if it accepts the response, neither node
+ * had entered a higher term when the read began, and no other leader can have been elected. That is
+ * all that the follower's response to a heartbeat would prove.
+ */
+function isConfirmedByRequester(raft: Raft, from: NodeId): boolean {
+  if (from === raft.id || raft.config.followersConfirmReads !== true) {
+    return false;
+  }
+  const ackedIndex = (id: NodeId): number => (id === raft.id || id === from ? 1 : 0);
+  return jointCommittedIndex(raft.confState, { ackedIndex }) === 1;
+}
+
 function numberRead(raft: Raft, role: LeaderRole, request: ReadRequest): void {
+  if (isConfirmedByRequester(raft, request.from)) {
+    answerRead(raft, request, raft.log.committed);
+    return;
+  }
   raft.readSequence += 1;
   const sequence = raft.readSequence;
   role.reads.number({
@@ -147,19 +165,23 @@ export function releaseConfirmedReads(raft: Raft, role: LeaderRole): void {
       progress.isQuick = !progress.isLearner && progress.ackedRead >= confirmed;
     }
   }
-  for (const { from, context, index } of role.reads.takeUpTo(confirmed)) {
-    if (from === raft.id) {
-      raft.readStates.push({ index, context });
-    } else {
-      raft.send({
-        type: "readIndexResponse",
-        from: raft.id,
-        to: from,
-        term: raft.term,
-        index,
-        context,
-      });
-    }
+  for (const read of role.reads.takeUpTo(confirmed)) {
+    answerRead(raft, read, read.index);
+  }
+}
+
+function answerRead(raft: Raft, { from, context }: ReadRequest, index: LogIndex): void {
+  if (from === raft.id) {
+    raft.readStates.push({ index, context });
+  } else {
+    raft.send({
+      type: "readIndexResponse",
+      from: raft.id,
+      to: from,
+      term: raft.term,
+      index,
+      context,
+    });
   }
 }
 

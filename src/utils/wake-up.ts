@@ -11,7 +11,7 @@ export class WakeUp {
     return this.#isRung;
   }
 
-  /** Forgets earlier calls of `ring`. The waiting task calls it before it looks for all its work. */
+  /** Forgets earlier calls of `ring`. The waiting task calls it before it looks for work. */
   clear(): void {
     this.#isRung = false;
   }

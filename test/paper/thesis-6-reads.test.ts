@@ -167,9 +167,37 @@ describe("thesis §6.4 Processing read-only queries", () => {
       cluster.node(id).raw.readIndex(bytes("r"));
       cluster.settle();
       expect(cluster.node(id).readStates).toEqual([{ index: 3, context: bytes("r") }]);
-      // The leader went through a round for it.
-      expect(heartbeatsOf(cluster.delivered).length).toBeGreaterThan(before);
+      // A voter and the leader are a majority of three, but a learner's read needs heartbeats.
+      expect(heartbeatsOf(cluster.delivered).length > before).toBe(id === 4);
     }
+  });
+
+  it("a follower gets no read index from a leader with which it forms a minority", () => {
+    const cluster = new TestCluster({ voters: [1, 2, 3, 4, 5] });
+    cluster.elect(1);
+    cluster.isLost = ({ from, to }) => from > 2 || to > 2;
+
+    cluster.node(2).raw.readIndex(bytes("r"));
+    cluster.settle();
+
+    expect(cluster.node(2).readStates).toEqual([]);
+  });
+
+  it("a follower that has entered a higher term ignores the old leader's read index", () => {
+    const cluster = new TestCluster({ voters: VOTERS });
+    cluster.elect(1);
+    const [leader, follower] = [cluster.node(1), cluster.node(2)];
+    const context = bytes("r");
+    const term = leader.raw.status().term + 1;
+    follower.raw.step({ type: "heartbeat", from: 3, to: 2, term, commit: 0, context });
+
+    leader.raw.step({ type: "readIndex", from: 2, to: 1, term: 0, context });
+    const responses = leader.settle();
+    expect(responses).toMatchObject([{ type: "readIndexResponse", to: 2 }]);
+    follower.raw.step(responses[0]!);
+    follower.settle();
+
+    expect(follower.readStates).toEqual([]);
   });
 
   it("a learner's answer confirms no read", () => {

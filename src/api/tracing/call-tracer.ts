@@ -17,6 +17,10 @@ import type { SlowLog } from "./slow-log.ts";
 /** A call counts as delayed if it has waited in queues for this long. */
 const DELAYED_MS = 10;
 
+/** The causes to which a call's time is attributed. */
+const CAUSES = ["queue", "consensus", "disk", "reading", "sending", "other"] as const;
+type Cause = (typeof CAUSES)[number];
+
 export interface Tracing {
   /** Calls that take longer than this are logged. 0 turns the slow-request log off. */
   readonly slowMs: number;
@@ -66,7 +70,8 @@ class Trace implements CallTrace {
   bytes = 0;
   readonly #call: TracedCall;
   readonly #method: TracedMethod;
-  readonly #spentMs = { queue: 0, consensus: 0, disk: 0, reading: 0, sending: 0, other: 0 };
+  /** The milliseconds for each of CAUSES. Named fields would box each number. */
+  readonly #spentMs: number[] = [0, 0, 0, 0, 0, 0];
   readonly #startMs: number;
   #phase: CallPhase = "other";
   #phaseStartMs: number;
@@ -86,11 +91,22 @@ class Trace implements CallTrace {
     const diskNowMs = diskTime.totalMs(nowMs);
     // While the run loop writes, every call that needs the loop is waiting for the disk.
     const diskMs = this.#phase === "consensus" ? diskNowMs - this.#diskBeforeMs : 0;
-    this.#spentMs.disk += diskMs;
-    this.#spentMs[this.#phase] += nowMs - this.#phaseStartMs - diskMs;
+    this.#spend("disk", diskMs);
+    this.#spend(this.#phase, nowMs - this.#phaseStartMs - diskMs);
     this.#phase = phase;
     this.#phaseStartMs = nowMs;
     this.#diskBeforeMs = diskNowMs;
+  }
+
+  #spend(cause: Cause, ms: number): void {
+    if (ms > 0) {
+      const at = CAUSES.indexOf(cause);
+      this.#spentMs[at] = (this.#spentMs[at] ?? 0) + ms;
+    }
+  }
+
+  #spentOn(cause: Cause): number {
+    return this.#spentMs[CAUSES.indexOf(cause)] ?? 0;
   }
 
   announce(request: Readonly<Record<string, number>>): void {
@@ -132,7 +148,7 @@ class Trace implements CallTrace {
     if (port === "admin") {
       return;
     }
-    const isDelayed = this.#spentMs.queue >= DELAYED_MS;
+    const isDelayed = this.#spentOn("queue") >= DELAYED_MS;
     const isRefused = code === RPC_CODE.RESOURCE_EXHAUSTED;
     if (isDelayed || isRefused) {
       tracing.meters.of(caller)?.noteHeldBack(isRefused ? "refused" : "delayed");
@@ -175,7 +191,7 @@ class Trace implements CallTrace {
   }
 
   #slowFields(code: number): LogFields {
-    const spent = Object.entries(this.#spentMs);
+    const spent = CAUSES.map((cause) => [cause, this.#spentOn(cause)] as const);
     return {
       ...this.#origin(),
       ...(this.keys === null ? {} : keyFields(this.keys)),

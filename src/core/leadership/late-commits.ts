@@ -2,7 +2,7 @@ import type { LogIndex, Message, MessageOf, NodeId } from "../../raft/index.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { requesterOf } from "../requests/request-id.ts";
 
-/** The last write of a burst reaches a follower's watches at most this much later. */
+/** The last write of a burst reaches a follower's watches about this much later. */
 const HELD_MS = 5;
 
 export interface LateCommitsDependencies {
@@ -15,6 +15,7 @@ interface Follower {
   /** The highest index whose commit a write or a linearizable read at this follower waits for. */
   awaitedIndex: LogIndex;
   sentCommit: LogIndex;
+  /** When the last commit message was sent, or the oldest unsent one was held back. */
   committedAtMs: number;
   /** True if the last entries followed the commit before them so soon that they could carry it. */
   isInBurst: boolean;
@@ -56,17 +57,21 @@ export class LateCommits {
    * changes, because a removed member must learn of its removal before its connection is closed.
    */
   reset(): void {
-    this.#releaseAll();
+    for (const follower of this.#followers.values()) {
+      this.#release(follower);
+    }
     this.#followers.clear();
   }
 
   #holdAppend(message: MessageOf<"append">, follower: Follower): boolean {
     const { clock } = this.#dependencies;
     if (message.isQuiet === true) {
-      follower.committedAtMs = clock.now();
+      if (follower.held === null) {
+        follower.committedAtMs = clock.now();
+      }
       if (follower.isInBurst && follower.awaitedIndex <= follower.sentCommit) {
         follower.held = message;
-        this.#releaseSoon();
+        this.#checkAfter(HELD_MS);
         return true;
       }
     } else if (message.entries.length > 0) {
@@ -97,19 +102,24 @@ export class LateCommits {
     return follower;
   }
 
-  #releaseSoon(): void {
+  /** All held messages share one timer, because most are replaced before it fires. */
+  #checkAfter(delayMs: number): void {
     if (!this.#isWaiting) {
       this.#isWaiting = true;
-      this.#dependencies.clock.after(HELD_MS, () => {
-        this.#isWaiting = false;
-        this.#releaseAll();
-      });
+      this.#dependencies.clock.after(delayMs, () => this.#releaseDue());
     }
   }
 
-  #releaseAll(): void {
+  #releaseDue(): void {
+    this.#isWaiting = false;
     for (const follower of this.#followers.values()) {
-      this.#release(follower);
+      const leftMs = follower.committedAtMs + HELD_MS - this.#dependencies.clock.now();
+      // Timers count whole milliseconds.
+      if (leftMs < 1) {
+        this.#release(follower);
+      } else if (follower.held !== null) {
+        this.#checkAfter(leftMs);
+      }
     }
   }
 

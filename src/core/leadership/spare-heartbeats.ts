@@ -11,6 +11,7 @@ const HELD_MS = 5;
 export interface SpareHeartbeatsDependencies {
   readonly clock: Clock;
   readonly send: (message: Message) => void;
+  readonly hasUnconfirmedReads: () => boolean;
 }
 
 /**
@@ -35,7 +36,7 @@ export class SpareHeartbeats {
   /**
    * Returns true if the message was held back because it is a spare heartbeat (one that is probably
    * not needed for a read's quorum). It is then sent after a short delay, unless a newer heartbeat
-   * to the same peer replaces it.
+   * to the same peer replaces it or all reads have been confirmed.
    */
   holdBack(message: Message): boolean {
     if (message.type !== "heartbeat") {
@@ -55,8 +56,10 @@ export class SpareHeartbeats {
 
   #sendAll(): void {
     this.#isWaiting = false;
-    for (const message of this.#held.values()) {
-      this.#dependencies.send(message);
+    if (this.#dependencies.hasUnconfirmedReads()) {
+      for (const message of this.#held.values()) {
+        this.#dependencies.send(message);
+      }
     }
     this.#held.clear();
   }

@@ -3,7 +3,7 @@ import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb/rocksdb-bindi
 
 /** Writes batches to the database, in the order of the calls. */
 export interface BatchWriter {
-  /** Writes one atomic batch; with `sync` it is durable once it has finished. @throws StorageError */
+  /** Writes one atomic batch; with `sync` it is durable when it finishes. @throws StorageError */
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending;
   /** Deletes all keys of a range, without a sync. @throws StorageError */
   deleteRange(range: KeyRange): Promise<void>;

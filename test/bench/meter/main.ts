@@ -1,4 +1,4 @@
-/** Counts the work that a lone client's puts and gets cause. Unlike times, counts are repeatable. */
+/** Counts the work that a lone client's puts and gets cause. */
 import { parseArgs } from "node:util";
 import { formatTable } from "../cluster/table.ts";
 import { CALLS, Meter, ROLES } from "./meter.ts";
@@ -16,7 +16,11 @@ const { values: options } = parseArgs({
   },
 });
 
-await using meter = await Meter.start({ program: options.program ?? null, runtimeFlags: [] });
+await using meter = await Meter.start({
+  program: options.program ?? null,
+  runtimeFlags: [],
+  pauseMs: 0,
+});
 for (const call of CALLS) {
   console.error(`warming up with ${WARM_UP_CALLS} ${call}s`);
   await meter.read("metrics", call, WARM_UP_CALLS);

@@ -4,6 +4,7 @@ import { connect as connectSocket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
+import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { etcdserverpb } from "../../../src/gen/proto.js";
@@ -23,7 +24,7 @@ export type Reading = Readonly<Record<Role, Totals>>;
 
 const KEYS = 100;
 const VALUE = Buffer.alloc(256, "v");
-/** Ticks cost the same however many calls there are, so they would make the counts depend on speed. */
+/** Frequent ticks would make the counts for each call depend on the machine's speed. */
 const RARE_TICKS = "--tick-ms=1000";
 const COUNTERS = { turns: "raft_turns_total", messages: "raft_messages_sent_total" };
 
@@ -31,9 +32,11 @@ const COUNTERS = { turns: "raft_turns_total", messages: "raft_messages_sent_tota
 export class Meter implements AsyncDisposable {
   readonly #cluster: OurCluster;
   readonly #folder: string;
+  readonly #pauseMs: number;
   #callNumber = 0;
 
-  private constructor(cluster: OurCluster, folder: string) {
+  private constructor(cluster: OurCluster, folder: string, pauseMs: number) {
+    this.#pauseMs = pauseMs;
     this.#cluster = cluster;
     this.#folder = folder;
   }
@@ -41,6 +44,8 @@ export class Meter implements AsyncDisposable {
   static async start(options: {
     readonly program: string | null;
     readonly runtimeFlags: readonly string[];
+    /** The pause after each call. Without one, the writes form a burst, which is cheaper. */
+    readonly pauseMs: number;
   }): Promise<Meter> {
     const folder = await mkdtemp(join(tmpdir(), "meter-"));
     const outfile = join(folder, "probe.mjs");
@@ -53,7 +58,7 @@ export class Meter implements AsyncDisposable {
       tlsDir: null,
       runtimeFlags: [...options.runtimeFlags, `--import=${outfile}`],
     });
-    return new Meter(cluster, folder);
+    return new Meter(cluster, folder, options.pauseMs);
   }
 
   /** Makes `count` calls, and returns what the instrument has counted for each of them. */
@@ -68,6 +73,9 @@ export class Meter implements AsyncDisposable {
     );
     for (let made = 0; made < count; made += 1) {
       await this.#call(connection, call);
+      if (this.#pauseMs > 0) {
+        await setTimeout(this.#pauseMs);
+      }
     }
     const totals = await Promise.all(stops.map((stop) => stop()));
     connection.close();
@@ -82,6 +90,8 @@ export class Meter implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    // A graceful stop would wait for a handover of the leadership, which takes many ticks.
+    await Promise.all(this.#cluster.members().map((member) => this.#cluster.kill(member)));
     await this.#cluster.stop();
     await rm(this.#folder, { recursive: true, force: true });
   }

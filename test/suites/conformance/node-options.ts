@@ -16,6 +16,7 @@ export const SCRIPT_CONFIG: Omit<RaftConfig, "nodeId" | "applied"> = {
   stepDownOnRemoval: false,
   batchAppend: false,
   quietCommits: false,
+  followersConfirmReads: false,
   commitInVotes: false,
   lightReady: false,
 };

@@ -99,6 +99,7 @@ async function setUp({
     arrived: () => undefined,
   });
   const processor = new OutputProcessor({
+    hasUnconfirmedReads: () => true,
     ...snapshotDependencies,
     incoming,
     outgoing: new OutgoingSnapshots({

@@ -61,6 +61,29 @@ describe("the requests of a stream", () => {
     expect(memory.bytes).toBe(0);
   });
 
+  it("are offered directly only while no earlier request is waiting or incomplete", async () => {
+    const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }));
+    const request = (number: number): Buffer => Buffer.of(0, 0, 0, 0, 1, number);
+    const seen: string[] = [];
+    call.offerRequests(([number]) => number !== 2 && seen.push(`offered ${number}`) > 0);
+    const reading = (async (): Promise<void> => {
+      for await (const bytes of call.readRequests()) {
+        seen.push(`read ${bytes.at(-1)}`);
+      }
+    })();
+
+    // The body of the fourth request looks like a whole request itself.
+    const bursts = [[1, 2, 3].map(request), [Buffer.of(0, 0, 0, 0, 6)], [request(4)], [request(5)]];
+    for (const burst of bursts) {
+      await turn();
+      burst.forEach((bytes) => call.receiveData(bytes));
+    }
+    call.receiveEnd();
+    await reading;
+
+    expect(seen).toEqual(["offered 1", "read 2", "read 3", "read 4", "offered 5"]);
+  });
+
   it("do not keep the chunk alive that a tiny piece came in", async () => {
     const memory = new RequestMemory({ bytesMax: 1_000_000 });
     const call = await openStream(memory);

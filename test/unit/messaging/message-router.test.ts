@@ -113,6 +113,7 @@ async function setUp(
     arrived: () => router.wake(),
   });
   const processor = new OutputProcessor({
+    hasUnconfirmedReads: () => true,
     storage,
     stateMachine,
     transport,

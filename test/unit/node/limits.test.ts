@@ -338,7 +338,7 @@ describe("leadership transfer", () => {
 describe("crash points", () => {
   it("are all passed, under the names that are listed, when a voter writes and compacts", async () => {
     const transport = new FakeTransport();
-    const { node, crashPoints } = await startLeader({ logRetainEntries: 0, transport });
+    const { node, clock, crashPoints } = await startLeader({ logRetainEntries: 0, transport });
     await node.addLearner({
       member: { nodeId: 2, address: "node-2:2380", storeId: "store-2" },
       configurationIndex: 1,
@@ -351,6 +351,9 @@ describe("crash points", () => {
     const term = node.status().term + 5;
     const context = new Uint8Array(0);
     transport.receiver.receive({ type: "heartbeat", from: 2, to: 1, term, commit: 0, context });
+    await settle();
+    // The learner no longer holds the log back, which the next tick notices.
+    clock.advance(100);
     await settle();
     await node.close();
 

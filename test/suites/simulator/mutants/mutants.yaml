@@ -481,6 +481,18 @@ mutants:
           const confirmed = jointCommittedIndex(raft.confState, role.ackedReads);
         after: |-
           const confirmed = raft.readSequence;
+  - name: any-follower-confirms-its-read
+    group: read
+    rule: "a follower's read needs no heartbeats only if it and the leader are a majority"
+    source: "a rule of this project"
+    killedBy: sim
+    profile: reads
+    edits:
+      - file: src/raft/read-index.ts
+        before: |-
+          { ackedIndex }) === 1;
+        after: |-
+          { ackedIndex }) >= 0;
   - name: old-answer-confirms-new-read
     group: read
     rule: "an answer to an old heartbeat confirms no later read"
@@ -508,11 +520,9 @@ mutants:
     edits:
       - file: src/raft/read-index.ts
         before: |-
-          role.reads.number({ ...request, sequence, index: raft.log.committed });
+          index: raft.log.committed,
         after: |-
-          const isShort = raft.log.term(raft.log.committed - 1) === raft.term;
-          const index = raft.log.committed - (isShort ? 1 : 0);
-          role.reads.number({ ...request, sequence, index });
+          index: raft.log.committed - (raft.log.term(raft.log.committed - 1) === raft.term ? 1 : 0),
   - name: read-before-apply
     group: read
     rule: "a read waits until its point is applied here"
@@ -555,12 +565,12 @@ mutants:
     edits:
       - file: src/messaging/message-router.ts
         before: |-
-          await processor.process(output);
-              const light = core.advanceAppend();
+          return andThen(processor.process(output), () => {
+                const light = core.advanceAppend();
         after: |-
           const light = core.advanceAppend();
               processor.sendImmediateMessages(light);
-              await processor.process(output);
+              return andThen(processor.process(output), () => {
       - file: src/core/output-processor.ts
         before: |-
           output.role === "leader" && output.term <= this.#durableTerm,
@@ -655,11 +665,11 @@ mutants:
     edits:
       - file: src/core/output-processor.ts
         before: |-
-          await storage.writeBatch(operations);
+          return andThen(this.persist(output, staged), () => {
         after: |-
-          const written = storage.writeBatch(operations);
+          const written = this.persist(output, staged);
               this.sendPersistedMessages(output);
-              await written;
+              return andThen(written, () => {
   - name: promises-sent-at-once
     group: output
     rule: "votes and acknowledgements wait for the disk"
@@ -669,9 +679,9 @@ mutants:
     edits:
       - file: src/core/raft-core.ts
         before: |-
-          ...ready.persistedMessages.map((message) => this.#outbound(message, true)),
+          this.#outbound(message, true)
         after: |-
-          ...ready.persistedMessages.map((message) => this.#outbound(message, false)),
+          this.#outbound(message, false)
       - file: src/core/output-processor.ts
         before: |-
           output.role === "leader" && output.term <= this.#durableTerm,

@@ -11,12 +11,18 @@ function heartbeat(to: NodeId, read: number, isSpare = true): MessageOf<"heartbe
 describe("spare heartbeats", () => {
   let clock: ManualClock;
   let sent: Message[];
+  let isUnconfirmed: boolean;
   let spare: SpareHeartbeats;
 
   beforeEach(() => {
     clock = new ManualClock();
     sent = [];
-    spare = new SpareHeartbeats({ clock, send: (message) => sent.push(message) });
+    isUnconfirmed = true;
+    spare = new SpareHeartbeats({
+      clock,
+      send: (message) => sent.push(message),
+      hasUnconfirmedReads: () => isUnconfirmed,
+    });
   });
 
   it("leave 5 ms later, the newest to each peer, however many come", () => {
@@ -31,6 +37,15 @@ describe("spare heartbeats", () => {
     expect(sent).toEqual([heartbeat(2, 2), heartbeat(3, 2)]);
     clock.advance(100);
     expect(sent).toHaveLength(2);
+  });
+
+  it("are dropped if the other peers have confirmed all reads", () => {
+    spare.holdBack(heartbeat(2, 1));
+    isUnconfirmed = false;
+
+    clock.advance(100);
+
+    expect(sent).toEqual([]);
   });
 
   it("are left out where another heartbeat has gone to the peer meanwhile", () => {
