@@ -92,7 +92,7 @@ interface ServedMethod {
   readonly isCounted: boolean;
   readonly toStatus: (error: unknown) => RpcError;
   readonly admit: RpcService["admit"];
-  readonly trace: ((call: TracedCall) => CallTrace) | undefined;
+  readonly trace: ((call: TracedCall, nowMs?: number) => CallTrace) | undefined;
   /** How long a client may read nothing of a response. */
   readonly unreadMs: number;
 }
@@ -320,8 +320,9 @@ export class CallServer {
     const { clock } = this.#dependencies;
     const startedAtMs = clock.now();
     this.#begin(served);
-    call.trace = served.trace?.(call);
+    call.trace = served.trace?.(call, startedAtMs);
     let code: number = RPC_CODE.INTERNAL;
+    let endedAtMs: number | undefined;
     try {
       let response: Awaited<ReturnType<UnaryMethod["call"]>>;
       try {
@@ -333,10 +334,12 @@ export class CallServer {
         call.fail(failure);
         return;
       }
-      served.calls.end(RPC_CODE.OK, (clock.now() - startedAtMs) / 1000);
+      const answeredAtMs = clock.now();
+      served.calls.end(RPC_CODE.OK, (answeredAtMs - startedAtMs) / 1000);
       if (response instanceof Uint8Array) {
         call.answer(response);
         code = RPC_CODE.OK;
+        endedAtMs = answeredAtMs;
       } else {
         call.trace?.enter("sending");
         const isSent = await call.answerInParts(response, () => this.#limitUnread(call, served));
@@ -346,7 +349,7 @@ export class CallServer {
       this.#end(call, served);
       if (call.trace !== undefined) {
         call.trace.bytes += request.byteLength;
-        call.trace.end(code);
+        call.trace.end(code, endedAtMs);
       }
     }
   }

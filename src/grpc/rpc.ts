@@ -156,7 +156,7 @@ export interface RpcService {
    */
   readonly toStatus?: (error: unknown) => RpcError;
   /** Returns the function that begins the trace of each call of a method. */
-  readonly tracerOf?: (method: RpcMethod) => (call: TracedCall) => CallTrace;
+  readonly tracerOf?: (method: RpcMethod) => (call: TracedCall, nowMs?: number) => CallTrace;
 }
 
 /** The encoder and decoder of a protobuf message type, as generated in `gen/`. */

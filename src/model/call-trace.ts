@@ -25,6 +25,6 @@ export interface CallTrace {
   proposing(command: Uint8Array): AuditedWrite | null;
   /** Records in the audit log that an administrative action begins. */
   announce(request: Readonly<Record<string, number>>): void;
-  /** Ends the call with a gRPC status code. */
-  end(code: number): void;
+  /** Ends the call with a gRPC status code. Passing the time saves reading the clock. */
+  end(code: number, nowMs?: number): void;
 }

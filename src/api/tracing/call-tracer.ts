@@ -48,7 +48,10 @@ export function traceService(
   port: TracedMethod["port"],
   tracing: Tracing,
 ): RpcService {
-  const tracerOf = ({ name, kind }: RpcMethod): ((call: TracedCall) => CallTrace) => {
+  const tracerOf = ({
+    name,
+    kind,
+  }: RpcMethod): ((call: TracedCall, nowMs?: number) => CallTrace) => {
     // The other streaming methods, such as watches and locks, are meant to take long.
     const isTimed = port === "client" && (kind === "unary" || name === "RangeStream");
     const method = {
@@ -58,7 +61,7 @@ export function traceService(
       slowMs: isTimed && tracing.slowMs > 0 ? tracing.slowMs : Number.POSITIVE_INFINITY,
       tracing,
     };
-    return (call) => new Trace(call, method);
+    return (call, nowMs = tracing.clock.now()) => new Trace(call, method, nowMs);
   };
   return { ...service, tracerOf };
 }
@@ -78,17 +81,15 @@ class Trace implements CallTrace {
   #diskBeforeMs = 0;
   #request: unknown = null;
 
-  constructor(call: TracedCall, method: TracedMethod) {
+  constructor(call: TracedCall, method: TracedMethod, startMs: number) {
     this.#call = call;
     this.#method = method;
-    this.#startMs = method.tracing.clock.now();
+    this.#startMs = startMs;
     this.#phaseStartMs = this.#startMs;
   }
 
-  enter(phase: CallPhase): void {
-    const { clock, diskTime } = this.#method.tracing;
-    const nowMs = clock.now();
-    const diskNowMs = diskTime.totalMs(nowMs);
+  enter(phase: CallPhase, nowMs: number = this.#method.tracing.clock.now()): void {
+    const diskNowMs = this.#method.tracing.diskTime.totalMs(nowMs);
     // While the run loop writes, every call that needs the loop is waiting for the disk.
     const diskMs = this.#phase === "consensus" ? diskNowMs - this.#diskBeforeMs : 0;
     this.#spend("disk", diskMs);
@@ -134,10 +135,10 @@ class Trace implements CallTrace {
     );
   }
 
-  end(code: number): void {
+  end(code: number, nowMs?: number): void {
     const { port, event, slowMs, tracing } = this.#method;
     const { caller } = this.#call;
-    this.enter("other");
+    this.enter("other", nowMs);
     if (code === RPC_CODE.UNAUTHENTICATED || caller?.kind === "unproven") {
       this.#audit("loginFailed", RPC_CODE.UNAUTHENTICATED);
     } else if (event !== null) {

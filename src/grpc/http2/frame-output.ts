@@ -183,11 +183,9 @@ export class FrameOutput {
       this.#slab = null;
     }
     const chunks = this.#chunks;
-    this.#slabsWriting = this.#slabsUsed;
-    this.#slabsUsed = [];
-    this.#callbacksWriting = this.#callbacks;
-    this.#callbacks = [];
-    const first = chunks[0];
+    [this.#slabsWriting, this.#slabsUsed] = [this.#slabsUsed, this.#slabsWriting];
+    [this.#callbacksWriting, this.#callbacks] = [this.#callbacks, this.#callbacksWriting];
+    const [first] = chunks;
     if (first === undefined) {
       this.#settleWrite();
       return;

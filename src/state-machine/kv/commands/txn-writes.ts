@@ -1,6 +1,6 @@
 import { toByteString } from "../../bytes.ts";
 import { KeyCover, type KeyInterval } from "./key-cover.ts";
-import type { KvTxnOperation } from "./operations.ts";
+import type { KvDeleteRangeCommand, KvTxnOperation } from "./operations.ts";
 
 /** The keys that one branch of a transaction puts and deletes, as byte strings. */
 interface BranchWrites {
@@ -23,7 +23,7 @@ export function writesTwice(operations: readonly KvTxnOperation[]): boolean {
  * deletion of all keys from some key on is ignored here.
  */
 function branchWrites(operations: readonly KvTxnOperation[]): BranchWrites | null {
-  const deletions = operations.flatMap(deletionsOf);
+  const deletions = operations.filter((one) => one.type === "deleteRange").map(intervalOf);
   const deleted = new KeyCover();
   const puts = new Set<string>();
   const isFree = (key: string): boolean => !puts.has(key) && !deleted.has(key);
@@ -62,11 +62,8 @@ function branchWrites(operations: readonly KvTxnOperation[]): BranchWrites | nul
   return { puts, deletions };
 }
 
-function deletionsOf(operation: KvTxnOperation): readonly KeyInterval[] {
-  if (operation.type !== "deleteRange") {
-    return [];
-  }
+function intervalOf(operation: KvDeleteRangeCommand): KeyInterval {
   const start = toByteString(operation.key);
   const end = operation.rangeEnd.length === 0 ? `${start}\0` : toByteString(operation.rangeEnd);
-  return [{ start, end }];
+  return { start, end };
 }
