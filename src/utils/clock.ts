@@ -1,6 +1,3 @@
-// The global `performance` is a getter, which would be called for every reading of the clock.
-import { performance } from "node:perf_hooks";
-
 /** The only source of time: monotonic milliseconds, and timers that never keep a process alive. */
 export interface Clock {
   /**
