@@ -98,7 +98,7 @@ mutants:
     edits:
       - file: src/core/output-processor.ts
         before: |-
-          Math.min(rest.length, (marks?.next ?? Infinity) - rest[0].index + 1)
+          (marks?.next ?? Infinity) - firstIndex + 1
         after: |-
           rest.length
       - file: src/core/state-marks.ts
