@@ -1,5 +1,6 @@
 import type { Clock } from "../utils/clock.ts";
 import { DeadlineTimers } from "../utils/deadline.ts";
+import { Loans } from "../utils/loans.ts";
 import { NumberMap } from "../utils/number-map.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { FairQueue, type Place } from "./fair-queue.ts";
@@ -82,6 +83,8 @@ interface Waiter {
  */
 export class FairBudget {
   readonly options: FairBudgetOptions;
+  /** Lends what no party holds, and takes it back as soon as a party does. */
+  readonly loans: Loans = new Loans({ unused: () => this.options.capacity - this.used });
   readonly #dependencies: FairBudgetDependencies;
   readonly #timers: DeadlineTimers;
   readonly #holds = new Holds((party, amount) => this.#changed(party, amount));
@@ -236,6 +239,7 @@ export class FairBudget {
 
   #changed(party: Party, amount: number): void {
     this.#dependencies.used?.(amount);
+    this.loans.recall();
     if (amount < 0 && this.#waiters.size > 0) {
       this.#grant(party);
     }

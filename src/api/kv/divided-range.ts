@@ -61,8 +61,8 @@ export class LimitedPages<Item> implements AsyncIterable<readonly Item[]> {
 
 /**
  * Returns a RangeResponse in parts, which are read from the store as the client receives them. A
- * gRPC message begins with its length, so the records are read twice: first without their values to
- * compute that length, and then in full.
+ * gRPC message begins with its length, so a first pass over the records computes that length
+ * without reading large values.
  *
  * @throws RpcError RESOURCE_EXHAUSTED if the response is too large for any client; the signal's
  * abort reason.

@@ -180,14 +180,17 @@ export class RangeReader {
   }
 
   async #open(query: KvRangeRequest, { context, limit }: LimitedCall): Promise<LongRange> {
-    const { access, longRangeBudget } = this.#dependencies;
+    const { access, longRangeBudget, rangeBudget } = this.#dependencies;
     const reservation = await reserveResponse(longRangeBudget, LONG_RANGE_BYTES, {
       context,
       limit,
     });
     const { machine } = runningKv(access);
     checkRead(query, context, machine);
-    const range = await machine.openRange(query, { signal: limit.signal });
+    const range = await machine.openRange(query, {
+      signal: limit.signal,
+      loans: rangeBudget.loans,
+    });
     const close = (): void => {
       range.close();
       reservation.release();

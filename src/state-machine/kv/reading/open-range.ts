@@ -1,5 +1,6 @@
 import { StateMachineError } from "../../errors.ts";
 import type { KvRangeRequest } from "../commands/query.ts";
+import type { ListedRows } from "./listed-rows.ts";
 import {
   hasBounds,
   headPages,
@@ -7,6 +8,7 @@ import {
   type RangeSource,
   rangeSteps,
   recordPages,
+  renewListed,
 } from "./range.ts";
 import type { StoreView, StoreViews } from "./store-views.ts";
 
@@ -16,13 +18,14 @@ export async function openRange(
   dependencies: {
     readonly views: StoreViews;
     readonly sourceOf: (view: StoreView) => RangeSource;
+    readonly listedOf: (view: StoreView) => ListedRows | null;
     readonly signal: AbortSignal;
   },
 ): Promise<OpenRange> {
-  const { views, sourceOf, signal } = dependencies;
+  const { views, sourceOf, listedOf, signal } = dependencies;
   const { view, release } = views.keep();
   try {
-    const source = sourceOf(view);
+    const source = { ...sourceOf(view), listed: listedOf(view) };
     const isWhole = request.limit <= 0 && !hasBounds(request);
     // Before a range is streamed, a count-only request validates it and counts its keys. A range
     // without a limit or filter needs no such count: all its records will be read anyway, and
@@ -35,6 +38,7 @@ export async function openRange(
       const { code, message } = counted;
       throw new StateMachineError(message, { code: "REJECTED", rejection: code });
     }
+    await views.finishInTurns(renewListed(request, source), signal);
     const hasValues = !request.keysOnly;
     return {
       revision: counted.revision,

@@ -7,9 +7,16 @@ import type { KvRangeRequest, KvRangeResult } from "../commands/query.ts";
 import type { KvRecord } from "../commands/record.ts";
 import { countAt, type CountedRecords } from "../counting/count-at.ts";
 import { keyAfter, type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
-import { latestRows, type LocatedRecord, recordAt, recordsAt } from "../rows/records-at.ts";
+import {
+  latestRows,
+  type LocatedRecord,
+  recordAt,
+  recordsAt,
+  recordsOf,
+} from "../rows/records-at.ts";
 import { decodeHead, decodeRecord, toKvRecord } from "../rows/stored-record.ts";
 import type { LatestRecords } from "./latest-records.ts";
+import type { ListedRows } from "./listed-rows.ts";
 import { type Order, placeIn, sortSteps } from "./sort-steps.ts";
 
 /** A range of any size that is read in pages, all from the same state of the store. */
@@ -92,6 +99,11 @@ export interface RangeSource {
    * such as that of a transaction. Counting may stop beyond that number.
    */
   readonly countedMax?: (use: KeyUse) => number;
+}
+
+export interface LongRangeSource extends RangeSource {
+  /** The cache for the rows of long ranges, or null if all rows must come from the store. */
+  readonly listed: ListedRows | null;
 }
 
 /**
@@ -183,28 +195,81 @@ export function isInKeyOrder(request: KvRangeRequest): boolean {
 /** Returns the records of a range in key order, in pages. Some pages may be empty. */
 export function recordPages(
   request: KvRangeRequest,
-  source: RangeSource,
+  source: LongRangeSource,
 ): IterableIterator<readonly KvRecord[]> {
-  return matching(locate(request, source), request, ({ key, record }) => {
-    const stored = decodeRecord(record);
-    return toKvRecord(key, request.keysOnly ? { ...stored, value: EMPTY } : stored);
-  });
+  return request.keysOnly
+    ? matching(rowsOf(request, source), request, ({ key, record }) =>
+        toKvRecord(key, { ...decodeHead(record), value: EMPTY }),
+      )
+    : matching(wholeRecordsOf(request, source), request, ({ key, record }) =>
+        toKvRecord(key, decodeRecord(record)),
+      );
 }
 
 /** Like `recordPages`, but returns the records without their values. */
 export function headPages(
   request: KvRangeRequest,
-  source: RangeSource,
+  source: LongRangeSource,
 ): IterableIterator<readonly KvHead[]> {
-  const bounds = keyBounds(request);
-  const rows = isLatest(request, source)
-    ? source.latest.headsWithin(bounds)
-    : recordsAt(source.past(), { bounds, revision: request.revision, areHeadsEnough: true });
-  return matching(rows, request, ({ key, record }) => {
+  return matching(rowsOf(request, source), request, ({ key, record }) => {
     const { createRevision, modRevision, version, lease, valueBytes } = decodeHead(record);
     const answeredBytes = request.keysOnly ? 0 : valueBytes;
     return { key, createRevision, modRevision, version, lease, valueBytes: answeredBytes };
   });
+}
+
+/** Lets a long range reuse the unchanged rows that were cached at earlier revisions. */
+export function* renewListed(
+  request: KvRangeRequest,
+  source: LongRangeSource,
+): Generator<void, void, void> {
+  const { listed, revision, compactedRevision } = source;
+  if (listed !== null) {
+    yield* listed.renew(
+      {
+        bounds: keyBounds(request),
+        revision: revisionOf(request, source),
+        rowsMax: rowsMaxOf(request),
+      },
+      { ...source.past(), revision, compactedRevision },
+    );
+  }
+}
+
+/** Returns the rows of a long range in pages. A record may be only a reference. */
+function rowsOf(
+  request: KvRangeRequest,
+  source: LongRangeSource,
+): Iterable<readonly LocatedRecord[]> {
+  const bounds = keyBounds(request);
+  const revision = revisionOf(request, source);
+  const read = (part: KeyBounds): Iterable<readonly LocatedRecord[]> =>
+    isLatest(request, source)
+      ? source.latest.headsWithin(part)
+      : recordsAt(source.past(), { bounds: part, revision, areHeadsEnough: true });
+  return source.listed?.rows({ bounds, revision, read }) ?? read(bounds);
+}
+
+/** Like `rowsOf`, but follows the references, except those beyond the request's limit. */
+function* wholeRecordsOf(
+  request: KvRangeRequest,
+  source: LongRangeSource,
+): Generator<readonly LocatedRecord[], void, void> {
+  let left = rowsMaxOf(request);
+  for (const rows of rowsOf(request, source)) {
+    const needed = rows.slice(0, left);
+    left -= needed.length;
+    yield* recordsOf(source.past().view, needed);
+  }
+}
+
+/** Returns the most rows that a long range reads. With a filter, it may have to read them all. */
+function rowsMaxOf(request: KvRangeRequest): number {
+  return request.limit > 0 && !hasBounds(request) ? request.limit : Number.POSITIVE_INFINITY;
+}
+
+function revisionOf({ revision }: KvRangeRequest, source: RangeSource): number {
+  return revision > 0 ? revision : source.revision;
 }
 
 /**

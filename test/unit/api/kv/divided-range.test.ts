@@ -81,6 +81,23 @@ describe("a range that is larger than the memory for one", () => {
     context.end();
   });
 
+  it("gives the memory of its cached rows to the first list that needs it", async () => {
+    const { rangeBudget } = small;
+    const context = fakeContext({});
+    const answer = await answerOf(small, ALL, context);
+    expect(rangeBudget.loans.lent).toBeGreaterThan(0);
+
+    const hold = rangeBudget.takeNow(context.party, rangeBudget.options.capacity);
+    const bytes = await wholeAnswer(answer);
+
+    expect(hold).not.toBeNull();
+    expect(rangeBudget.loans.lent).toBe(0);
+    expect(bytes).toHaveLength(answer.byteLength);
+    expect(pb.RangeResponse.decode(bytes).kvs).toHaveLength(KEYS);
+    hold?.release();
+    context.end();
+  });
+
   it("shows the state of its beginning, however late its parts are taken", async () => {
     const context = fakeContext({});
     const answer = await answerOf(small, ALL, context);
