@@ -6,9 +6,10 @@ import { isReference, referenceTo } from "../rows/stored-record.ts";
 
 /**
  * The record cache has two halves (generations). The hash table of each has one slot for this many
- * bytes of entries.
+ * bytes of entries. The reference of a large value takes only about 60 bytes with its key, and with
+ * fewer slots the table would be full while half of the memory is unused.
  */
-const BYTES_PER_SLOT = 64;
+const BYTES_PER_SLOT = 32;
 /**
  * The maximum load factor of the hash table. It is low, so that most keys are in their first slot.
  */

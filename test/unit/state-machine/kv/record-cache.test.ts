@@ -30,6 +30,16 @@ describe("record cache", () => {
     expect(kept).toEqual(keys.slice(-kept.length));
   });
 
+  it("uses most of its memory for records as short as references", () => {
+    const cache = new RecordCache({ bytesMax: 128 * 1024 });
+    const keys = Array.from({ length: 1800 }, (_, number) => `pod-${number}`.padStart(36, "/"));
+    for (const key of keys) {
+      cache.set(key, bytes(12));
+    }
+
+    expect(keys.filter((key) => cache.get(key) === null)).toHaveLength(0);
+  });
+
   it("does not give up many records for a large one that was only read", () => {
     const cache = new RecordCache({ bytesMax: 1024 * 1024 });
     cache.keep("small", bytes(16 * 1024));
