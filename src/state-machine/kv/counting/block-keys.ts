@@ -126,7 +126,7 @@ export class BlockKeys {
     dropOldest(this.#blocks, BLOCKS_MAX);
     let bytes = 0;
     for (const [start, kept] of [...this.#blocks].toReversed()) {
-      bytes += keysBytes(kept ?? []);
+      bytes += kept === null ? 0 : keysBytes(kept);
       if (bytes > BYTES_MAX) {
         this.#blocks.delete(start);
       }
@@ -156,8 +156,14 @@ export class BlockKeys {
   }
 }
 
+/** The sizes of cached blocks are remembered, because all are added up for each new block. */
+const knownBytes = new WeakMap<readonly string[], number>();
+
 function keysBytes(keys: readonly string[]): number {
-  return keys.reduce((sum, key) => sum + key.length + KEY_OVERHEAD_BYTES, 0);
+  const bytes =
+    knownBytes.get(keys) ?? keys.reduce((sum, key) => sum + key.length + KEY_OVERHEAD_BYTES, 0);
+  knownBytes.set(keys, bytes);
+  return bytes;
 }
 
 function dropOldest(blocks: Map<string, unknown>, countMax: number): void {
