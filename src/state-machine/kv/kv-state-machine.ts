@@ -2,7 +2,6 @@ import { type KeyValueWrite, postponeTails } from "../../model/key-value.ts";
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { yieldToIo } from "../../utils/clock.ts";
-import type { Loans } from "../../utils/loans.ts";
 import { StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import type {
@@ -44,8 +43,7 @@ import {
 import { hashSteps, type KvHash } from "./reading/hash.ts";
 import { storedRecords } from "./reading/latest-records.ts";
 import { isOfOneRecord, readOneRecord } from "./reading/one-record.ts";
-import { ListedRows } from "./reading/listed-rows.ts";
-import { openRange } from "./reading/open-range.ts";
+import { openRange, type OpenRangeOptions } from "./reading/open-range.ts";
 import { isProbablyLong, type OpenRange, type RangeSource, rangeSteps } from "./reading/range.ts";
 import { recentRecords } from "./reading/recent-records.ts";
 import { RecordCache } from "./reading/record-cache.ts";
@@ -121,7 +119,6 @@ export class KvStateMachine implements StateMachine {
   readonly #views: StoreViews;
   readonly #rangeBytesMax: number;
   readonly #cache: RecordCache;
-  #listed: ListedRows | null = null;
   readonly #leases = new LeaseTable();
   readonly #mayStoreOnce: () => boolean;
   readonly #latestValueBytesMax: number;
@@ -653,22 +650,13 @@ export class KvStateMachine implements StateMachine {
   /**
    * Opens a range of any size on the state at the time of the call. The request must ask for the
    * records in key order. The caller must close the result, since it keeps all rows of that state.
-   * With `loans`, which must be the same in each call, rows are cached in memory borrowed there.
    *
    * @throws like `rangeInTurns`; StateMachineError REJECTED.
    */
-  async openRange(
-    request: KvRangeRequest,
-    { signal, loans }: { readonly signal: AbortSignal; readonly loans?: Loans },
-  ): Promise<OpenRange> {
+  async openRange(request: KvRangeRequest, options: OpenRangeOptions): Promise<OpenRange> {
     const sourceOf = (view: StoreView): RangeSource => this.#rangeSource(view);
-    // A view that is ahead of this object may show a snapshot that has just been installed. There
-    // the values are in other rows than the cached references say.
-    const listedOf = (view: StoreView): ListedRows | null =>
-      loans !== undefined && view.appliedIndex === this.#appliedIndex
-        ? (this.#listed ??= new ListedRows(loans))
-        : null;
-    return await openRange(request, { views: this.#views, sourceOf, listedOf, signal });
+    const appliedIndex = this.#appliedIndex;
+    return await openRange(request, options, { views: this.#views, sourceOf, appliedIndex });
   }
 
   /**
@@ -836,8 +824,7 @@ export class KvStateMachine implements StateMachine {
     this.#pending = null;
     this.#counts = KeyCounts.NONE;
     this.#cache.clear();
-    this.#listed?.close();
-    this.#listed = null;
+    this.#views.forgetListed();
     const view = this.#views.open();
     try {
       this.#compaction = storedCompaction(view);
@@ -860,7 +847,6 @@ export class KvStateMachine implements StateMachine {
   async close(): Promise<void> {
     this.#views.close();
     this.#cache.clear();
-    this.#listed?.close();
   }
 
   async *#snapshotInTurns(

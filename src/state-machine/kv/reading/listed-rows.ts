@@ -77,7 +77,9 @@ export class ListedRows {
     while (start !== null && (end === null || start < end)) {
       const page = this.#pageAt(start, revision);
       if (page === null) {
-        const cached = this.#overlapping({ start, end }).find((next) => isValid(next, revision));
+        const cached: Page | undefined = this.#overlapping({ start, end }).find((next) =>
+          isValid(next, revision),
+        );
         start = yield* this.#readGap({ start, end: cached?.start ?? end }, scan);
       } else {
         this.#use(page);

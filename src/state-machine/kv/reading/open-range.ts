@@ -1,6 +1,7 @@
+import type { LogIndex } from "../../../raft/types.ts";
+import type { Loans } from "../../../utils/loans.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { KvRangeRequest } from "../commands/query.ts";
-import type { ListedRows } from "./listed-rows.ts";
 import {
   hasBounds,
   headPages,
@@ -12,20 +13,29 @@ import {
 } from "./range.ts";
 import type { StoreView, StoreViews } from "./store-views.ts";
 
+export interface OpenRangeOptions {
+  readonly signal: AbortSignal;
+  /** Lends the memory in which rows are cached. All ranges that set it must name the same one. */
+  readonly loans?: Loans;
+}
+
 /** Opens a range of any size for reading in pages. See `KvStateMachine.openRange`. */
 export async function openRange(
   request: KvRangeRequest,
+  { signal, loans }: OpenRangeOptions,
   dependencies: {
     readonly views: StoreViews;
     readonly sourceOf: (view: StoreView) => RangeSource;
-    readonly listedOf: (view: StoreView) => ListedRows | null;
-    readonly signal: AbortSignal;
+    readonly appliedIndex: LogIndex;
   },
 ): Promise<OpenRange> {
-  const { views, sourceOf, listedOf, signal } = dependencies;
+  const { views, sourceOf, appliedIndex } = dependencies;
   const { view, release } = views.keep();
   try {
-    const source = { ...sourceOf(view), listed: listedOf(view) };
+    // A view that is ahead of the state machine may show a snapshot that has just been installed.
+    // There the values are in other rows than the cached references say.
+    const isCached = loans !== undefined && view.appliedIndex === appliedIndex;
+    const source = { ...sourceOf(view), listed: isCached ? views.listed(loans) : null };
     const isWhole = request.limit <= 0 && !hasBounds(request);
     // Before a range is streamed, a count-only request validates it and counts its keys. A range
     // without a limit or filter needs no such count: all its records will be read anyway, and

@@ -1,8 +1,10 @@
 import type { LogIndex } from "../../../raft/types.ts";
 import { type KeyValueView, postponeTails } from "../../../model/key-value.ts";
+import type { Loans } from "../../../utils/loans.ts";
 import { NumberMap } from "../../../utils/number-map.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { StateStore } from "../../types.ts";
+import { ListedRows } from "./listed-rows.ts";
 import { type ReadSteps, ReadPacer } from "./read-pacer.ts";
 
 export type StoreView = KeyValueView & { readonly appliedIndex: LogIndex };
@@ -20,6 +22,7 @@ export class StoreViews {
    * that they can be closed when the state machine closes.
    */
   readonly #kept = new NumberMap<StoreView>();
+  #listed: ListedRows | null = null;
   #isClosed = false;
   /**
    * Streamed range reads take turns in one queue, a page at a time. This promise is the end of that
@@ -122,6 +125,18 @@ export class StoreViews {
     this.assertOpen();
   }
 
+  /** Returns the cache of rows that the views of long ranges share. */
+  listed(loans: Loans): ListedRows {
+    this.#listed ??= new ListedRows(loans);
+    return this.#listed;
+  }
+
+  /** Drops the cached rows of long ranges. Ranges that are open already cannot add any more. */
+  forgetListed(): void {
+    this.#listed?.close();
+    this.#listed = null;
+  }
+
   assertOpen(): void {
     if (this.#isClosed) {
       throw new StateMachineError("the key-value machine is closed", { code: "CLOSED" });
@@ -130,6 +145,7 @@ export class StoreViews {
 
   close(): void {
     this.#isClosed = true;
+    this.forgetListed();
     for (const view of this.#kept.values()) {
       view.close();
     }
