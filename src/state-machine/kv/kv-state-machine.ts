@@ -48,7 +48,7 @@ import {
   readCachedRecord,
   readOneRecord,
 } from "./reading/one-record.ts";
-import { openRange } from "./reading/open-range.ts";
+import { openRange, type OpenRangeOptions } from "./reading/open-range.ts";
 import { isProbablyLong, type OpenRange, type RangeSource, rangeSteps } from "./reading/range.ts";
 import { recentRecords } from "./reading/recent-records.ts";
 import { RecordCache } from "./reading/record-cache.ts";
@@ -673,12 +673,10 @@ export class KvStateMachine implements StateMachine {
    *
    * @throws like `rangeInTurns`; StateMachineError REJECTED.
    */
-  async openRange(
-    request: KvRangeRequest,
-    { signal }: { readonly signal: AbortSignal },
-  ): Promise<OpenRange> {
+  async openRange(request: KvRangeRequest, options: OpenRangeOptions): Promise<OpenRange> {
     const sourceOf = (view: StoreView): RangeSource => this.#rangeSource(view);
-    return await openRange(request, { views: this.#views, sourceOf, signal });
+    const appliedIndex = this.#appliedIndex;
+    return await openRange(request, options, { views: this.#views, sourceOf, appliedIndex });
   }
 
   /**
@@ -846,6 +844,7 @@ export class KvStateMachine implements StateMachine {
     this.#pending = null;
     this.#counts = KeyCounts.NONE;
     this.#cache.clear();
+    this.#views.forgetListed();
     const view = this.#views.open();
     try {
       this.#compaction = storedCompaction(view);
