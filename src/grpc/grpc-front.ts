@@ -36,6 +36,11 @@ import { UNREAD_MS, UnreadLimit } from "./unread-limit.ts";
 const MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 const KEEPALIVE_MS = 60_000;
+/**
+ * Keepalive checks are rounded up to a multiple of this time. Each distinct deadline wakes the
+ * process and makes the port's timers slower, and thousands of connections would each have one.
+ */
+const KEEPALIVE_STEP_MS = 250;
 const KEEPALIVE_TIMEOUT_MS = 20_000;
 /**
  * A client is disconnected if it has not sent HTTP/2's preface and SETTINGS, or the headers of an
@@ -498,7 +503,8 @@ export class GrpcFront {
     const { clock } = this.#dependencies;
     const { http2 } = connection;
     const countBefore = http2.chunkCount;
-    connection.timer = this.#timers.add(clock.now() + KEEPALIVE_MS, () => {
+    const dueMs = Math.ceil((clock.now() + KEEPALIVE_MS) / KEEPALIVE_STEP_MS) * KEEPALIVE_STEP_MS;
+    connection.timer = this.#timers.add(dueMs, () => {
       if (http2.chunkCount !== countBefore) {
         this.#awaitSign(connection);
         return;

@@ -16,6 +16,8 @@ const REASON = "the client's certificate has been revoked: connect again with th
 /** What a port must know about logins to find the connections that a revocation makes useless. */
 export interface Revocations {
   readonly isRevoked: (identity: Identity) => boolean;
+  /** Returns the same value for as long as the results of `isRevoked` stay the same. */
+  readonly users: () => unknown;
   /** Returns true if a call logs in with a token, so that its certificate does not matter. */
   readonly hasToken: (headers: Pick<RequestHeaders, "get">) => boolean;
 }
@@ -37,6 +39,10 @@ export class RevokedConnections implements Disposable {
   /** The oldest connection comes first, so clients that reconnect cannot delay the others. */
   readonly #watched = new Map<CallerConnection, Watched>();
   readonly #checks: Disposable;
+  /** The users at the latest check. */
+  #users: unknown = null;
+  /** True if a watched connection may be revoked although the users have not changed. */
+  #hasRevoked = false;
 
   constructor(revocations: Revocations, { clock }: { readonly clock: Clock }) {
     this.#revocations = revocations;
@@ -47,8 +53,9 @@ export class RevokedConnections implements Disposable {
   /** Watches a connection after its TLS handshake. `dismiss` must close the connection. */
   add(connection: CallerConnection, { identity, dismiss }: Omit<Watched, "keptUntilMs">): void {
     if (identity.kind === "client") {
-      const pauseMs = this.#revocations.isRevoked(identity) ? RECONNECT_PAUSE_MS : 0;
-      const keptUntilMs = this.#clock.now() + pauseMs;
+      const isRevoked = this.#revocations.isRevoked(identity);
+      const keptUntilMs = this.#clock.now() + (isRevoked ? RECONNECT_PAUSE_MS : 0);
+      this.#hasRevoked ||= isRevoked;
       this.#watched.set(connection, { identity, dismiss, keptUntilMs });
     }
   }
@@ -69,10 +76,19 @@ export class RevokedConnections implements Disposable {
   }
 
   #check(): void {
+    const users = this.#revocations.users();
+    if (users === this.#users && !this.#hasRevoked) {
+      // Visiting thousands of connections would hold up all calls for milliseconds.
+      return;
+    }
+    this.#users = users;
+    this.#hasRevoked = false;
     const now = this.#clock.now();
     let closed = 0;
     for (const [connection, { identity, keptUntilMs, dismiss }] of this.#watched) {
-      if (now >= keptUntilMs && this.#revocations.isRevoked(identity)) {
+      const isRevoked = this.#revocations.isRevoked(identity);
+      this.#hasRevoked ||= isRevoked;
+      if (isRevoked && now >= keptUntilMs) {
         this.remove(connection);
         dismiss(REASON);
         closed += 1;

@@ -61,6 +61,7 @@ export function createLogins(dependencies: LoginsDependencies): {
 /** Tells the client port about revocations. `current` returns null while there are no users. */
 export function revocationsOf(current: () => AuthState | null): Revocations {
   return {
+    users: current,
     hasToken: (headers) => TOKEN_HEADERS.some((name) => headers.get(name) !== null),
     isRevoked: (identity) => {
       const auth = current();

@@ -7,16 +7,22 @@ import { FakeClock } from "../../support/service-fakes.ts";
 let clock: FakeClock;
 let connections: RevokedConnections;
 let revoked: string | null;
+let checks: number;
 let closed: string[];
 
 beforeEach(() => {
   clock = new FakeClock();
   revoked = null;
+  checks = 0;
   closed = [];
   connections = new RevokedConnections(
     {
       ...revocationsOf(() => null),
-      isRevoked: (identity) => identity.kind === "client" && identity.name === revoked,
+      users: () => revoked,
+      isRevoked: (identity) => {
+        checks += 1;
+        return identity.kind === "client" && identity.name === revoked;
+      },
     },
     { clock },
   );
@@ -43,6 +49,18 @@ it("closes a revoked connection at once, and the next one only after a pause", (
   connect("ann");
   expect(closedWithin(9000)).toEqual([]);
   expect(closedWithin(1000)).toEqual(["ann"]);
+});
+
+it("checks no connection while the users stay the same", () => {
+  revoked = "bob";
+  connect("ann");
+  clock.advance(1000);
+  checks = 0;
+  clock.advance(1000);
+  expect(checks).toBe(0);
+
+  connect("bob");
+  expect(closedWithin(10_000)).toEqual(["bob"]);
 });
 
 it("spreads many connections over several seconds", () => {
