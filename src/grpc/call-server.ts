@@ -288,7 +288,11 @@ export class CallServer {
       const { listener } = route;
       new UnaryCall(options, { ...shared, listener }).limitBy(clientDeadlineMs);
     } else {
-      const call = new StreamCall(options, { ...shared, messagePacer: this.#messagePacer });
+      const call: StreamCall = new StreamCall(options, {
+        ...shared,
+        messagePacer: this.#messagePacer,
+        limitWait: () => this.#limitUnread(call, route),
+      });
       call.limitBy(clientDeadlineMs);
       this.#serveStream(call, route);
     }
@@ -354,7 +358,7 @@ export class CallServer {
   #serveStream(call: StreamCall, route: ServedMethod & { readonly method: StreamMethod }): void {
     this.#begin(route);
     call.trace = route.trace?.(call);
-    runStream(call, route.method, () => this.#limitUnread(call, route))
+    runStream(call, route.method)
       .then(
         () => {
           route.calls.end(RPC_CODE.OK, null);
@@ -475,19 +479,11 @@ function admit(
   onAdmitted?.();
 }
 
-async function runStream(
-  call: StreamCall,
-  method: StreamMethod,
-  limitWait: () => Disposable,
-): Promise<void> {
+async function runStream(call: StreamCall, method: StreamMethod): Promise<void> {
   for await (const answer of method.call(call.readRequests(), call)) {
     const taken = call.write(answer);
     if (taken !== null) {
-      using _limit = limitWait();
       await taken;
-    }
-    if (call.isClosed) {
-      throw new RpcError(RPC_CODE.CANCELLED, "the client ended the stream");
     }
   }
 }

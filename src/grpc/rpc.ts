@@ -5,6 +5,7 @@ import type { CallTrace } from "../model/call-trace.ts";
 import type { Caller } from "../model/caller.ts";
 import { limitFields } from "./field-limit.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
+import { assert } from "../utils/assert.ts";
 import { errorText } from "../utils/thrown.ts";
 import { UntilStopped } from "./until-stopped.ts";
 
@@ -81,7 +82,15 @@ export interface RpcContext {
   readonly takesParts?: boolean;
   /** Collects what the call does. It is missing if the service is not traced. */
   readonly trace?: CallTrace | undefined;
+  /** Sends a response of a streaming call. Methods get it through `writingMethod`. */
+  readonly write?: WriteResponse | undefined;
 }
+
+/**
+ * Sends one encoded response. Returns null if the next one may follow at once, and otherwise a
+ * promise that the caller must await first. It fails with an RpcError if the call cannot continue.
+ */
+export type WriteResponse = (response: Uint8Array) => Promise<void> | null;
 
 /** Says who makes a traced call. `caller` is set only after the trace has begun. */
 export interface TracedCall extends Readonly<Pick<RpcContext, "caller" | "identity">> {
@@ -251,6 +260,7 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
     destroyConnection: () => context.destroyConnection(),
     takesParts: context.takesParts === true,
     trace: context.trace,
+    write: context.write,
   };
 }
 
@@ -262,14 +272,6 @@ export function streamMethod<Request, Response>(
   },
   call: (requests: AsyncIterable<Request>, context: RpcContext) => AsyncIterable<Response>,
 ): RpcMethod {
-  async function* decoded(
-    requests: AsyncIterable<Uint8Array>,
-    context: RpcContext,
-  ): AsyncIterable<Request> {
-    for await (const bytes of requests) {
-      yield decodeRequest(codecs, bytes, context);
-    }
-  }
   async function* encoded(responses: AsyncIterable<Response>): AsyncIterable<Uint8Array> {
     for await (const response of responses) {
       yield codecs.response.encode(response).finish();
@@ -280,8 +282,47 @@ export function streamMethod<Request, Response>(
     name: codecs.name,
     shape: codecs.shape ?? "bidi_stream",
     mayPause: codecs.mayPause === true,
-    call: (requests, context) => encoded(call(decoded(requests, context), context)),
+    call: (requests, context) => encoded(call(decoded(codecs, requests, context), context)),
   };
+}
+
+/**
+ * Defines a streaming method that writes its encoded responses straight to the call. The wrappers
+ * of its service see only how it ends. This suits streams that are many and mostly idle: a yielded
+ * response costs several promises in each wrapper, and stays in memory until the next one.
+ */
+export function writingMethod<Request>(
+  codecs: Omit<MethodCodecs<Request, never>, "response">,
+  call: (
+    requests: AsyncIterable<Request>,
+    context: RpcContext,
+    write: WriteResponse,
+  ) => Promise<void>,
+): RpcMethod {
+  return {
+    kind: "stream",
+    name: codecs.name,
+    shape: "bidi_stream",
+    call: (requests, context) => ({
+      [Symbol.asyncIterator]: () => ({
+        next: async () => {
+          assert(context.write !== undefined, "a streaming call cannot write its responses");
+          await call(decoded(codecs, requests, context), context, context.write);
+          return { done: true, value: undefined };
+        },
+      }),
+    }),
+  };
+}
+
+async function* decoded<Request>(
+  codecs: Omit<MethodCodecs<Request, never>, "response">,
+  requests: AsyncIterable<Uint8Array>,
+  context: RpcContext,
+): AsyncIterable<Request> {
+  for await (const bytes of requests) {
+    yield decodeRequest(codecs, bytes, context);
+  }
 }
 
 /**

@@ -4,6 +4,7 @@ import { WakeUp } from "../utils/wake-up.ts";
 import { MessageReader, ownedPart, type WireMessage } from "./grpc-wire.ts";
 import { Http2Call, type Http2CallDependencies, type Http2CallOptions } from "./http2-call.ts";
 import type { MessagePacer } from "./message-pacer.ts";
+import type { WriteResponse } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 
 /**
@@ -20,11 +21,14 @@ const STOPPING_TAKE_MS = 1000;
 
 export interface StreamCallDependencies extends Http2CallDependencies {
   readonly messagePacer: MessagePacer;
+  /** Limits how long the client may leave a response unread, until the result is disposed of. */
+  readonly limitWait: () => Disposable;
 }
 
 /** A call with any number of requests and answers. */
 export class StreamCall extends Http2Call {
   readonly #messagePacer: MessagePacer;
+  readonly #limitWait: () => Disposable;
   readonly #mayContinue: StreamCallDependencies["connection"]["mayContinue"];
   readonly #reader: MessageReader;
   /**
@@ -58,6 +62,7 @@ export class StreamCall extends Http2Call {
   constructor(options: Http2CallOptions, dependencies: StreamCallDependencies) {
     super(options, dependencies);
     this.#messagePacer = dependencies.messagePacer;
+    this.#limitWait = dependencies.limitWait;
     this.#mayContinue = dependencies.connection.mayContinue;
     this.#reader = new MessageReader(options);
   }
@@ -105,16 +110,19 @@ export class StreamCall extends Http2Call {
 
   /**
    * Sends one response message of a streaming call. Returns null if it can be sent at once.
-   * Otherwise it returns a promise that resolves when the client has read enough, or when the
-   * stream has closed. The promise rejects if the process is stopping and the client reads nothing.
+   * Otherwise it returns a promise that resolves when the client has read enough. It fails if the
+   * stream has closed, or if the process is stopping and the client reads nothing.
    */
-  write(answer: Uint8Array): Promise<void> | null {
-    if (!this.stream.isOpen) {
-      return null;
+  readonly write: WriteResponse = (answer) => {
+    if (this.stream.isOpen) {
+      this.send(answer);
+      if (this.stream.queuedBytes > 0) {
+        return this.#untilTaken();
+      }
     }
-    this.send(answer);
-    return this.stream.queuedBytes > 0 ? this.#untilTaken() : null;
-  }
+    this.#checkNotClosed();
+    return null;
+  };
 
   /** A stream may stay open for ever, so it must give way when another user needs its memory. */
   override chargeParty(options?: { readonly isExempt: boolean }): void {
@@ -218,6 +226,7 @@ export class StreamCall extends Http2Call {
   }
 
   async #untilTaken(): Promise<void> {
+    using _limit = this.#limitWait();
     using _stopping = onSharedAbort(this.stopping, () => this.#limitTaking());
     if (this.stopping.aborted) {
       this.#limitTaking();
@@ -229,6 +238,13 @@ export class StreamCall extends Http2Call {
     this.#takingLimit = null;
     if (this.#isGivenUp) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
+    }
+    this.#checkNotClosed();
+  }
+
+  #checkNotClosed(): void {
+    if (this.isClosed) {
+      throw new RpcError(RPC_CODE.CANCELLED, "the client ended the stream");
     }
   }
 

@@ -7,7 +7,8 @@ import {
 } from "@grpc/grpc-js";
 import { etcdserverpb, mvccpb } from "../../src/gen/proto.js";
 import { toInternalError } from "../../src/grpc/rpc-error.ts";
-import type { RpcContext, RpcService } from "../../src/grpc/rpc.ts";
+import type { RpcContext, RpcService, WriteResponse } from "../../src/grpc/rpc.ts";
+import { WakeUp } from "../../src/utils/wake-up.ts";
 
 const { WatchRequest, WatchResponse } = etcdserverpb;
 const { DELETE } = mvccpb.Event.EventType;
@@ -134,7 +135,9 @@ class ServiceStream implements WatchTransport {
       throw new Error("Watch is a stream");
     }
     this.#service = service;
-    this.#responses = method.call(this.#sent(), context)[Symbol.asyncIterator]();
+    this.#responses = pullWritten((write) =>
+      method.call(this.#sent(), Object.assign(context, { write }))[Symbol.asyncIterator]().next(),
+    );
   }
 
   send(request: Uint8Array): void {
@@ -173,6 +176,38 @@ class ServiceStream implements WatchTransport {
         });
       }
     }
+  }
+}
+
+/** Yields what `run` writes. Each write stays incomplete until the next response is asked for. */
+export async function* pullWritten(
+  run: (write: WriteResponse) => Promise<unknown>,
+): AsyncGenerator<Uint8Array> {
+  const written: Uint8Array[] = [];
+  const [changed, taken] = [new WakeUp(), new WakeUp()];
+  const state = { isOver: false, hasLeft: false };
+  const running = run(async (response) => {
+    written.push(response);
+    changed.ring();
+    await taken.wait();
+    if (state.hasLeft) {
+      throw new Error("the client has left");
+    }
+  });
+  const ended = Promise.allSettled([running]).then(() => {
+    state.isOver = true;
+    changed.ring();
+  });
+  try {
+    for (await changed.wait(); !state.isOver; await changed.wait()) {
+      yield* written.splice(0);
+      taken.ring();
+    }
+    await running;
+  } finally {
+    state.hasLeft = true;
+    taken.ring();
+    await ended;
   }
 }
 

@@ -1,16 +1,19 @@
 import { etcdserverpb } from "../../gen/proto.js";
-import type { RpcContext, RpcService } from "../../grpc/rpc.ts";
-import { streamMethod } from "../../grpc/rpc.ts";
+import type { RpcContext, RpcService, WriteResponse } from "../../grpc/rpc.ts";
+import { writingMethod } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { WatchRights } from "../watch/watch-rights.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { resumable } from "./resumable-stream.ts";
+import type { ServedNode } from "../served-node.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toEtcdStatus } from "../status.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
+import { chargeWrites } from "../tenants/metered-service.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
+import { WatchEncoder } from "../watch/watch-encoder.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";
 import { WatchStream } from "../watch/watch-stream.ts";
 
@@ -53,11 +56,11 @@ class OpenStreams {
     this.#dependencies = dependencies;
   }
 
-  async *run(stream: WatchStream): AsyncIterable<Uint8Array> {
+  async run(stream: WatchStream): Promise<void> {
     this.#streams.add(stream);
     this.#timer ??= this.#dependencies.clock.every(LOOK_INTERVAL_MS, () => this.#look());
     try {
-      yield* stream.responses();
+      await stream.run();
     } finally {
       this.#streams.delete(stream);
       if (this.#streams.size === 0) {
@@ -80,38 +83,40 @@ class OpenStreams {
 
 /** The service `etcdserverpb.Watch` on the key-value state machine. */
 export function createWatchService(dependencies: WatchServiceDependencies): RpcService {
-  const { access, clock, hubs, meters } = dependencies;
+  const { access, hubs, meters } = dependencies;
   const headers = new ResponseHeaders();
   const streams = new OpenStreams(dependencies);
+  let shared: { readonly node: ServedNode; readonly encoder: WatchEncoder } | null = null;
+  const encoderOf = (node: ServedNode): WatchEncoder => {
+    if (shared?.node !== node) {
+      const encoder = new WatchEncoder((revision) =>
+        headers.create(node, { revision, term: null }),
+      );
+      shared = { node, encoder };
+    }
+    return shared.encoder;
+  };
   const watch = (
     requests: AsyncIterable<etcdserverpb.WatchRequest>,
     context: RpcContext,
-  ): AsyncIterable<Uint8Array> => {
+    write: WriteResponse,
+  ): Promise<void> => {
     const { node, machine } = runningKv(access);
     // Refuse watches until this member has received the cluster's data. Before that, its revision
     // is that of an empty store, so a watch that starts "now" would later report all existing keys
     // as new events.
     checkServedState(node.appliedState());
     const hub = hubs.of(machine);
-    const header = (revision: number): etcdserverpb.ResponseHeader.$Shape =>
-      headers.create(node, { revision, term: null });
     const rights = new WatchRights(context, machine);
     const user = { rights, space: keySpaceOf(context), meter: meters.of(context.caller) };
-    return streams.run(new WatchStream({ hub, clock, requests, context, header, ...user }));
+    const output = { encoder: encoderOf(node), write: chargeWrites(write, user.meter) };
+    return streams.run(new WatchStream({ hub, requests, context, ...output, ...user }));
   };
-  // Watch responses are already encoded, because each event is encoded once and shared by all
-  // watches.
-  const encoded = { encode: (bytes: Uint8Array) => ({ finish: () => bytes }) };
   return {
     name: "etcdserverpb.Watch",
     toStatus: toEtcdStatus,
     methods: [
-      resumable(
-        streamMethod(
-          { name: "Watch", request: etcdserverpb.WatchRequest, response: encoded },
-          watch,
-        ),
-      ),
+      resumable(writingMethod({ name: "Watch", request: etcdserverpb.WatchRequest }, watch)),
     ],
   };
 }

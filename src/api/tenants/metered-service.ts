@@ -1,6 +1,12 @@
 import type { Hold } from "../../fairness/holds.ts";
 import { CALLS_A_TURN } from "../../grpc/call-turns.ts";
-import type { DividedAnswer, RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
+import type {
+  DividedAnswer,
+  RpcContext,
+  RpcMethod,
+  RpcService,
+  WriteResponse,
+} from "../../grpc/rpc.ts";
 import { yieldToIo } from "../../utils/clock.ts";
 import { StorageLimitError } from "./storage-limit.ts";
 import type { UserMeter, UserMeters } from "./user-meters.ts";
@@ -146,13 +152,28 @@ async function* charge(
   using _stream = meter.openStream({ isRenewal });
   try {
     for await (const answer of call()) {
-      meter.calls.charge(answer.byteLength);
-      meter.work.chargeBytes(answer.byteLength);
+      chargeResponse(answer, meter);
       yield answer;
     }
   } catch (error) {
     throw counted(error, meter);
   }
+}
+
+/** Charges the responses of a `writingMethod`, which do not pass through `meterService`. */
+export function chargeWrites(write: WriteResponse, meter: UserMeter | null): WriteResponse {
+  if (meter === null) {
+    return write;
+  }
+  return (response) => {
+    chargeResponse(response, meter);
+    return write(response);
+  };
+}
+
+function chargeResponse({ byteLength }: Uint8Array, { calls, work }: UserMeter): void {
+  calls.charge(byteLength);
+  work.chargeBytes(byteLength);
 }
 
 function counted(error: unknown, meter: UserMeter): unknown {

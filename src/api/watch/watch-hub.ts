@@ -13,6 +13,7 @@ import {
   EventHistory,
   type WantedArrival,
 } from "./event-history.ts";
+import { ProgressTicker } from "./progress-ticker.ts";
 import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
 import type { EventForms, WatchEvent } from "./watch-event.ts";
 import { WatchIndex } from "./watch-index.ts";
@@ -111,6 +112,7 @@ export interface WatchHubDependencies extends DeliveryGateDependencies {
 export class WatchHub implements ChangeListener {
   readonly gate: DeliveryGate;
   readonly memory: WatchMemory;
+  readonly progress: ProgressTicker;
   readonly #options: WatchHubOptions;
   readonly #dependencies: WatchHubDependencies;
   readonly #watches = new Set<Watch>();
@@ -130,14 +132,12 @@ export class WatchHub implements ChangeListener {
     this.#dependencies = dependencies;
     this.gate = new DeliveryGate({ bytesMax: options.messagesBytesMax }, dependencies);
     this.memory = new WatchMemory({ bytesMax: options.watchesBytesMax }, dependencies.fairness);
+    const intervalMs = options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
+    this.progress = new ProgressTicker(intervalMs, dependencies.fairness.clock);
   }
 
   get watches(): ReadonlySet<Watch> {
     return this.#watches;
-  }
-
-  get progressIntervalMs(): number {
-    return this.#options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
   }
 
   /**
@@ -299,13 +299,20 @@ export class WatchHub implements ChangeListener {
    * to the watches that wait for a gap (see `matchedThrough`).
    */
   settle(): number {
+    if (this.#arrived.length > 0) {
+      this.#matchArrived();
+    }
+    return this.#history?.revision ?? this.revision;
+  }
+
+  #matchArrived(): void {
     const arrivals = this.#arrived;
     this.#arrived = [];
     const wanted: WantedArrival[] = [];
-    for (const arrival of arrivals) {
-      const forms = this.#markFor(arrival.event);
+    for (const { event, change, page } of arrivals) {
+      const forms = this.#markFor(event);
       if (forms.plain || forms.withPrevious) {
-        wanted.push({ ...arrival, forms });
+        wanted.push({ event, change, page, forms });
       }
     }
     try {
@@ -318,7 +325,6 @@ export class WatchHub implements ChangeListener {
         throw error;
       }
     }
-    return this.#history?.revision ?? this.revision;
   }
 
   /**

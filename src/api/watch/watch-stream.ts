@@ -1,23 +1,22 @@
 import { etcdserverpb } from "../../gen/proto.js";
-import type { RpcContext } from "../../grpc/rpc.ts";
+import type { RpcContext, WriteResponse } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { COMPACTED_REVISION } from "../../state-machine/kv/commands/etcd-errors.ts";
-import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
-import { int64FieldBytes, integerFieldBytes, WireWriter } from "../../utils/wire-writer.ts";
 import type { KeySpace } from "../tenants/key-space.ts";
 import type { UserMeter } from "../tenants/user-meters.ts";
 import type { WatchRights } from "./watch-rights.ts";
 import type { TurnWait } from "./delivery-gate.ts";
 import type { EventBatch } from "./event-batch.ts";
-import { bytesOf, RevisionParts } from "./revision-parts.ts";
+import { RevisionParts } from "./revision-parts.ts";
+import type { WatchEncoder } from "./watch-encoder.ts";
 import { shownIn } from "./watch-event.ts";
 import { isPending, type Watch, type WatchHub } from "./watch-hub.ts";
 import type { WatchAccount } from "./watch-memory.ts";
 import { storedWatch, toWatchRequest } from "./watch-requests.ts";
 
-const { WatchCancelRequest, WatchCreateRequest, WatchResponse } = etcdserverpb;
+const { WatchCancelRequest, WatchCreateRequest } = etcdserverpb;
 
 /**
  * The most responses to create, cancel and progress requests that may be queued for a watch client.
@@ -40,20 +39,16 @@ const CHEAP_WATCHES_MAX = 100;
  */
 const NO_WATCH = -1;
 
-/** The numbers of fields in etcd's WatchResponse. */
-const WATCH_ID = 2;
-const FRAGMENT = 7;
-
 /** The next two texts are etcd's own reasons for refusing a watch. */
 const EMPTY_RANGE = "mvcc: watcher range is empty";
 const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
 export interface WatchStreamDependencies {
   readonly hub: WatchHub;
-  readonly clock: Pick<Clock, "every">;
   readonly requests: AsyncIterable<etcdserverpb.WatchRequest>;
   readonly context: Pick<RpcContext, "signal" | "stopping" | "destroyConnection" | "party">;
-  readonly header: (revision: number) => etcdserverpb.ResponseHeader.$Shape;
+  readonly write: WriteResponse;
+  readonly encoder: WatchEncoder;
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch">;
   readonly space: KeySpace;
   /** Counts and limits the watches of the client's user. It is null if the client is not a user. */
@@ -109,11 +104,6 @@ export class WatchStream {
   #progressTimer: Disposable | null = null;
   #requestsEnded = false;
   #failure: { readonly error: unknown } | null = null;
-  #lastHeader: {
-    readonly revision: number;
-    readonly raftTerm: etcdserverpb.ResponseHeader.$Shape["raftTerm"];
-    readonly bytes: Uint8Array;
-  } | null = null;
   /** The memory reservation of the message that is currently being sent to the client. */
   #held: Disposable | null = null;
   /** The memory of the stream and its watches. It is null until the stream runs. */
@@ -128,8 +118,8 @@ export class WatchStream {
     this.#parts = new RevisionParts(dependencies.hub);
   }
 
-  /** Runs the stream and yields its encoded responses. Call this only once. */
-  async *responses(): AsyncIterable<Uint8Array> {
+  /** Runs the stream until it has ended. Call this only once. */
+  async run(): Promise<void> {
     const { signal, stopping, party } = this.#dependencies.context;
     using account = this.#hub.memory.openStream(party, (error) => this.#evict(error));
     this.#account = account;
@@ -148,19 +138,16 @@ export class WatchStream {
     this.#readRequests().catch((error: unknown) => this.fail(error));
     try {
       while (!this.#isOver) {
-        const answer = this.#divided === null ? this.#answers.shift() : undefined;
-        if (answer !== undefined) {
-          yield answer;
+        // Each write is awaited even if it is complete, so that other streams get their turns.
+        if (this.#divided === null && this.#answers.length > 0) {
+          await this.#writeAnswer();
           this.#answered.ring();
         } else if (this.#pending.size > 0) {
           this.#turn = this.#hub.gate.enter(party);
           if (this.#turn !== null && !(await this.#turn.isGranted)) {
             continue;
           }
-          const message = this.#build();
-          if (message !== null) {
-            yield message;
-          }
+          await this.#writeEvents();
           if (this.#parts.bytes === 0) {
             this.#release();
           }
@@ -173,6 +160,17 @@ export class WatchStream {
     } finally {
       this.#close();
     }
+  }
+
+  #writeAnswer(): Promise<void> | null {
+    const answer = this.#answers.shift();
+    return answer === undefined ? null : this.#dependencies.write(answer);
+  }
+
+  /** This is not a part of `run`, whose variables would keep the message while the stream idles. */
+  #writeEvents(): Promise<void> | null {
+    const message = this.#build();
+    return message === null ? null : this.#dependencies.write(message);
   }
 
   /**
@@ -308,9 +306,7 @@ export class WatchStream {
     this.#count(1);
     this.#hub.add(watch);
     if (watch.notifiesProgress) {
-      this.#progressTimer ??= this.#dependencies.clock.every(this.#hub.progressIntervalMs, () =>
-        this.#notifyQuiet(),
-      );
+      this.#progressTimer ??= this.#hub.progress.add(() => this.#notifyQuiet());
     }
   }
 
@@ -440,7 +436,7 @@ export class WatchStream {
     }
     if (batch.kind === "compacted") {
       this.#remove(watch);
-      return this.#encode(this.#endCompacted(watch, batch.firstRevision), 0);
+      return this.#dependencies.encoder.answer(this.#endCompacted(watch, batch.firstRevision), 0);
     }
     this.#divided = batch.isFragment ? watch : null;
     this.#queueAgain(watch, through);
@@ -455,11 +451,11 @@ export class WatchStream {
     const revision = Math.max(resumableRevision(watch, batch), this.#caughtUpTo(watch));
     watch.isQuiet = false;
     watch.known = Math.max(watch.known, revision);
-    const { space } = this.#dependencies;
+    const { space, encoder } = this.#dependencies;
     // Only a tenant's events are encoded again, to remove its key prefix. All other streams share
     // the same encoded bytes.
     const shown = space.kind === "tenant" ? events.map((event) => shownIn(space, event)) : events;
-    return this.#encodeEvents(watch.id, { events: shown, revision, isFragment });
+    return encoder.events(watch.id, { events: shown, revision, isFragment });
   }
 
   /**
@@ -498,47 +494,6 @@ export class WatchStream {
     if (isPending(watch)) {
       (watch.next.revision > through ? this.#waiting : this.#pending).add(watch);
     }
-  }
-
-  /** Encodes a response by hand, because one put may be sent to very many watches. */
-  #encodeEvents(
-    id: number,
-    message: {
-      /** The events, each encoded as a WatchResponse that holds only that event. */
-      readonly events: readonly Uint8Array[];
-      readonly revision: number;
-      readonly isFragment: boolean;
-    },
-  ): Uint8Array {
-    const { events, revision, isFragment } = message;
-    const header = this.#encodedHeader(revision);
-    const headBytes = header.length + int64FieldBytes(id) + integerFieldBytes(Number(isFragment));
-    const writer = new WireWriter(headBytes + bytesOf(events));
-    writer.encoded(header);
-    writer.int64Field(WATCH_ID, id);
-    writer.booleanField(FRAGMENT, isFragment);
-    for (const event of events) {
-      writer.encoded(event);
-    }
-    return writer.finish();
-  }
-
-  /**
-   * Encodes a WatchResponse that holds only the header. The result is cached, because the next
-   * watches usually need the same header.
-   */
-  #encodedHeader(revision: number): Uint8Array {
-    const header = this.#dependencies.header(revision);
-    const { raftTerm } = header;
-    let last = this.#lastHeader;
-    if (last?.revision !== revision || last.raftTerm !== raftTerm) {
-      // Copy the encoded header before caching it, because protobufjs returns a view of a larger
-      // buffer, which would stay in memory with the cached header.
-      const bytes = new Uint8Array(WatchResponse.encode({ header }).finish());
-      last = { revision, raftTerm, bytes };
-      this.#lastHeader = last;
-    }
-    return last.bytes;
   }
 
   /**
@@ -581,10 +536,10 @@ export class WatchStream {
       (watch) => watch.known <= revision && this.#hub.matchedThrough(watch, revision) === revision,
     );
     if (upToDate.length === watches.length && upToDate.length > 0) {
-      this.#answer({ watchId: NO_WATCH }, revision);
+      this.#answerProgress(NO_WATCH, revision);
     } else {
       for (const { id } of upToDate) {
-        this.#answer({ watchId: id }, revision);
+        this.#answerProgress(id, revision);
       }
     }
     this.#pending = this.#waiting;
@@ -609,7 +564,7 @@ export class WatchStream {
         const revision = this.#hub.matchedThrough(watch, settled);
         if (watch.isQuiet && !isPending(watch) && watch.known <= revision) {
           watch.known = revision;
-          this.#answer({ watchId: watch.id }, revision);
+          this.#answerProgress(watch.id, revision);
         }
         watch.isQuiet = true;
       }
@@ -620,16 +575,13 @@ export class WatchStream {
     response: etcdserverpb.WatchResponse.$Shape,
     revision: number = this.#hub.revision,
   ): void {
-    this.#answers.push(this.#encode(response, revision));
+    this.#answers.push(this.#dependencies.encoder.answer(response, revision));
     this.#woken.ring();
   }
 
-  #encode(
-    response: etcdserverpb.WatchResponse.$Shape,
-    revision: number = this.#hub.revision,
-  ): Uint8Array {
-    const header = this.#dependencies.header(revision);
-    return WatchResponse.encode({ header, ...response }).finish();
+  #answerProgress(id: number, revision: number): void {
+    this.#answers.push(this.#dependencies.encoder.progress(id, revision));
+    this.#woken.ring();
   }
 }
 

@@ -38,6 +38,7 @@ async function openStream(
       memory,
       inflateQueue: new InflateQueue(),
       identity: null,
+      limitWait: () => ({ [Symbol.dispose]: () => undefined }),
       messagePacer,
     },
   );

@@ -1,5 +1,6 @@
 import { expect, it, vi } from "vitest";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../../../src/fairness/party.ts";
+import { etcdserverpb } from "../../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
 import type { WatchClient } from "../../../support/watch-client.ts";
@@ -72,7 +73,7 @@ it("lets parties take turns to resume compacted watches", async () => {
   expect(order).toEqual(["busy", "quiet", "busy", "busy"]);
 });
 
-it("charges a progress request for the watches that it visits, and makes it take a turn", async () => {
+it("charges a progress request for its watches and its response, and makes it take a turn", async () => {
   const watch = await WatchDriver.create();
   await watch.kv.done({ type: "auth", change: { type: "userAdd", name: "ann", hash: null } });
   const caller = { kind: "user", name: "ann", revision: 9 } as const;
@@ -82,10 +83,12 @@ it("charges a progress request for the watches that it visits, and makes it take
     await client.next();
   }
   const takeTurn = vi.spyOn(watch.hubs.of(watch.kv.machine), "takeTurn");
+  const { work } = watch.meters.of(caller)!;
+  const before = work.total;
 
   client.requestProgress();
-  await client.next();
+  const response = etcdserverpb.WatchResponse.encode((await client.receive())!).finish();
 
-  expect(watch.meters.of(caller)?.work.total).toBe(5);
+  expect(work.total - before).toBe(5 + response.length / (4 * KIB));
   expect(takeTurn).toHaveBeenCalledExactlyOnceWith(BUSY);
 });

@@ -2,12 +2,14 @@ import { Buffer } from "node:buffer";
 import { expect, it } from "vitest";
 import { PASS_THROUGH } from "../../../../src/api/tenants/key-space.ts";
 import { DeliveryGate } from "../../../../src/api/watch/delivery-gate.ts";
+import { WatchEncoder } from "../../../../src/api/watch/watch-encoder.ts";
 import type { WatchHub } from "../../../../src/api/watch/watch-hub.ts";
 import { WatchMemory } from "../../../../src/api/watch/watch-memory.ts";
 import { WatchStream } from "../../../../src/api/watch/watch-stream.ts";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { FakeClock, fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
+import { pullWritten } from "../../../support/watch-client.ts";
 
 const { WatchRequest, WatchResponse } = etcdserverpb;
 const REVISION = 5;
@@ -52,33 +54,35 @@ async function* createWatches(
 }
 
 it("drops the part of a revision whose rest was compacted, so that no other watch gets it", async () => {
-  const stream = new WatchStream({
-    space: PASS_THROUGH,
-    meter: null,
-    hub: hubWith([
-      {
-        kind: "events",
-        events: [eventOf("a")],
-        next: { revision: REVISION, sub: 1 },
-        isFragment: true,
-      },
-      { kind: "compacted", firstRevision: REVISION + 1 },
-      {
-        kind: "events",
-        events: [eventOf("b")],
-        next: { revision: REVISION + 1, sub: 0 },
-        isFragment: false,
-      },
-    ]),
-    clock: new FakeClock(),
-    requests: createWatches("a", "b"),
-    context: fakeContext({}),
-    header: (revision) => ({ revision }),
-    rights: { observe: () => ({ [Symbol.dispose]: () => undefined }), whyNotWatch: () => null },
-  });
+  const responses = pullWritten((write) =>
+    new WatchStream({
+      space: PASS_THROUGH,
+      meter: null,
+      hub: hubWith([
+        {
+          kind: "events",
+          events: [eventOf("a")],
+          next: { revision: REVISION, sub: 1 },
+          isFragment: true,
+        },
+        { kind: "compacted", firstRevision: REVISION + 1 },
+        {
+          kind: "events",
+          events: [eventOf("b")],
+          next: { revision: REVISION + 1, sub: 0 },
+          isFragment: false,
+        },
+      ]),
+      write,
+      requests: createWatches("a", "b"),
+      context: fakeContext({}),
+      encoder: new WatchEncoder((revision) => ({ revision })),
+      rights: { observe: () => ({ [Symbol.dispose]: () => undefined }), whyNotWatch: () => null },
+    }).run(),
+  );
 
   const told: string[] = [];
-  for await (const bytes of stream.responses()) {
+  for await (const bytes of responses) {
     const { watchId, created, canceled, events } = WatchResponse.decode(bytes);
     const keys = events.map(({ kv }) => Buffer.from(kv!.key!).toString());
     told.push(`${watchId} ${created ? "created" : canceled ? "canceled" : keys.join()}`);
