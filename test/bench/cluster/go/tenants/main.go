@@ -30,6 +30,7 @@ import (
 const (
 	workers     = 8
 	callTimeout = 30 * time.Second
+	warmUpTime  = 20 * time.Second
 	bufferBytes = 4096
 	putsAtOnce  = 100
 	memoryBytes = 3 << 30
@@ -309,6 +310,16 @@ func (r *replay) add(tenants []tenant) {
 	}
 }
 
+// warmUp makes calls without pauses. On a slow machine, it stops early.
+func (r *replay) warmUp(calls int) {
+	started := time.Now()
+	inParallel(calls, func(int) {
+		if len(r.calls) > 0 && time.Since(started) < warmUpTime {
+			check(r.calls[rand.N(len(r.calls))].send(), "warming up")
+		}
+	})
+}
+
 func (r *replay) takeResult() result {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -321,9 +332,7 @@ func (r *replay) run(c command) result {
 	if len(c.Add) > 0 {
 		debug.SetGCPercent(100)
 		r.add(c.Add)
-		if len(r.calls) > 0 {
-			inParallel(c.WarmUpCalls, func(int) { check(r.calls[rand.N(len(r.calls))].send(), "warming up") })
-		}
+		r.warmUp(c.WarmUpCalls)
 		// A collection with thousands of connections would show in the p99, so none follows this one
 		// unless the memory reaches its limit.
 		runtime.GC()
