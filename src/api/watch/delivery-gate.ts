@@ -175,12 +175,12 @@ export class DeliveryGate {
     this.#current = null;
     this.#queue(line);
     this.#admit();
-    return {
-      [Symbol.dispose]: () => {
-        this.#held.delete(key);
-        hold.release();
-      },
+    // The function has its own name, because V8 would derive one from the symbol on every call.
+    const release = (): void => {
+      this.#held.delete(key);
+      hold.release();
     };
+    return { [Symbol.dispose]: release };
   }
 
   get #isOpen(): boolean {
