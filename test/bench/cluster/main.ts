@@ -29,7 +29,7 @@
  *     --objects N          200000 of 10 to 20 kB, used as by kube-apiserver; needs Go
  *     --join N             3000 MB of values, after which a new member is added and timed
  *     --tenants N,N,...    20, 40 and 80 control planes on three members with 1 GiB, by TLS, for
- *                          30 seconds each; needs Go. Without --only, those of these six that are
+ *                          20 seconds each; needs Go. Without --only, those of these six that are
  *                          given are measured alone
  *     --model NAME         what each of these control planes does; recorded
  *                            recorded         the same as a real, idle one (tenants/record.ts)

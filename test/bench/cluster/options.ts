@@ -68,7 +68,7 @@ const SHORT: typeof FULL = {
 const NEIGHBOUR_SECONDS = 5;
 
 /** This is a multiple of the progress interval, and gives a p99 more than a thousand calls. */
-const TENANT_SECONDS = 30;
+const TENANT_SECONDS = 20;
 
 const SHORT_CLIENTS = "1,64";
 

@@ -16,7 +16,7 @@ describe("the options of the bench", () => {
         { name: "objects", count: 200_000 },
         { name: "join", count: 3000 },
       ],
-      tenants: { counts: [20, 40, 80], model: "recorded", seconds: 30 },
+      tenants: { counts: [20, 40, 80], model: "recorded", seconds: 20 },
       target: "leader",
       hasEtcd: true,
     });
