@@ -74,7 +74,7 @@ export class ListedRows {
     const range = toStringBounds(bounds);
     const { end } = range;
     let start: string | null = range.start;
-    while (start !== null && (end === null || start < end)) {
+    while (start !== null && (range.end === null || start < range.end)) {
       const page = this.#pageAt(start, revision);
       if (page === null) {
         const cached: Page | undefined = this.#overlapping({ start, end }).find((next) =>
