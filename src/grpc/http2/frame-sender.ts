@@ -28,6 +28,17 @@ const DATA_FRAME_BYTES_MAX = 64 * 1024;
  * unless it carries the last of the stream's queued data.
  */
 const SMALL_FRAME_BYTES = 64;
+/**
+ * The payload of the PING with which grpc-go probes whether its flow control window is too small.
+ * It sends a probe after every response unless one is unanswered, and has no timeout for it. For an
+ * idle watch, reading and answering the probe costs more than the progress notification itself.
+ */
+const WINDOW_PROBE = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
+/**
+ * A probe is answered once this much data has been sent since the previous answer. That is a
+ * quarter of the smallest window, so a client whose window matters gets its answers without delay.
+ */
+const PROBED_BYTES = 16 * 1024;
 
 export interface FrameSenderDependencies {
   readonly output: FrameOutput;
@@ -55,6 +66,9 @@ export class FrameSender {
   #frameBytesMax = DEFAULT_FRAME_BYTES_MAX;
   #queuedBytes = 0;
   #sentBytes = 0;
+  #isProbeUnanswered = false;
+  /** The value of `#sentBytes` from which on a window probe is answered. */
+  #probeDueBytes = PROBED_BYTES;
 
   constructor(dependencies: FrameSenderDependencies) {
     this.#output = dependencies.output;
@@ -205,13 +219,37 @@ export class FrameSender {
   }
 
   ping(): void {
+    this.#answerProbe();
     this.#output.beginFrame({ type: FRAME.PING, flags: FLAG.NONE, streamId: 0, length: 8 });
     this.#output.appendUint32(0);
     this.#output.appendUint32(0);
   }
 
-  /** Queues the reply to a PING. It may wait briefly, to share a socket write with other frames. */
+  /**
+   * Queues the reply to a PING. It may wait briefly, to share a socket write with other frames. The
+   * reply to a window probe waits for more data, or for the next PING of either side.
+   */
   acknowledgePing(payload: Uint8Array): void {
+    this.#answerProbe();
+    if (!WINDOW_PROBE.equals(payload)) {
+      this.#replyToPing(payload);
+      return;
+    }
+    this.#isProbeUnanswered = true;
+    if (this.#sentBytes >= this.#probeDueBytes) {
+      this.#answerProbe();
+    }
+  }
+
+  #answerProbe(): void {
+    if (this.#isProbeUnanswered) {
+      this.#isProbeUnanswered = false;
+      this.#probeDueBytes = this.#sentBytes + PROBED_BYTES;
+      this.#replyToPing(WINDOW_PROBE);
+    }
+  }
+
+  #replyToPing(payload: Uint8Array): void {
     this.#output.beginFrame({
       type: FRAME.PING,
       flags: FLAG.ACK,
@@ -303,6 +341,9 @@ export class FrameSender {
     stream.sendWindow -= length;
     stream.sentBytes += length;
     this.#sentBytes += length;
+    if (this.#sentBytes >= this.#probeDueBytes) {
+      this.#answerProbe();
+    }
     this.#output.beginFrame({ type: FRAME.DATA, flags: FLAG.NONE, streamId: stream.id, length });
   }
 

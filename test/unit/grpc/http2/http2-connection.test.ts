@@ -120,6 +120,32 @@ describe("an HTTP/2 connection", () => {
     }
   });
 
+  it("answers grpc-go's window probe only after much data, or with the next PING", async () => {
+    const opened = await TestConnection.open();
+    const payload = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
+    const probe = frameBytes({ type: FRAME.PING }, payload);
+    const repliesAfter = async (bytes: number) => {
+      opened.requests.at(-1)?.answer(Buffer.alloc(bytes));
+      opened.clock.advance(50);
+      await turn();
+      return opened.frames().filter(({ type }) => type === FRAME.PING);
+    };
+
+    await opened.feed(headers(1, WHOLE), probe);
+    expect(await repliesAfter(10_000)).toEqual([]);
+    await opened.feed(headers(3, WHOLE));
+    expect(await repliesAfter(30_000)).toMatchObject([{ flags: FLAG.ACK, payload }]);
+    await opened.feed(headers(5, WHOLE));
+    expect(await repliesAfter(10_000)).toEqual([]);
+    await opened.feed(probe);
+    expect(opened.frames()).toMatchObject([{ payload }]);
+
+    await opened.feed(probe);
+    expect(opened.frames()).toEqual([]);
+    await opened.feed(frameBytes({ type: FRAME.PING }, Buffer.alloc(8)));
+    expect(opened.frames()).toMatchObject([{ payload }, { payload: Buffer.alloc(8) }]);
+  });
+
   it("takes a request however it is cut, with padding, priority, continuations and trailers", async () => {
     const bytes = Buffer.concat([
       PREFACE,
