@@ -95,7 +95,7 @@ export class RaftNode {
       deadlineMs: options.deadlineMs,
       signal: options.signal,
     });
-    this.#parts.router.wake();
+    this.#parts.router.proposedBy(options.client ?? "");
     const { index, term, result } = await proposal.answer;
     assert(result !== null, "the command at index {} must have a result", index);
     return { index, term, result };

@@ -54,9 +54,14 @@ export class ForwardedProposals {
 
   route(message: Forwarded): void {
     if (this.#waiting.size > 0 || !this.#step(message)) {
-      if (!this.#waiting.push(message, messageBytes(message))) {
-        this.#metrics.messagesDroppedTotal.inc();
-      }
+      this.postpone(message);
+    }
+  }
+
+  /** Queues a proposal for the next call of `routeWaiting`. */
+  postpone(message: Forwarded): void {
+    if (!this.#waiting.push(message, messageBytes(message))) {
+      this.#metrics.messagesDroppedTotal.inc();
     }
   }
 

@@ -29,6 +29,7 @@ import { messageBytes } from "./message-size.ts";
 import { type ConfigChangeInput, ProposalRouter } from "./proposal-router.ts";
 import { TickSource } from "./tick-source.ts";
 import { TurnPacer } from "./turn-pacer.ts";
+import { WritePacer } from "./write-pacer.ts";
 
 export interface MessageRouterOptions {
   readonly nodeId: NodeId;
@@ -93,6 +94,7 @@ export class MessageRouter {
   readonly #unreachable = new Set<NodeId>();
   readonly #snapshotReports = new Map<NodeId, SnapshotOutcome>();
   readonly #ticks: TickSource;
+  readonly #writePacer: WritePacer;
   readonly #wakeUp = new WakeUp();
   readonly #countReceived: (type: Message["type"]) => void;
   #isStopping = false;
@@ -118,8 +120,9 @@ export class MessageRouter {
     );
     this.#ticks = new TickSource(
       { tickMs: options.tickMs },
-      { clock: dependencies.clock, due: () => this.#passTick() },
+      { clock: dependencies.clock, due: (delayMs) => this.#passTick(delayMs) },
     );
+    this.#writePacer = new WritePacer({ clock: dependencies.clock, wake: () => this.wake() });
     this.#countReceived = dependencies.metrics.messagesReceivedTotal.tallyBy("type");
     dependencies.metrics.observeWith(() => this.#observe());
   }
@@ -169,6 +172,14 @@ export class MessageRouter {
    */
   wake(): void {
     this.#wakeUp.ring();
+  }
+
+  /** Wakes the run loop for a new command, unless it is to wait for others. */
+  proposedBy(client: string): void {
+    this.#writePacer.proposedBy(client);
+    if (!this.#writePacer.isHolding) {
+      this.wake();
+    }
   }
 
   reportUnreachable(nodeId: NodeId): void {
@@ -255,7 +266,10 @@ export class MessageRouter {
       reads.tick();
       this.#proposalRouter.tick();
     }
-    this.#forwarded.routeWaiting();
+    const { isHolding } = this.#writePacer;
+    if (!isHolding) {
+      this.#forwarded.routeWaiting();
+    }
     // Pass all queued peer messages to the Raft algorithm. The loop ends even under a flood of
     // messages, because it is synchronous and so none can arrive meanwhile.
     for (let message = this.#inbox.shift(); message !== undefined; message = this.#inbox.shift()) {
@@ -269,7 +283,9 @@ export class MessageRouter {
     if (transfers.isAnyPending || this.#configChanges.length > 0) {
       this.#routeAdminRequests();
     }
-    this.#proposalRouter.routeProposals();
+    if (!isHolding) {
+      this.#proposalRouter.routeProposals();
+    }
     this.#routeReads();
   }
 
@@ -291,7 +307,11 @@ export class MessageRouter {
         logger.warn("a forwarded change of the configuration is refused", { from: message.from });
         return;
       }
-      this.#forwarded.route(message);
+      if (this.#writePacer.isHolding) {
+        this.#forwarded.postpone(message);
+      } else {
+        this.#forwarded.route(message);
+      }
       return;
     }
     if (electionGuard.admits(message)) {
@@ -334,6 +354,9 @@ export class MessageRouter {
       return null;
     }
     crashPoint("node-after-ready");
+    if (output.role === "leader" && output.persistOps.entries.length > 0) {
+      this.#writePacer.appended();
+    }
     return andThen(processor.process(output), () => {
       const light = core.advanceAppend();
       this.#advanceApply(output);
@@ -357,8 +380,9 @@ export class MessageRouter {
    * Wakes the run loop for a tick. The metric of missed ticks is updated here and not in the loop,
    * because the loop stands still while a write hangs.
    */
-  #passTick(): void {
+  #passTick(delayMs: number): void {
     const { metrics } = this.#dependencies;
+    this.#writePacer.ticked(delayMs);
     if (this.#ticks.missedCount > this.#observedMissedTicks) {
       metrics.ticksMissedTotal.inc(this.#ticks.missedCount - this.#observedMissedTicks);
       this.#observedMissedTicks = this.#ticks.missedCount;
@@ -417,8 +441,7 @@ export class MessageRouter {
       this.#configChanges.length > 0 ||
       this.#ticks.isDue ||
       transfers.isStartDue ||
-      this.#proposalRouter.hasWork ||
-      this.#forwarded.hasWork ||
+      (!this.#writePacer.isHolding && (this.#proposalRouter.hasWork || this.#forwarded.hasWork)) ||
       (reads.isRoundDue && !this.#areReadsHeld) ||
       core.hasReady()
     );
