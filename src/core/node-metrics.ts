@@ -43,8 +43,9 @@ export class NodeMetrics {
   readonly snapshotBytesReceivedTotal: Counter;
   /** Counts linearizable reads. The label `outcome` says how each one ended. */
   readonly readsTotal: TalliedCounter<"outcome">;
-  /** Ticks that were missed while the event loop was blocked; they are not repeated. */
   readonly turnsTotal: TalliedCounter<never>;
+  readonly pacedBatchesTotal: Counter;
+  /** Ticks that were missed while the event loop was blocked; they are not repeated. */
   readonly ticksMissedTotal: Counter;
   readonly inboxDepth: Gauge;
   readonly proposalsPending: Gauge;
@@ -135,6 +136,11 @@ export class NodeMetrics {
     this.turnsTotal = new TalliedCounter({
       name: "raft_turns_total",
       help: "Turns of the run loop; calls that arrive together share one",
+      registers,
+    });
+    this.pacedBatchesTotal = new Counter({
+      name: "raft_paced_batches_total",
+      help: "Batches after which the leader made new writes wait, because it was short of CPU time",
       registers,
     });
     this.ticksMissedTotal = new Counter({

@@ -354,8 +354,9 @@ export class MessageRouter {
       return null;
     }
     crashPoint("node-after-ready");
-    if (output.role === "leader" && output.persistOps.entries.length > 0) {
-      this.#writePacer.appended();
+    const isAppending = output.role === "leader" && output.persistOps.entries.length > 0;
+    if (isAppending && this.#writePacer.appended()) {
+      this.#dependencies.metrics.pacedBatchesTotal.inc();
     }
     return andThen(processor.process(output), () => {
       const light = core.advanceAppend();

@@ -74,14 +74,16 @@ export class WritePacer {
     }
   }
 
-  /** Is called when this member has appended a batch of entries as the leader. */
-  appended(): void {
-    if (this.#areIndependent && this.#isShort && !this.#isHolding) {
+  /** Is called when the leader has appended a batch. Returns true if a pause begins. */
+  appended(): boolean {
+    const isDue = this.#areIndependent && this.#isShort && !this.#isHolding;
+    if (isDue) {
       this.#isHolding = true;
       this.#clock.after(GAP_MS, () => {
         this.#isHolding = false;
         this.#wake();
       });
     }
+    return isDue;
   }
 }

@@ -128,7 +128,8 @@ export interface RaftConfig {
   readonly quietCommits: boolean;
   /**
    * The leader answers a follower's linearizable read without a round of heartbeats if the two of
-   * them are a quorum. Default true, and false if omitted; etcd and raft-rs always send heartbeats.
+   * them are a quorum. Default true; etcd and raft-rs always send heartbeats. It is off in a
+   * complete configuration that does not name it.
    */
   readonly followersConfirmReads?: boolean;
   /**

@@ -33,10 +33,10 @@ const IN_FLIGHT_FRAMES_MAX = 4;
  */
 const TIMED_FRAMES = 1024;
 /** The gRPC status code with which a peer refuses a handshake that it will never accept. */
-const SETTLED: Promise<void> = Promise.resolve();
-
 const GRPC_FAILED_PRECONDITION = 9;
 const GRPC_UNIMPLEMENTED = 12;
+
+const SETTLED: Promise<void> = Promise.resolve();
 
 export interface PeerLinkOptions {
   readonly peer: PeerAddress;

@@ -64,6 +64,7 @@ describe("a leader that is short of CPU time", () => {
     clock.advance(20);
     await Promise.all(waiting);
     expect(storage.appliedIndex()).toBe(lastIndex + 3);
+    expect(await harness.registry.metrics()).toMatch(/^raft_paced_batches_total [1-9]/m);
   });
 
   it.each([1, 8])("never makes %d clients wait", async (clients) => {
