@@ -19,7 +19,6 @@ const { values: options } = parseArgs({
 await using meter = await Meter.start({
   program: options.program ?? null,
   runtimeFlags: [],
-  pauseMs: 0,
 });
 for (const call of CALLS) {
   console.error(`warming up with ${WARM_UP_CALLS} ${call}s`);

@@ -4,7 +4,6 @@ import { connect as connectSocket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
-import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { etcdserverpb } from "../../../src/gen/proto.js";
@@ -24,7 +23,7 @@ export type Reading = Readonly<Record<Role, Totals>>;
 
 const KEYS = 100;
 const VALUE = Buffer.alloc(256, "v");
-/** Frequent ticks would make the counts for each call depend on the machine's speed. */
+/** With rare ticks, a busy machine causes no election before the members' time is stopped. */
 const RARE_TICKS = "--tick-ms=1000";
 const COUNTERS = { turns: "raft_turns_total", messages: "raft_messages_sent_total" };
 
@@ -32,11 +31,9 @@ const COUNTERS = { turns: "raft_turns_total", messages: "raft_messages_sent_tota
 export class Meter implements AsyncDisposable {
   readonly #cluster: OurCluster;
   readonly #folder: string;
-  readonly #pauseMs: number;
   #callNumber = 0;
 
-  private constructor(cluster: OurCluster, folder: string, pauseMs: number) {
-    this.#pauseMs = pauseMs;
+  private constructor(cluster: OurCluster, folder: string) {
     this.#cluster = cluster;
     this.#folder = folder;
   }
@@ -44,8 +41,6 @@ export class Meter implements AsyncDisposable {
   static async start(options: {
     readonly program: string | null;
     readonly runtimeFlags: readonly string[];
-    /** The pause after each call. Without one, the writes form a burst, which is cheaper. */
-    readonly pauseMs: number;
   }): Promise<Meter> {
     const folder = await mkdtemp(join(tmpdir(), "meter-"));
     const outfile = join(folder, "probe.mjs");
@@ -58,11 +53,15 @@ export class Meter implements AsyncDisposable {
       tlsDir: null,
       runtimeFlags: [...options.runtimeFlags, `--import=${outfile}`],
     });
-    return new Meter(cluster, folder, options.pauseMs);
+    const meter = new Meter(cluster, folder);
+    // The first use of the probes stops the members' time.
+    await meter.read("bytes", "put", KEYS);
+    return meter;
   }
 
   /** Makes `count` calls, and returns what the instrument has counted for each of them. */
   async read(instrument: Instrument | "metrics", call: Call, count: number): Promise<Reading> {
+    await this.#catchUp();
     const leader = await this.#cluster.leader();
     const connection = await connect(leader.endpoint);
     const nodes = this.#cluster.nodes();
@@ -73,9 +72,6 @@ export class Meter implements AsyncDisposable {
     );
     for (let made = 0; made < count; made += 1) {
       await this.#call(connection, call);
-      if (this.#pauseMs > 0) {
-        await setTimeout(this.#pauseMs);
-      }
     }
     const totals = await Promise.all(stops.map((stop) => stop()));
     connection.close();
@@ -90,10 +86,19 @@ export class Meter implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // A graceful stop would wait for a handover of the leadership, which takes many ticks.
+    // A graceful stop needs timers, which no longer run.
     await Promise.all(this.#cluster.members().map((member) => this.#cluster.kill(member)));
     await this.#cluster.stop();
     await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  /** A linearizable get at each member lets it finish the work of all earlier calls. */
+  async #catchUp(): Promise<void> {
+    for (const { endpoint } of this.#cluster.members()) {
+      const connection = await connect(endpoint);
+      await this.#call(connection, "get");
+      connection.close();
+    }
   }
 
   async #call(connection: H2Connection, call: Call): Promise<void> {

@@ -1,6 +1,7 @@
 /**
  * The meter loads this module into each member before the member's own code. It counts what the
- * main thread does between two requests on a Unix socket, and does nothing at other times.
+ * main thread does between two requests on a Unix socket.
+ * The first request stops the member's time.
  */
 import type { HeapProfiler } from "node:inspector";
 import { Session } from "node:inspector/promises";
@@ -72,6 +73,34 @@ const INSTRUMENTS: Readonly<Record<Instrument, () => Stop | Promise<Stop>>> = {
   },
 };
 
+/**
+ * Returns a function that stops this thread's clock and timers for good. Periodic work then adds
+ * nothing to the counts, however slow the machine is.
+ */
+function controlTime(): () => void {
+  let isStopped = false;
+  for (const name of ["setTimeout", "setInterval"] as const) {
+    const start = globalThis[name];
+    const startUnlessStopped = (
+      run: (...args: unknown[]) => void,
+      ms: number,
+      ...args: unknown[]
+    ): NodeJS.Timeout => {
+      const timer: NodeJS.Timeout = start(
+        () => (isStopped ? clearTimeout(timer) : run(...args)),
+        ms,
+      );
+      return timer;
+    };
+    Object.assign(globalThis, { [name]: startUnlessStopped });
+  }
+  return () => {
+    const nowMs = performance.now();
+    performance.now = (): number => nowMs;
+    isStopped = true;
+  };
+}
+
 /** The first line names an instrument and starts it. The second line asks for its totals. */
 async function serve(socket: Socket): Promise<void> {
   let stop: Stop | null = null;
@@ -87,6 +116,7 @@ async function serve(socket: Socket): Promise<void> {
 
 if (isMainThread) {
   createServer((socket) => void serve(socket))
+    .once("connection", controlTime())
     .listen(fileURLToPath(new URL(`${process.pid}`, import.meta.url)))
     .unref();
 }

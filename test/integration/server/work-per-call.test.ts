@@ -1,49 +1,39 @@
 import { expect, it } from "vitest";
-import { CALLS, Meter, type Reading, ROLES } from "../../bench/meter/meter.ts";
+import { CALLS, Meter, ROLES } from "../../bench/meter/meter.ts";
 
 /**
- * The most that one isolated call may cost. `npm run bench:meter -- --functions` shows what
- * allocates. Its figures are lower, because it measures optimized code and bursts of calls.
+ * The most that one call may cost. `npm run bench:meter -- --functions` shows what
+ * allocates. Its figures are lower, because it measures optimized code.
  */
 const LIMITS = {
   put: {
-    leader: { bytes: 133_000, promises: 40, turns: 3.3, messages: 4.3 },
-    follower: { bytes: 84_000, promises: 30, turns: 2.3, messages: 1.2 },
+    leader: { bytes: 108_000, promises: 35, turns: 3.2, messages: 2.2 },
+    follower: { bytes: 64_000, promises: 23, turns: 1.2, messages: 1.1 },
   },
   get: {
-    leader: { bytes: 56_000, promises: 17, turns: 2.5, messages: 1.5 },
-    follower: { bytes: 16_000, promises: 5, turns: 0.8, messages: 0.75 },
+    leader: { bytes: 46_000, promises: 14, turns: 2.2, messages: 1.1 },
+    follower: { bytes: 10_000, promises: 2.5, turns: 0.6, messages: 0.6 },
   },
 };
-const INSTRUMENTS = {
-  bytes: "bytes",
-  turns: "metrics",
-  messages: "metrics",
-  promises: "promises",
-} as const;
-const BLOCK_CALLS = 32;
-const BLOCKS_MAX = 60;
+const COUNT = 64;
 
 it("keeps the work for a lone client's put and get within its limits", async () => {
   // Without the optimizing compilers, the counts do not depend on how warm the code is.
   const runtimeFlags = ["--no-opt", "--no-maglev"];
-  await using meter = await Meter.start({ program: null, runtimeFlags, pauseMs: 6 });
-  await meter.read("metrics", "put", 100);
+  await using meter = await Meter.start({ program: null, runtimeFlags });
+  await meter.read("metrics", "get", COUNT);
 
-  for (const figure of ["bytes", "turns", "messages", "promises"] as const) {
+  for (const instrument of ["bytes", "metrics", "promises"] as const) {
     for (const call of CALLS) {
-      // Timers and a busy machine can only add work, so the best block counts.
-      const readings: Reading[] = [];
-      const exceeded = (): readonly string[] =>
-        ROLES.flatMap((role) => {
-          const least = Math.min(...readings.map((reading) => reading[role][figure] ?? Infinity));
-          const isWithin = least > 0 && least <= LIMITS[call][role][figure];
-          return isWithin ? [] : [`${call}, ${role}: ${least} ${figure}`];
-        });
-      while (exceeded().length > 0 && readings.length < BLOCKS_MAX) {
-        readings.push(await meter.read(INSTRUMENTS[figure], call, BLOCK_CALLS));
+      const reading = await meter.read(instrument, call, COUNT);
+      for (const role of ROLES) {
+        const limits: Readonly<Record<string, number>> = LIMITS[call][role];
+        for (const [name, count] of Object.entries(reading[role])) {
+          const figure = expect.soft(count, `${call}, ${role}: ${name}`);
+          figure.toBeGreaterThan(0);
+          figure.toBeLessThanOrEqual(limits[name] ?? 0);
+        }
       }
-      expect.soft(exceeded()).toEqual([]);
     }
   }
 });

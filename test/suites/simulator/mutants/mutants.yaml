@@ -1531,12 +1531,12 @@ mutants:
     edits:
       - file: src/state-machine/kv/kv-state-machine.ts
         before: |-
-          this.#cache.clear();
+          this.#views.forgetListed();
               const view = this.#views.open();
               try {
                 this.#compaction = storedCompaction(view);
         after: |-
-          this.#cache.clear();
+          this.#views.forgetListed();
               const view = this.#views.open();
               try {
   - name: compacted-revisions-still-served

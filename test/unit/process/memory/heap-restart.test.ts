@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import {
   type RestartHost,
   heapFlags,
+  START_FLAGS,
   restartWithHeap,
   startAgain,
 } from "../../../../src/process/memory/heap-restart.ts";
@@ -98,6 +99,7 @@ describe("restart with a smaller heap", () => {
       "utf8",
     );
 
-    expect(program.split("\n", 1)[0]?.split(" ").at(-1)).toBe(heapFlags(1).at(-1));
+    expect(program.split("\n", 1)[0]?.split(" ").slice(3)).toEqual(START_FLAGS);
+    expect(START_FLAGS).toContain(heapFlags(1).at(-1));
   });
 });
