@@ -31,6 +31,8 @@ export class UserClient {
   readonly #calls: NodeCalls;
   #subject: Subject | null = null;
   #created = 0;
+  /** How often the cluster had been made to lose data when the last request began. */
+  #losses = 0;
 
   constructor(
     options: { readonly number: number },
@@ -43,12 +45,15 @@ export class UserClient {
 
   async request(): Promise<void> {
     const { losses } = this.#simulation;
-    const subject = this.#subject ?? (await this.#create());
+    // Volumes may also be set back between two requests.
+    const kept = losses === this.#losses ? this.#subject : null;
+    this.#losses = losses;
+    const subject = kept ?? (await this.#create());
     const isKnown =
       subject !== null &&
       (this.#random.chance(30) ? await this.#change(subject) : await this.#write(subject, losses));
-    // A change of unknown outcome may take effect at any time. So may a cluster have forgotten it.
-    this.#subject = isKnown && losses === this.#simulation.losses ? subject : null;
+    // A change of unknown outcome may take effect at any time.
+    this.#subject = isKnown ? subject : null;
   }
 
   /** Null if it is not certain that all of it has happened. */

@@ -485,8 +485,8 @@ mutants:
     group: read
     rule: "a follower's read needs no heartbeats only if it and the leader are a majority"
     source: "a rule of this project"
-    killedBy: sim
-    profile: reads
+    killedBy: integration
+    suites: [test/paper/thesis-6-reads.test.ts]
     edits:
       - file: src/raft/read-index.ts
         before: |-
@@ -666,6 +666,7 @@ mutants:
       - file: src/core/output-processor.ts
         before: |-
           return andThen(this.persist(output, staged), () => {
+                this.sendPersistedMessages(output);
         after: |-
           const written = this.persist(output, staged);
               this.sendPersistedMessages(output);
