@@ -43,7 +43,7 @@ export class TalliedCounter<Label extends string> extends Counter<Label> {
     };
   }
 
-  /** Removes the series with these labels. Its functions from `tally` no longer count. */
+  /** Removes the series with these labels, and ignores later calls of its tally functions. */
   forget(labels: LabelValues<Label>): void {
     this.#tallies = this.#tallies.filter((tally) => !isDeepStrictEqual(tally.labels, labels));
     this.remove(labels);
