@@ -43,6 +43,7 @@ const KINDS: readonly FakeKind[] = [
   },
   { group: "raft.crabmq.io", version: "v1alpha1", plural: "raftbackups", kind: "RaftBackup" },
   { group: "raft.crabmq.io", version: "v1alpha1", plural: "raftusers", kind: "RaftUser" },
+  { group: "raft.crabmq.io", version: "v1alpha1", plural: "raftmirrors", kind: "RaftMirror" },
   { group: "batch", version: "v1", plural: "jobs", kind: "Job" },
   { group: "apps", version: "v1", plural: "deployments", kind: "Deployment" },
   { group: "apps", version: "v1", plural: "statefulsets", kind: "StatefulSet" },

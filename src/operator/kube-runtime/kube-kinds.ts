@@ -22,6 +22,12 @@ export const RAFT_USERS: ResourceKind = {
   plural: "raftusers",
   kind: "RaftUser",
 };
+export const RAFT_MIRRORS: ResourceKind = {
+  group: API_GROUP,
+  version: API_VERSION,
+  plural: "raftmirrors",
+  kind: "RaftMirror",
+};
 export const JOBS: ResourceKind = { group: "batch", version: "v1", plural: "jobs", kind: "Job" };
 export const STATEFUL_SETS: ResourceKind = {
   group: "apps",
