@@ -98,7 +98,7 @@ function withLargeIds(text) {
     ],
     [
       new RegExp(
-        `\\{number((?:\\|null\\|undefined)?\\} (?:lease|ID)\\n.*@memberof \\w+\\.(?:${names}))$`,
+        `\\{number((?:\\|null\\|undefined)?\\} (?:lease|ID)\\n.*@memberof [\\w.]+\\.(?:${names}))$`,
         "gm",
       ),
       "{number|bigint$1",

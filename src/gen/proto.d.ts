@@ -13601,6 +13601,9 @@ export namespace raft {
             /** StatusResponse integrity. */
             integrity?: (raft.v1.IntegrityStatus.$Properties|null);
 
+            /** StatusResponse closedAs. */
+            closedAs: string;
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -13747,6 +13750,9 @@ export namespace raft {
 
                 /** StatusResponse integrity */
                 integrity?: (raft.v1.IntegrityStatus.$Properties|null);
+
+                /** StatusResponse closedAs */
+                closedAs?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -19956,6 +19962,838 @@ export namespace raft {
 
             /** Shape of a LeaseTimesResponse. */
             type $Shape = raft.v1.LeaseTimesResponse.$Properties;
+        }
+
+        /** Represents a Spaces */
+        class Spaces extends $protobuf.rpc.Service {
+
+            /**
+             * Constructs a new Spaces service.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             */
+            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
+
+            /**
+             * Creates new Spaces service using the specified rpc implementation.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             * @returns RPC service. Useful where requests and/or responses are streamed.
+             */
+            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Spaces;
+
+            /** Calls Describe. */
+            describe: raft.v1.Spaces.Describe;
+
+            /** Calls Close. */
+            close: raft.v1.Spaces.Close;
+
+            /** Calls Copy. */
+            copy: raft.v1.Spaces.Copy;
+
+            /** Calls Open. */
+            open: raft.v1.Spaces.Open;
+        }
+
+        namespace Spaces {
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#describe}.
+             * @param error Error, if any
+             * @param [response] DescribeSpaceResponse
+             */
+            type DescribeCallback = (error: (Error|null), response?: raft.v1.DescribeSpaceResponse) => void;
+
+            /** Calls Describe. */
+            type Describe = {
+              (request: raft.v1.IDescribeSpaceRequest, callback: raft.v1.Spaces.DescribeCallback): void;
+              (request: raft.v1.IDescribeSpaceRequest): Promise<raft.v1.DescribeSpaceResponse>;
+              readonly name: "Describe";
+              readonly path: "/raft.v1.Spaces/Describe";
+              readonly requestType: "DescribeSpaceRequest";
+              readonly responseType: "DescribeSpaceResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#close}.
+             * @param error Error, if any
+             * @param [response] SpaceChangeResponse
+             */
+            type CloseCallback = (error: (Error|null), response?: raft.v1.SpaceChangeResponse) => void;
+
+            /** Calls Close. */
+            type Close = {
+              (request: raft.v1.ICloseSpaceRequest, callback: raft.v1.Spaces.CloseCallback): void;
+              (request: raft.v1.ICloseSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
+              readonly name: "Close";
+              readonly path: "/raft.v1.Spaces/Close";
+              readonly requestType: "CloseSpaceRequest";
+              readonly responseType: "SpaceChangeResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#copy}.
+             * @param error Error, if any
+             * @param [response] SpaceChangeResponse
+             */
+            type CopyCallback = (error: (Error|null), response?: raft.v1.SpaceChangeResponse) => void;
+
+            /** Calls Copy. */
+            type Copy = {
+              (request: raft.v1.ICopyToSpaceRequest, callback: raft.v1.Spaces.CopyCallback): void;
+              (request: raft.v1.ICopyToSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
+              readonly name: "Copy";
+              readonly path: "/raft.v1.Spaces/Copy";
+              readonly requestType: "CopyToSpaceRequest";
+              readonly responseType: "SpaceChangeResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#open}.
+             * @param error Error, if any
+             * @param [response] SpaceChangeResponse
+             */
+            type OpenCallback = (error: (Error|null), response?: raft.v1.SpaceChangeResponse) => void;
+
+            /** Calls Open. */
+            type Open = {
+              (request: raft.v1.IOpenSpaceRequest, callback: raft.v1.Spaces.OpenCallback): void;
+              (request: raft.v1.IOpenSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
+              readonly name: "Open";
+              readonly path: "/raft.v1.Spaces/Open";
+              readonly requestType: "OpenSpaceRequest";
+              readonly responseType: "SpaceChangeResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+        }
+
+        /**
+         * Properties of a DescribeSpaceRequest.
+         * @deprecated Use raft.v1.DescribeSpaceRequest.$Properties instead.
+         */
+        interface IDescribeSpaceRequest extends raft.v1.DescribeSpaceRequest.$Properties {
+        }
+
+        /** Represents a DescribeSpaceRequest. */
+        class DescribeSpaceRequest {
+
+            /**
+             * Constructs a new DescribeSpaceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.DescribeSpaceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DescribeSpaceRequest tenant. */
+            tenant: string;
+
+            /**
+             * Creates a new DescribeSpaceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DescribeSpaceRequest instance
+             */
+            static create(properties: raft.v1.DescribeSpaceRequest.$Shape): raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape;
+            static create(properties?: raft.v1.DescribeSpaceRequest.$Properties): raft.v1.DescribeSpaceRequest;
+
+            /**
+             * Encodes the specified DescribeSpaceRequest message. Does not implicitly {@link raft.v1.DescribeSpaceRequest.verify|verify} messages.
+             * @param message DescribeSpaceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.DescribeSpaceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DescribeSpaceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape} DescribeSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape;
+
+            /**
+             * Gets the type url for DescribeSpaceRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace DescribeSpaceRequest {
+
+            /** Properties of a DescribeSpaceRequest. */
+            interface $Properties {
+
+                /** DescribeSpaceRequest tenant */
+                tenant?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DescribeSpaceRequest. */
+            type $Shape = raft.v1.DescribeSpaceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a DescribeSpaceResponse.
+         * @deprecated Use raft.v1.DescribeSpaceResponse.$Properties instead.
+         */
+        interface IDescribeSpaceResponse extends raft.v1.DescribeSpaceResponse.$Properties {
+        }
+
+        /** Represents a DescribeSpaceResponse. */
+        class DescribeSpaceResponse {
+
+            /**
+             * Constructs a new DescribeSpaceResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.DescribeSpaceResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DescribeSpaceResponse space. */
+            space: string;
+
+            /** DescribeSpaceResponse clusterId. */
+            clusterId: number;
+
+            /** DescribeSpaceResponse revision. */
+            revision: number;
+
+            /** DescribeSpaceResponse state. */
+            state: string;
+
+            /** DescribeSpaceResponse attempt. */
+            attempt: number;
+
+            /** DescribeSpaceResponse closedAt. */
+            closedAt: number;
+
+            /** DescribeSpaceResponse historyFrom. */
+            historyFrom: number;
+
+            /** DescribeSpaceResponse copiesUsers. */
+            copiesUsers: boolean;
+
+            /** DescribeSpaceResponse plan. */
+            plan: string;
+
+            /** DescribeSpaceResponse step. */
+            step: number;
+
+            /** DescribeSpaceResponse isShifted. */
+            isShifted: boolean;
+
+            /** DescribeSpaceResponse note. */
+            note: string;
+
+            /** DescribeSpaceResponse isSupported. */
+            isSupported: boolean;
+
+            /** DescribeSpaceResponse authMode. */
+            authMode: string;
+
+            /** DescribeSpaceResponse requestBytesMax. */
+            requestBytesMax: number;
+
+            /** DescribeSpaceResponse limitBytes. */
+            limitBytes: number;
+
+            /** DescribeSpaceResponse spareBytes. */
+            spareBytes: number;
+
+            /**
+             * Creates a new DescribeSpaceResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DescribeSpaceResponse instance
+             */
+            static create(properties: raft.v1.DescribeSpaceResponse.$Shape): raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape;
+            static create(properties?: raft.v1.DescribeSpaceResponse.$Properties): raft.v1.DescribeSpaceResponse;
+
+            /**
+             * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
+             * @param message DescribeSpaceResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.DescribeSpaceResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DescribeSpaceResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape} DescribeSpaceResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape;
+
+            /**
+             * Gets the type url for DescribeSpaceResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace DescribeSpaceResponse {
+
+            /** Properties of a DescribeSpaceResponse. */
+            interface $Properties {
+
+                /** DescribeSpaceResponse space */
+                space?: (string|null);
+
+                /** DescribeSpaceResponse clusterId */
+                clusterId?: (number|null);
+
+                /** DescribeSpaceResponse revision */
+                revision?: (number|null);
+
+                /** DescribeSpaceResponse state */
+                state?: (string|null);
+
+                /** DescribeSpaceResponse attempt */
+                attempt?: (number|null);
+
+                /** DescribeSpaceResponse closedAt */
+                closedAt?: (number|null);
+
+                /** DescribeSpaceResponse historyFrom */
+                historyFrom?: (number|null);
+
+                /** DescribeSpaceResponse copiesUsers */
+                copiesUsers?: (boolean|null);
+
+                /** DescribeSpaceResponse plan */
+                plan?: (string|null);
+
+                /** DescribeSpaceResponse step */
+                step?: (number|null);
+
+                /** DescribeSpaceResponse isShifted */
+                isShifted?: (boolean|null);
+
+                /** DescribeSpaceResponse note */
+                note?: (string|null);
+
+                /** DescribeSpaceResponse isSupported */
+                isSupported?: (boolean|null);
+
+                /** DescribeSpaceResponse authMode */
+                authMode?: (string|null);
+
+                /** DescribeSpaceResponse requestBytesMax */
+                requestBytesMax?: (number|null);
+
+                /** DescribeSpaceResponse limitBytes */
+                limitBytes?: (number|null);
+
+                /** DescribeSpaceResponse spareBytes */
+                spareBytes?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DescribeSpaceResponse. */
+            type $Shape = raft.v1.DescribeSpaceResponse.$Properties;
+        }
+
+        /**
+         * Properties of a CloseSpaceRequest.
+         * @deprecated Use raft.v1.CloseSpaceRequest.$Properties instead.
+         */
+        interface ICloseSpaceRequest extends raft.v1.CloseSpaceRequest.$Properties {
+        }
+
+        /** Represents a CloseSpaceRequest. */
+        class CloseSpaceRequest {
+
+            /**
+             * Constructs a new CloseSpaceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CloseSpaceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CloseSpaceRequest space. */
+            space: string;
+
+            /** CloseSpaceRequest attempt. */
+            attempt: number;
+
+            /** CloseSpaceRequest state. */
+            state: string;
+
+            /** CloseSpaceRequest copiesUsers. */
+            copiesUsers: boolean;
+
+            /** CloseSpaceRequest plan. */
+            plan: string;
+
+            /**
+             * Creates a new CloseSpaceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CloseSpaceRequest instance
+             */
+            static create(properties: raft.v1.CloseSpaceRequest.$Shape): raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape;
+            static create(properties?: raft.v1.CloseSpaceRequest.$Properties): raft.v1.CloseSpaceRequest;
+
+            /**
+             * Encodes the specified CloseSpaceRequest message. Does not implicitly {@link raft.v1.CloseSpaceRequest.verify|verify} messages.
+             * @param message CloseSpaceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CloseSpaceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CloseSpaceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape} CloseSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape;
+
+            /**
+             * Gets the type url for CloseSpaceRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CloseSpaceRequest {
+
+            /** Properties of a CloseSpaceRequest. */
+            interface $Properties {
+
+                /** CloseSpaceRequest space */
+                space?: (string|null);
+
+                /** CloseSpaceRequest attempt */
+                attempt?: (number|null);
+
+                /** CloseSpaceRequest state */
+                state?: (string|null);
+
+                /** CloseSpaceRequest copiesUsers */
+                copiesUsers?: (boolean|null);
+
+                /** CloseSpaceRequest plan */
+                plan?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CloseSpaceRequest. */
+            type $Shape = raft.v1.CloseSpaceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CopyToSpaceRequest.
+         * @deprecated Use raft.v1.CopyToSpaceRequest.$Properties instead.
+         */
+        interface ICopyToSpaceRequest extends raft.v1.CopyToSpaceRequest.$Properties {
+        }
+
+        /** Represents a CopyToSpaceRequest. */
+        class CopyToSpaceRequest {
+
+            /**
+             * Constructs a new CopyToSpaceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CopyToSpaceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopyToSpaceRequest space. */
+            space: string;
+
+            /** CopyToSpaceRequest attempt. */
+            attempt: number;
+
+            /** CopyToSpaceRequest step. */
+            step: number;
+
+            /** CopyToSpaceRequest note. */
+            note: string;
+
+            /** CopyToSpaceRequest users. */
+            users: raft.v1.StateRow.$Properties[];
+
+            /** CopyToSpaceRequest leases. */
+            leases: raft.v1.CopiedLease.$Properties[];
+
+            /** CopyToSpaceRequest changes. */
+            changes: mvccpb.Event.$Properties[];
+
+            /** CopyToSpaceRequest part. */
+            part: string;
+
+            /** CopyToSpaceRequest through. */
+            through: number;
+
+            /** CopyToSpaceRequest compacts. */
+            compacts: boolean;
+
+            /**
+             * Creates a new CopyToSpaceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopyToSpaceRequest instance
+             */
+            static create(properties: raft.v1.CopyToSpaceRequest.$Shape): raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape;
+            static create(properties?: raft.v1.CopyToSpaceRequest.$Properties): raft.v1.CopyToSpaceRequest;
+
+            /**
+             * Encodes the specified CopyToSpaceRequest message. Does not implicitly {@link raft.v1.CopyToSpaceRequest.verify|verify} messages.
+             * @param message CopyToSpaceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CopyToSpaceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopyToSpaceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape} CopyToSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape;
+
+            /**
+             * Gets the type url for CopyToSpaceRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CopyToSpaceRequest {
+
+            /** Properties of a CopyToSpaceRequest. */
+            interface $Properties {
+
+                /** CopyToSpaceRequest space */
+                space?: (string|null);
+
+                /** CopyToSpaceRequest attempt */
+                attempt?: (number|null);
+
+                /** CopyToSpaceRequest step */
+                step?: (number|null);
+
+                /** CopyToSpaceRequest note */
+                note?: (string|null);
+
+                /** CopyToSpaceRequest users */
+                users?: (raft.v1.StateRow.$Properties[]|null);
+
+                /** CopyToSpaceRequest leases */
+                leases?: (raft.v1.CopiedLease.$Properties[]|null);
+
+                /** CopyToSpaceRequest changes */
+                changes?: (mvccpb.Event.$Properties[]|null);
+
+                /** CopyToSpaceRequest part */
+                part?: (string|null);
+
+                /** CopyToSpaceRequest through */
+                through?: (number|null);
+
+                /** CopyToSpaceRequest compacts */
+                compacts?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopyToSpaceRequest. */
+            type $Shape = raft.v1.CopyToSpaceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CopiedLease.
+         * @deprecated Use raft.v1.CopiedLease.$Properties instead.
+         */
+        interface ICopiedLease extends raft.v1.CopiedLease.$Properties {
+        }
+
+        /** Represents a CopiedLease. */
+        class CopiedLease {
+
+            /**
+             * Constructs a new CopiedLease.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CopiedLease.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopiedLease ID. */
+            ID: (number|bigint);
+
+            /** CopiedLease ttl. */
+            ttl: number;
+
+            /** CopiedLease owner. */
+            owner: number;
+
+            /**
+             * Creates a new CopiedLease instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopiedLease instance
+             */
+            static create(properties: raft.v1.CopiedLease.$Shape): raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape;
+            static create(properties?: raft.v1.CopiedLease.$Properties): raft.v1.CopiedLease;
+
+            /**
+             * Encodes the specified CopiedLease message. Does not implicitly {@link raft.v1.CopiedLease.verify|verify} messages.
+             * @param message CopiedLease message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CopiedLease.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopiedLease message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape} CopiedLease
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape;
+
+            /**
+             * Gets the type url for CopiedLease
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CopiedLease {
+
+            /** Properties of a CopiedLease. */
+            interface $Properties {
+
+                /** CopiedLease ID */
+                ID?: (number|bigint|null);
+
+                /** CopiedLease ttl */
+                ttl?: (number|null);
+
+                /** CopiedLease owner */
+                owner?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopiedLease. */
+            type $Shape = raft.v1.CopiedLease.$Properties;
+        }
+
+        /**
+         * Properties of an OpenSpaceRequest.
+         * @deprecated Use raft.v1.OpenSpaceRequest.$Properties instead.
+         */
+        interface IOpenSpaceRequest extends raft.v1.OpenSpaceRequest.$Properties {
+        }
+
+        /** Represents an OpenSpaceRequest. */
+        class OpenSpaceRequest {
+
+            /**
+             * Constructs a new OpenSpaceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.OpenSpaceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OpenSpaceRequest space. */
+            space: string;
+
+            /** OpenSpaceRequest attempt. */
+            attempt: number;
+
+            /** OpenSpaceRequest step. */
+            step: number;
+
+            /** OpenSpaceRequest revision. */
+            revision: number;
+
+            /** OpenSpaceRequest hidesHistory. */
+            hidesHistory: boolean;
+
+            /** OpenSpaceRequest plan. */
+            plan: string;
+
+            /**
+             * Creates a new OpenSpaceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OpenSpaceRequest instance
+             */
+            static create(properties: raft.v1.OpenSpaceRequest.$Shape): raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape;
+            static create(properties?: raft.v1.OpenSpaceRequest.$Properties): raft.v1.OpenSpaceRequest;
+
+            /**
+             * Encodes the specified OpenSpaceRequest message. Does not implicitly {@link raft.v1.OpenSpaceRequest.verify|verify} messages.
+             * @param message OpenSpaceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.OpenSpaceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OpenSpaceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape} OpenSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape;
+
+            /**
+             * Gets the type url for OpenSpaceRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace OpenSpaceRequest {
+
+            /** Properties of an OpenSpaceRequest. */
+            interface $Properties {
+
+                /** OpenSpaceRequest space */
+                space?: (string|null);
+
+                /** OpenSpaceRequest attempt */
+                attempt?: (number|null);
+
+                /** OpenSpaceRequest step */
+                step?: (number|null);
+
+                /** OpenSpaceRequest revision */
+                revision?: (number|null);
+
+                /** OpenSpaceRequest hidesHistory */
+                hidesHistory?: (boolean|null);
+
+                /** OpenSpaceRequest plan */
+                plan?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OpenSpaceRequest. */
+            type $Shape = raft.v1.OpenSpaceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SpaceChangeResponse.
+         * @deprecated Use raft.v1.SpaceChangeResponse.$Properties instead.
+         */
+        interface ISpaceChangeResponse extends raft.v1.SpaceChangeResponse.$Properties {
+        }
+
+        /** Represents a SpaceChangeResponse. */
+        class SpaceChangeResponse {
+
+            /**
+             * Constructs a new SpaceChangeResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.SpaceChangeResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SpaceChangeResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new SpaceChangeResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SpaceChangeResponse instance
+             */
+            static create(properties: raft.v1.SpaceChangeResponse.$Shape): raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape;
+            static create(properties?: raft.v1.SpaceChangeResponse.$Properties): raft.v1.SpaceChangeResponse;
+
+            /**
+             * Encodes the specified SpaceChangeResponse message. Does not implicitly {@link raft.v1.SpaceChangeResponse.verify|verify} messages.
+             * @param message SpaceChangeResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.SpaceChangeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SpaceChangeResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape} SpaceChangeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape;
+
+            /**
+             * Gets the type url for SpaceChangeResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace SpaceChangeResponse {
+
+            /** Properties of a SpaceChangeResponse. */
+            interface $Properties {
+
+                /** SpaceChangeResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SpaceChangeResponse. */
+            type $Shape = raft.v1.SpaceChangeResponse.$Properties;
         }
 
         /** Represents a Transport */

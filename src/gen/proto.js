@@ -30917,6 +30917,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.AuthStatus.$Properties|null} [auth] StatusResponse auth
              * @property {Array.<string>|null} [givenUpClusterIds] StatusResponse givenUpClusterIds
              * @property {raft.v1.IntegrityStatus.$Properties|null} [integrity] StatusResponse integrity
+             * @property {string|null} [closedAs] StatusResponse closedAs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -31239,6 +31240,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.integrity = null;
 
             /**
+             * StatusResponse closedAs.
+             * @member {string} closedAs
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.closedAs = "";
+
+            /**
              * Creates a new StatusResponse instance using the specified properties.
              * @function create
              * @memberof raft.v1.StatusResponse
@@ -31344,6 +31353,8 @@ export const raft = $root.raft = (() => {
                         writer.uint32(/* id 35, wireType 2 =*/282).string(message.givenUpClusterIds[i]);
                 if (message.integrity != null && $Object.hasOwnProperty.call(message, "integrity"))
                     $root.raft.v1.IntegrityStatus.encode(message.integrity, writer.uint32(/* id 36, wireType 2 =*/290).fork(), _depth + 1).ldelim();
+                if (message.closedAs != null && $Object.hasOwnProperty.call(message, "closedAs") && message.closedAs !== "")
+                    writer.uint32(/* id 37, wireType 2 =*/298).string(message.closedAs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -31690,6 +31701,15 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.integrity = $root.raft.v1.IntegrityStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.integrity);
+                            continue;
+                        }
+                    case 37: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.closedAs = value;
+                            else
+                                delete message.closedAs;
                             continue;
                         }
                     }
@@ -46165,6 +46185,2090 @@ export const raft = $root.raft = (() => {
             };
 
             return LeaseTimesResponse;
+        })();
+
+        v1.Spaces = (function() {
+
+            /**
+             * Constructs a new Spaces service.
+             * @memberof raft.v1
+             * @classdesc Represents a Spaces
+             * @extends $protobuf.rpc.Service
+             * @constructor
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             */
+            const Spaces = function(rpcImpl, requestDelimited, responseDelimited) {
+                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            $Object.defineProperty(Spaces.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Spaces, writable: true, enumerable: false, configurable: true });
+
+            /**
+             * Creates new Spaces service using the specified rpc implementation.
+             * @function create
+             * @memberof raft.v1.Spaces
+             * @static
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             * @returns {Spaces} RPC service. Useful where requests and/or responses are streamed.
+             */
+            Spaces.create = function(rpcImpl, requestDelimited, responseDelimited) {
+                return new this(rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#describe}.
+             * @memberof raft.v1.Spaces
+             * @typedef DescribeCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.DescribeSpaceResponse} [response] DescribeSpaceResponse
+             */
+
+            /**
+             * Calls Describe.
+             * @memberof raft.v1.Spaces
+             * @typedef Describe
+             * @type {{
+             *   (request: raft.v1.IDescribeSpaceRequest, callback: raft.v1.Spaces.DescribeCallback): void;
+             *   (request: raft.v1.IDescribeSpaceRequest): Promise<raft.v1.DescribeSpaceResponse>;
+             *   readonly name: "Describe";
+             *   readonly path: "/raft.v1.Spaces/Describe";
+             *   readonly requestType: "DescribeSpaceRequest";
+             *   readonly responseType: "DescribeSpaceResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls Describe.
+             * @name raft.v1.Spaces#describe
+             * @type {raft.v1.Spaces.Describe}
+             */
+            $Object.defineProperties(Spaces.prototype.describe = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.describe, $root.raft.v1.DescribeSpaceRequest, $root.raft.v1.DescribeSpaceResponse, request, callback);
+            }, {
+                name: { value: "Describe" },
+                path: { value: "/raft.v1.Spaces/Describe" },
+                requestType: { value: "DescribeSpaceRequest" },
+                responseType: { value: "DescribeSpaceResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#close}.
+             * @memberof raft.v1.Spaces
+             * @typedef CloseCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.SpaceChangeResponse} [response] SpaceChangeResponse
+             */
+
+            /**
+             * Calls Close.
+             * @memberof raft.v1.Spaces
+             * @typedef Close
+             * @type {{
+             *   (request: raft.v1.ICloseSpaceRequest, callback: raft.v1.Spaces.CloseCallback): void;
+             *   (request: raft.v1.ICloseSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
+             *   readonly name: "Close";
+             *   readonly path: "/raft.v1.Spaces/Close";
+             *   readonly requestType: "CloseSpaceRequest";
+             *   readonly responseType: "SpaceChangeResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls Close.
+             * @name raft.v1.Spaces#close
+             * @type {raft.v1.Spaces.Close}
+             */
+            $Object.defineProperties(Spaces.prototype.close = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.close, $root.raft.v1.CloseSpaceRequest, $root.raft.v1.SpaceChangeResponse, request, callback);
+            }, {
+                name: { value: "Close" },
+                path: { value: "/raft.v1.Spaces/Close" },
+                requestType: { value: "CloseSpaceRequest" },
+                responseType: { value: "SpaceChangeResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#copy}.
+             * @memberof raft.v1.Spaces
+             * @typedef CopyCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.SpaceChangeResponse} [response] SpaceChangeResponse
+             */
+
+            /**
+             * Calls Copy.
+             * @memberof raft.v1.Spaces
+             * @typedef Copy
+             * @type {{
+             *   (request: raft.v1.ICopyToSpaceRequest, callback: raft.v1.Spaces.CopyCallback): void;
+             *   (request: raft.v1.ICopyToSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
+             *   readonly name: "Copy";
+             *   readonly path: "/raft.v1.Spaces/Copy";
+             *   readonly requestType: "CopyToSpaceRequest";
+             *   readonly responseType: "SpaceChangeResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls Copy.
+             * @name raft.v1.Spaces#copy
+             * @type {raft.v1.Spaces.Copy}
+             */
+            $Object.defineProperties(Spaces.prototype.copy = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.copy, $root.raft.v1.CopyToSpaceRequest, $root.raft.v1.SpaceChangeResponse, request, callback);
+            }, {
+                name: { value: "Copy" },
+                path: { value: "/raft.v1.Spaces/Copy" },
+                requestType: { value: "CopyToSpaceRequest" },
+                responseType: { value: "SpaceChangeResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
+             * Callback as used by {@link raft.v1.Spaces#open}.
+             * @memberof raft.v1.Spaces
+             * @typedef OpenCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.SpaceChangeResponse} [response] SpaceChangeResponse
+             */
+
+            /**
+             * Calls Open.
+             * @memberof raft.v1.Spaces
+             * @typedef Open
+             * @type {{
+             *   (request: raft.v1.IOpenSpaceRequest, callback: raft.v1.Spaces.OpenCallback): void;
+             *   (request: raft.v1.IOpenSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
+             *   readonly name: "Open";
+             *   readonly path: "/raft.v1.Spaces/Open";
+             *   readonly requestType: "OpenSpaceRequest";
+             *   readonly responseType: "SpaceChangeResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls Open.
+             * @name raft.v1.Spaces#open
+             * @type {raft.v1.Spaces.Open}
+             */
+            $Object.defineProperties(Spaces.prototype.open = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.open, $root.raft.v1.OpenSpaceRequest, $root.raft.v1.SpaceChangeResponse, request, callback);
+            }, {
+                name: { value: "Open" },
+                path: { value: "/raft.v1.Spaces/Open" },
+                requestType: { value: "OpenSpaceRequest" },
+                responseType: { value: "SpaceChangeResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            return Spaces;
+        })();
+
+        v1.DescribeSpaceRequest = (function() {
+
+            /**
+             * Properties of a DescribeSpaceRequest.
+             * @typedef {Object} raft.v1.DescribeSpaceRequest.$Properties
+             * @property {string|null} [tenant] DescribeSpaceRequest tenant
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a DescribeSpaceRequest.
+             * @memberof raft.v1
+             * @interface IDescribeSpaceRequest
+             * @augments raft.v1.DescribeSpaceRequest.$Properties
+             * @deprecated Use raft.v1.DescribeSpaceRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a DescribeSpaceRequest.
+             * @typedef {raft.v1.DescribeSpaceRequest.$Properties} raft.v1.DescribeSpaceRequest.$Shape
+             */
+
+            /**
+             * Constructs a new DescribeSpaceRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a DescribeSpaceRequest.
+             * @constructor
+             * @param {raft.v1.DescribeSpaceRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const DescribeSpaceRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * DescribeSpaceRequest tenant.
+             * @member {string} tenant
+             * @memberof raft.v1.DescribeSpaceRequest
+             * @instance
+             */
+            DescribeSpaceRequest.prototype.tenant = "";
+
+            /**
+             * Creates a new DescribeSpaceRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.DescribeSpaceRequest
+             * @static
+             * @param {raft.v1.DescribeSpaceRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.DescribeSpaceRequest} DescribeSpaceRequest instance
+             * @type {{
+             *   (properties: raft.v1.DescribeSpaceRequest.$Shape): raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape;
+             *   (properties?: raft.v1.DescribeSpaceRequest.$Properties): raft.v1.DescribeSpaceRequest;
+             * }}
+             */
+            DescribeSpaceRequest.create = function(properties) {
+                return new DescribeSpaceRequest(properties);
+            };
+
+            /**
+             * Encodes the specified DescribeSpaceRequest message. Does not implicitly {@link raft.v1.DescribeSpaceRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.DescribeSpaceRequest
+             * @static
+             * @param {raft.v1.DescribeSpaceRequest.$Properties} message DescribeSpaceRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            DescribeSpaceRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.tenant != null && $Object.hasOwnProperty.call(message, "tenant") && message.tenant !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.tenant);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a DescribeSpaceRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.DescribeSpaceRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape} DescribeSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            DescribeSpaceRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.DescribeSpaceRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tenant = value;
+                            else
+                                delete message.tenant;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for DescribeSpaceRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.DescribeSpaceRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            DescribeSpaceRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.DescribeSpaceRequest";
+            };
+
+            return DescribeSpaceRequest;
+        })();
+
+        v1.DescribeSpaceResponse = (function() {
+
+            /**
+             * Properties of a DescribeSpaceResponse.
+             * @typedef {Object} raft.v1.DescribeSpaceResponse.$Properties
+             * @property {string|null} [space] DescribeSpaceResponse space
+             * @property {number|null} [clusterId] DescribeSpaceResponse clusterId
+             * @property {number|null} [revision] DescribeSpaceResponse revision
+             * @property {string|null} [state] DescribeSpaceResponse state
+             * @property {number|null} [attempt] DescribeSpaceResponse attempt
+             * @property {number|null} [closedAt] DescribeSpaceResponse closedAt
+             * @property {number|null} [historyFrom] DescribeSpaceResponse historyFrom
+             * @property {boolean|null} [copiesUsers] DescribeSpaceResponse copiesUsers
+             * @property {string|null} [plan] DescribeSpaceResponse plan
+             * @property {number|null} [step] DescribeSpaceResponse step
+             * @property {boolean|null} [isShifted] DescribeSpaceResponse isShifted
+             * @property {string|null} [note] DescribeSpaceResponse note
+             * @property {boolean|null} [isSupported] DescribeSpaceResponse isSupported
+             * @property {string|null} [authMode] DescribeSpaceResponse authMode
+             * @property {number|null} [requestBytesMax] DescribeSpaceResponse requestBytesMax
+             * @property {number|null} [limitBytes] DescribeSpaceResponse limitBytes
+             * @property {number|null} [spareBytes] DescribeSpaceResponse spareBytes
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a DescribeSpaceResponse.
+             * @memberof raft.v1
+             * @interface IDescribeSpaceResponse
+             * @augments raft.v1.DescribeSpaceResponse.$Properties
+             * @deprecated Use raft.v1.DescribeSpaceResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a DescribeSpaceResponse.
+             * @typedef {raft.v1.DescribeSpaceResponse.$Properties} raft.v1.DescribeSpaceResponse.$Shape
+             */
+
+            /**
+             * Constructs a new DescribeSpaceResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a DescribeSpaceResponse.
+             * @constructor
+             * @param {raft.v1.DescribeSpaceResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const DescribeSpaceResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * DescribeSpaceResponse space.
+             * @member {string} space
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.space = "";
+
+            /**
+             * DescribeSpaceResponse clusterId.
+             * @member {number} clusterId
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.clusterId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse revision.
+             * @member {number} revision
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse state.
+             * @member {string} state
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.state = "";
+
+            /**
+             * DescribeSpaceResponse attempt.
+             * @member {number} attempt
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.attempt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse closedAt.
+             * @member {number} closedAt
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.closedAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse historyFrom.
+             * @member {number} historyFrom
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.historyFrom = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse copiesUsers.
+             * @member {boolean} copiesUsers
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.copiesUsers = false;
+
+            /**
+             * DescribeSpaceResponse plan.
+             * @member {string} plan
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.plan = "";
+
+            /**
+             * DescribeSpaceResponse step.
+             * @member {number} step
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.step = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse isShifted.
+             * @member {boolean} isShifted
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.isShifted = false;
+
+            /**
+             * DescribeSpaceResponse note.
+             * @member {string} note
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.note = "";
+
+            /**
+             * DescribeSpaceResponse isSupported.
+             * @member {boolean} isSupported
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.isSupported = false;
+
+            /**
+             * DescribeSpaceResponse authMode.
+             * @member {string} authMode
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.authMode = "";
+
+            /**
+             * DescribeSpaceResponse requestBytesMax.
+             * @member {number} requestBytesMax
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.requestBytesMax = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse limitBytes.
+             * @member {number} limitBytes
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.limitBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * DescribeSpaceResponse spareBytes.
+             * @member {number} spareBytes
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.spareBytes = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            /**
+             * Creates a new DescribeSpaceResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @static
+             * @param {raft.v1.DescribeSpaceResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.DescribeSpaceResponse} DescribeSpaceResponse instance
+             * @type {{
+             *   (properties: raft.v1.DescribeSpaceResponse.$Shape): raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape;
+             *   (properties?: raft.v1.DescribeSpaceResponse.$Properties): raft.v1.DescribeSpaceResponse;
+             * }}
+             */
+            DescribeSpaceResponse.create = function(properties) {
+                return new DescribeSpaceResponse(properties);
+            };
+
+            /**
+             * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @static
+             * @param {raft.v1.DescribeSpaceResponse.$Properties} message DescribeSpaceResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            DescribeSpaceResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.space != null && $Object.hasOwnProperty.call(message, "space") && message.space !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.space);
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && (typeof message.clusterId === "object" ? message.clusterId.low || message.clusterId.high : message.clusterId !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.clusterId);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.state);
+                if (message.attempt != null && $Object.hasOwnProperty.call(message, "attempt") && (typeof message.attempt === "object" ? message.attempt.low || message.attempt.high : message.attempt !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.attempt);
+                if (message.closedAt != null && $Object.hasOwnProperty.call(message, "closedAt") && (typeof message.closedAt === "object" ? message.closedAt.low || message.closedAt.high : message.closedAt !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.closedAt);
+                if (message.historyFrom != null && $Object.hasOwnProperty.call(message, "historyFrom") && (typeof message.historyFrom === "object" ? message.historyFrom.low || message.historyFrom.high : message.historyFrom !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.historyFrom);
+                if (message.copiesUsers != null && $Object.hasOwnProperty.call(message, "copiesUsers") && message.copiesUsers !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.copiesUsers);
+                if (message.plan != null && $Object.hasOwnProperty.call(message, "plan") && message.plan !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.plan);
+                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && (typeof message.step === "object" ? message.step.low || message.step.high : message.step !== 0))
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.step);
+                if (message.isShifted != null && $Object.hasOwnProperty.call(message, "isShifted") && message.isShifted !== false)
+                    writer.uint32(/* id 11, wireType 0 =*/88).bool(message.isShifted);
+                if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.note);
+                if (message.isSupported != null && $Object.hasOwnProperty.call(message, "isSupported") && message.isSupported !== false)
+                    writer.uint32(/* id 13, wireType 0 =*/104).bool(message.isSupported);
+                if (message.authMode != null && $Object.hasOwnProperty.call(message, "authMode") && message.authMode !== "")
+                    writer.uint32(/* id 14, wireType 2 =*/114).string(message.authMode);
+                if (message.requestBytesMax != null && $Object.hasOwnProperty.call(message, "requestBytesMax") && (typeof message.requestBytesMax === "object" ? message.requestBytesMax.low || message.requestBytesMax.high : message.requestBytesMax !== 0))
+                    writer.uint32(/* id 15, wireType 0 =*/120).uint64(message.requestBytesMax);
+                if (message.limitBytes != null && $Object.hasOwnProperty.call(message, "limitBytes") && (typeof message.limitBytes === "object" ? message.limitBytes.low || message.limitBytes.high : message.limitBytes !== 0))
+                    writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.limitBytes);
+                if (message.spareBytes != null && $Object.hasOwnProperty.call(message, "spareBytes") && (typeof message.spareBytes === "object" ? message.spareBytes.low || message.spareBytes.high : message.spareBytes !== 0))
+                    writer.uint32(/* id 17, wireType 0 =*/136).int64(message.spareBytes);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a DescribeSpaceResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape} DescribeSpaceResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            DescribeSpaceResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.DescribeSpaceResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.space = value;
+                            else
+                                delete message.space;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.attempt = value;
+                            else
+                                delete message.attempt;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.closedAt = value;
+                            else
+                                delete message.closedAt;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.historyFrom = value;
+                            else
+                                delete message.historyFrom;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.copiesUsers = value;
+                            else
+                                delete message.copiesUsers;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.plan = value;
+                            else
+                                delete message.plan;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.step = value;
+                            else
+                                delete message.step;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isShifted = value;
+                            else
+                                delete message.isShifted;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isSupported = value;
+                            else
+                                delete message.isSupported;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.authMode = value;
+                            else
+                                delete message.authMode;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.requestBytesMax = value;
+                            else
+                                delete message.requestBytesMax;
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.limitBytes = value;
+                            else
+                                delete message.limitBytes;
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.spareBytes = value;
+                            else
+                                delete message.spareBytes;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for DescribeSpaceResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            DescribeSpaceResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.DescribeSpaceResponse";
+            };
+
+            return DescribeSpaceResponse;
+        })();
+
+        v1.CloseSpaceRequest = (function() {
+
+            /**
+             * Properties of a CloseSpaceRequest.
+             * @typedef {Object} raft.v1.CloseSpaceRequest.$Properties
+             * @property {string|null} [space] CloseSpaceRequest space
+             * @property {number|null} [attempt] CloseSpaceRequest attempt
+             * @property {string|null} [state] CloseSpaceRequest state
+             * @property {boolean|null} [copiesUsers] CloseSpaceRequest copiesUsers
+             * @property {string|null} [plan] CloseSpaceRequest plan
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CloseSpaceRequest.
+             * @memberof raft.v1
+             * @interface ICloseSpaceRequest
+             * @augments raft.v1.CloseSpaceRequest.$Properties
+             * @deprecated Use raft.v1.CloseSpaceRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a CloseSpaceRequest.
+             * @typedef {raft.v1.CloseSpaceRequest.$Properties} raft.v1.CloseSpaceRequest.$Shape
+             */
+
+            /**
+             * Constructs a new CloseSpaceRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a CloseSpaceRequest.
+             * @constructor
+             * @param {raft.v1.CloseSpaceRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CloseSpaceRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CloseSpaceRequest space.
+             * @member {string} space
+             * @memberof raft.v1.CloseSpaceRequest
+             * @instance
+             */
+            CloseSpaceRequest.prototype.space = "";
+
+            /**
+             * CloseSpaceRequest attempt.
+             * @member {number} attempt
+             * @memberof raft.v1.CloseSpaceRequest
+             * @instance
+             */
+            CloseSpaceRequest.prototype.attempt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CloseSpaceRequest state.
+             * @member {string} state
+             * @memberof raft.v1.CloseSpaceRequest
+             * @instance
+             */
+            CloseSpaceRequest.prototype.state = "";
+
+            /**
+             * CloseSpaceRequest copiesUsers.
+             * @member {boolean} copiesUsers
+             * @memberof raft.v1.CloseSpaceRequest
+             * @instance
+             */
+            CloseSpaceRequest.prototype.copiesUsers = false;
+
+            /**
+             * CloseSpaceRequest plan.
+             * @member {string} plan
+             * @memberof raft.v1.CloseSpaceRequest
+             * @instance
+             */
+            CloseSpaceRequest.prototype.plan = "";
+
+            /**
+             * Creates a new CloseSpaceRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.CloseSpaceRequest
+             * @static
+             * @param {raft.v1.CloseSpaceRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.CloseSpaceRequest} CloseSpaceRequest instance
+             * @type {{
+             *   (properties: raft.v1.CloseSpaceRequest.$Shape): raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape;
+             *   (properties?: raft.v1.CloseSpaceRequest.$Properties): raft.v1.CloseSpaceRequest;
+             * }}
+             */
+            CloseSpaceRequest.create = function(properties) {
+                return new CloseSpaceRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CloseSpaceRequest message. Does not implicitly {@link raft.v1.CloseSpaceRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CloseSpaceRequest
+             * @static
+             * @param {raft.v1.CloseSpaceRequest.$Properties} message CloseSpaceRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CloseSpaceRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.space != null && $Object.hasOwnProperty.call(message, "space") && message.space !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.space);
+                if (message.attempt != null && $Object.hasOwnProperty.call(message, "attempt") && (typeof message.attempt === "object" ? message.attempt.low || message.attempt.high : message.attempt !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.attempt);
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.state);
+                if (message.copiesUsers != null && $Object.hasOwnProperty.call(message, "copiesUsers") && message.copiesUsers !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.copiesUsers);
+                if (message.plan != null && $Object.hasOwnProperty.call(message, "plan") && message.plan !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.plan);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CloseSpaceRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CloseSpaceRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape} CloseSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CloseSpaceRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CloseSpaceRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.space = value;
+                            else
+                                delete message.space;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.attempt = value;
+                            else
+                                delete message.attempt;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.copiesUsers = value;
+                            else
+                                delete message.copiesUsers;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.plan = value;
+                            else
+                                delete message.plan;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for CloseSpaceRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.CloseSpaceRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            CloseSpaceRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.CloseSpaceRequest";
+            };
+
+            return CloseSpaceRequest;
+        })();
+
+        v1.CopyToSpaceRequest = (function() {
+
+            /**
+             * Properties of a CopyToSpaceRequest.
+             * @typedef {Object} raft.v1.CopyToSpaceRequest.$Properties
+             * @property {string|null} [space] CopyToSpaceRequest space
+             * @property {number|null} [attempt] CopyToSpaceRequest attempt
+             * @property {number|null} [step] CopyToSpaceRequest step
+             * @property {string|null} [note] CopyToSpaceRequest note
+             * @property {Array.<raft.v1.StateRow.$Properties>|null} [users] CopyToSpaceRequest users
+             * @property {Array.<raft.v1.CopiedLease.$Properties>|null} [leases] CopyToSpaceRequest leases
+             * @property {Array.<mvccpb.Event.$Properties>|null} [changes] CopyToSpaceRequest changes
+             * @property {string|null} [part] CopyToSpaceRequest part
+             * @property {number|null} [through] CopyToSpaceRequest through
+             * @property {boolean|null} [compacts] CopyToSpaceRequest compacts
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CopyToSpaceRequest.
+             * @memberof raft.v1
+             * @interface ICopyToSpaceRequest
+             * @augments raft.v1.CopyToSpaceRequest.$Properties
+             * @deprecated Use raft.v1.CopyToSpaceRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a CopyToSpaceRequest.
+             * @typedef {raft.v1.CopyToSpaceRequest.$Properties} raft.v1.CopyToSpaceRequest.$Shape
+             */
+
+            /**
+             * Constructs a new CopyToSpaceRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a CopyToSpaceRequest.
+             * @constructor
+             * @param {raft.v1.CopyToSpaceRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CopyToSpaceRequest = function (properties) {
+                this.users = [];
+                this.leases = [];
+                this.changes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CopyToSpaceRequest space.
+             * @member {string} space
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.space = "";
+
+            /**
+             * CopyToSpaceRequest attempt.
+             * @member {number} attempt
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.attempt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CopyToSpaceRequest step.
+             * @member {number} step
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.step = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CopyToSpaceRequest note.
+             * @member {string} note
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.note = "";
+
+            /**
+             * CopyToSpaceRequest users.
+             * @member {Array.<raft.v1.StateRow.$Properties>} users
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.users = $util.emptyArray;
+
+            /**
+             * CopyToSpaceRequest leases.
+             * @member {Array.<raft.v1.CopiedLease.$Properties>} leases
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.leases = $util.emptyArray;
+
+            /**
+             * CopyToSpaceRequest changes.
+             * @member {Array.<mvccpb.Event.$Properties>} changes
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.changes = $util.emptyArray;
+
+            /**
+             * CopyToSpaceRequest part.
+             * @member {string} part
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.part = "";
+
+            /**
+             * CopyToSpaceRequest through.
+             * @member {number} through
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.through = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CopyToSpaceRequest compacts.
+             * @member {boolean} compacts
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @instance
+             */
+            CopyToSpaceRequest.prototype.compacts = false;
+
+            /**
+             * Creates a new CopyToSpaceRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @static
+             * @param {raft.v1.CopyToSpaceRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.CopyToSpaceRequest} CopyToSpaceRequest instance
+             * @type {{
+             *   (properties: raft.v1.CopyToSpaceRequest.$Shape): raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape;
+             *   (properties?: raft.v1.CopyToSpaceRequest.$Properties): raft.v1.CopyToSpaceRequest;
+             * }}
+             */
+            CopyToSpaceRequest.create = function(properties) {
+                return new CopyToSpaceRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CopyToSpaceRequest message. Does not implicitly {@link raft.v1.CopyToSpaceRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @static
+             * @param {raft.v1.CopyToSpaceRequest.$Properties} message CopyToSpaceRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CopyToSpaceRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.space != null && $Object.hasOwnProperty.call(message, "space") && message.space !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.space);
+                if (message.attempt != null && $Object.hasOwnProperty.call(message, "attempt") && (typeof message.attempt === "object" ? message.attempt.low || message.attempt.high : message.attempt !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.attempt);
+                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && (typeof message.step === "object" ? message.step.low || message.step.high : message.step !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.step);
+                if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.note);
+                if (message.users != null && message.users.length)
+                    for (let i = 0; i < message.users.length; ++i)
+                        $root.raft.v1.StateRow.encode(message.users[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.leases != null && message.leases.length)
+                    for (let i = 0; i < message.leases.length; ++i)
+                        $root.raft.v1.CopiedLease.encode(message.leases[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.changes != null && message.changes.length)
+                    for (let i = 0; i < message.changes.length; ++i)
+                        $root.mvccpb.Event.encode(message.changes[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.part != null && $Object.hasOwnProperty.call(message, "part") && message.part !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.part);
+                if (message.through != null && $Object.hasOwnProperty.call(message, "through") && (typeof message.through === "object" ? message.through.low || message.through.high : message.through !== 0))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.through);
+                if (message.compacts != null && $Object.hasOwnProperty.call(message, "compacts") && message.compacts !== false)
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.compacts);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CopyToSpaceRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape} CopyToSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CopyToSpaceRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CopyToSpaceRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.space = value;
+                            else
+                                delete message.space;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.attempt = value;
+                            else
+                                delete message.attempt;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.step = value;
+                            else
+                                delete message.step;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.users && message.users.length))
+                                message.users = [];
+                            message.users.push($root.raft.v1.StateRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.leases && message.leases.length))
+                                message.leases = [];
+                            message.leases.push($root.raft.v1.CopiedLease.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.changes && message.changes.length))
+                                message.changes = [];
+                            message.changes.push($root.mvccpb.Event.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.part = value;
+                            else
+                                delete message.part;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.through = value;
+                            else
+                                delete message.through;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.compacts = value;
+                            else
+                                delete message.compacts;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for CopyToSpaceRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.CopyToSpaceRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            CopyToSpaceRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.CopyToSpaceRequest";
+            };
+
+            return CopyToSpaceRequest;
+        })();
+
+        v1.CopiedLease = (function() {
+
+            /**
+             * Properties of a CopiedLease.
+             * @typedef {Object} raft.v1.CopiedLease.$Properties
+             * @property {number|bigint|null} [ID] CopiedLease ID
+             * @property {number|null} [ttl] CopiedLease ttl
+             * @property {number|null} [owner] CopiedLease owner
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CopiedLease.
+             * @memberof raft.v1
+             * @interface ICopiedLease
+             * @augments raft.v1.CopiedLease.$Properties
+             * @deprecated Use raft.v1.CopiedLease.$Properties instead.
+             */
+
+            /**
+             * Shape of a CopiedLease.
+             * @typedef {raft.v1.CopiedLease.$Properties} raft.v1.CopiedLease.$Shape
+             */
+
+            /**
+             * Constructs a new CopiedLease.
+             * @memberof raft.v1
+             * @classdesc Represents a CopiedLease.
+             * @constructor
+             * @param {raft.v1.CopiedLease.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CopiedLease = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CopiedLease ID.
+             * @member {number|bigint} ID
+             * @memberof raft.v1.CopiedLease
+             * @instance
+             */
+            CopiedLease.prototype.ID = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            /**
+             * CopiedLease ttl.
+             * @member {number} ttl
+             * @memberof raft.v1.CopiedLease
+             * @instance
+             */
+            CopiedLease.prototype.ttl = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CopiedLease owner.
+             * @member {number} owner
+             * @memberof raft.v1.CopiedLease
+             * @instance
+             */
+            CopiedLease.prototype.owner = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new CopiedLease instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.CopiedLease
+             * @static
+             * @param {raft.v1.CopiedLease.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.CopiedLease} CopiedLease instance
+             * @type {{
+             *   (properties: raft.v1.CopiedLease.$Shape): raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape;
+             *   (properties?: raft.v1.CopiedLease.$Properties): raft.v1.CopiedLease;
+             * }}
+             */
+            CopiedLease.create = function(properties) {
+                return new CopiedLease(properties);
+            };
+
+            /**
+             * Encodes the specified CopiedLease message. Does not implicitly {@link raft.v1.CopiedLease.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CopiedLease
+             * @static
+             * @param {raft.v1.CopiedLease.$Properties} message CopiedLease message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CopiedLease.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ID != null && $Object.hasOwnProperty.call(message, "ID") && (typeof message.ID === "object" ? message.ID.low || message.ID.high : message.ID !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).int64($toBits(message.ID));
+                if (message.ttl != null && $Object.hasOwnProperty.call(message, "ttl") && (typeof message.ttl === "object" ? message.ttl.low || message.ttl.high : message.ttl !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.ttl);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && (typeof message.owner === "object" ? message.owner.low || message.owner.high : message.owner !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.owner);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CopiedLease message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CopiedLease
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape} CopiedLease
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CopiedLease.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CopiedLease();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if ((value = $readId(reader)) !== 0)
+                                message.ID = value;
+                            else
+                                delete message.ID;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.ttl = value;
+                            else
+                                delete message.ttl;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for CopiedLease
+             * @function getTypeUrl
+             * @memberof raft.v1.CopiedLease
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            CopiedLease.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.CopiedLease";
+            };
+
+            return CopiedLease;
+        })();
+
+        v1.OpenSpaceRequest = (function() {
+
+            /**
+             * Properties of an OpenSpaceRequest.
+             * @typedef {Object} raft.v1.OpenSpaceRequest.$Properties
+             * @property {string|null} [space] OpenSpaceRequest space
+             * @property {number|null} [attempt] OpenSpaceRequest attempt
+             * @property {number|null} [step] OpenSpaceRequest step
+             * @property {number|null} [revision] OpenSpaceRequest revision
+             * @property {boolean|null} [hidesHistory] OpenSpaceRequest hidesHistory
+             * @property {string|null} [plan] OpenSpaceRequest plan
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an OpenSpaceRequest.
+             * @memberof raft.v1
+             * @interface IOpenSpaceRequest
+             * @augments raft.v1.OpenSpaceRequest.$Properties
+             * @deprecated Use raft.v1.OpenSpaceRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of an OpenSpaceRequest.
+             * @typedef {raft.v1.OpenSpaceRequest.$Properties} raft.v1.OpenSpaceRequest.$Shape
+             */
+
+            /**
+             * Constructs a new OpenSpaceRequest.
+             * @memberof raft.v1
+             * @classdesc Represents an OpenSpaceRequest.
+             * @constructor
+             * @param {raft.v1.OpenSpaceRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const OpenSpaceRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * OpenSpaceRequest space.
+             * @member {string} space
+             * @memberof raft.v1.OpenSpaceRequest
+             * @instance
+             */
+            OpenSpaceRequest.prototype.space = "";
+
+            /**
+             * OpenSpaceRequest attempt.
+             * @member {number} attempt
+             * @memberof raft.v1.OpenSpaceRequest
+             * @instance
+             */
+            OpenSpaceRequest.prototype.attempt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * OpenSpaceRequest step.
+             * @member {number} step
+             * @memberof raft.v1.OpenSpaceRequest
+             * @instance
+             */
+            OpenSpaceRequest.prototype.step = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * OpenSpaceRequest revision.
+             * @member {number} revision
+             * @memberof raft.v1.OpenSpaceRequest
+             * @instance
+             */
+            OpenSpaceRequest.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * OpenSpaceRequest hidesHistory.
+             * @member {boolean} hidesHistory
+             * @memberof raft.v1.OpenSpaceRequest
+             * @instance
+             */
+            OpenSpaceRequest.prototype.hidesHistory = false;
+
+            /**
+             * OpenSpaceRequest plan.
+             * @member {string} plan
+             * @memberof raft.v1.OpenSpaceRequest
+             * @instance
+             */
+            OpenSpaceRequest.prototype.plan = "";
+
+            /**
+             * Creates a new OpenSpaceRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.OpenSpaceRequest
+             * @static
+             * @param {raft.v1.OpenSpaceRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.OpenSpaceRequest} OpenSpaceRequest instance
+             * @type {{
+             *   (properties: raft.v1.OpenSpaceRequest.$Shape): raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape;
+             *   (properties?: raft.v1.OpenSpaceRequest.$Properties): raft.v1.OpenSpaceRequest;
+             * }}
+             */
+            OpenSpaceRequest.create = function(properties) {
+                return new OpenSpaceRequest(properties);
+            };
+
+            /**
+             * Encodes the specified OpenSpaceRequest message. Does not implicitly {@link raft.v1.OpenSpaceRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.OpenSpaceRequest
+             * @static
+             * @param {raft.v1.OpenSpaceRequest.$Properties} message OpenSpaceRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            OpenSpaceRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.space != null && $Object.hasOwnProperty.call(message, "space") && message.space !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.space);
+                if (message.attempt != null && $Object.hasOwnProperty.call(message, "attempt") && (typeof message.attempt === "object" ? message.attempt.low || message.attempt.high : message.attempt !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.attempt);
+                if (message.step != null && $Object.hasOwnProperty.call(message, "step") && (typeof message.step === "object" ? message.step.low || message.step.high : message.step !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.step);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.revision);
+                if (message.hidesHistory != null && $Object.hasOwnProperty.call(message, "hidesHistory") && message.hidesHistory !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.hidesHistory);
+                if (message.plan != null && $Object.hasOwnProperty.call(message, "plan") && message.plan !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.plan);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an OpenSpaceRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.OpenSpaceRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape} OpenSpaceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            OpenSpaceRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.OpenSpaceRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.space = value;
+                            else
+                                delete message.space;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.attempt = value;
+                            else
+                                delete message.attempt;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.step = value;
+                            else
+                                delete message.step;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hidesHistory = value;
+                            else
+                                delete message.hidesHistory;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.plan = value;
+                            else
+                                delete message.plan;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for OpenSpaceRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.OpenSpaceRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            OpenSpaceRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.OpenSpaceRequest";
+            };
+
+            return OpenSpaceRequest;
+        })();
+
+        v1.SpaceChangeResponse = (function() {
+
+            /**
+             * Properties of a SpaceChangeResponse.
+             * @typedef {Object} raft.v1.SpaceChangeResponse.$Properties
+             * @property {number|null} [revision] SpaceChangeResponse revision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SpaceChangeResponse.
+             * @memberof raft.v1
+             * @interface ISpaceChangeResponse
+             * @augments raft.v1.SpaceChangeResponse.$Properties
+             * @deprecated Use raft.v1.SpaceChangeResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a SpaceChangeResponse.
+             * @typedef {raft.v1.SpaceChangeResponse.$Properties} raft.v1.SpaceChangeResponse.$Shape
+             */
+
+            /**
+             * Constructs a new SpaceChangeResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a SpaceChangeResponse.
+             * @constructor
+             * @param {raft.v1.SpaceChangeResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SpaceChangeResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SpaceChangeResponse revision.
+             * @member {number} revision
+             * @memberof raft.v1.SpaceChangeResponse
+             * @instance
+             */
+            SpaceChangeResponse.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new SpaceChangeResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.SpaceChangeResponse
+             * @static
+             * @param {raft.v1.SpaceChangeResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.SpaceChangeResponse} SpaceChangeResponse instance
+             * @type {{
+             *   (properties: raft.v1.SpaceChangeResponse.$Shape): raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape;
+             *   (properties?: raft.v1.SpaceChangeResponse.$Properties): raft.v1.SpaceChangeResponse;
+             * }}
+             */
+            SpaceChangeResponse.create = function(properties) {
+                return new SpaceChangeResponse(properties);
+            };
+
+            /**
+             * Encodes the specified SpaceChangeResponse message. Does not implicitly {@link raft.v1.SpaceChangeResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.SpaceChangeResponse
+             * @static
+             * @param {raft.v1.SpaceChangeResponse.$Properties} message SpaceChangeResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SpaceChangeResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SpaceChangeResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.SpaceChangeResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape} SpaceChangeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SpaceChangeResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.SpaceChangeResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for SpaceChangeResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.SpaceChangeResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            SpaceChangeResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.SpaceChangeResponse";
+            };
+
+            return SpaceChangeResponse;
         })();
 
         v1.Transport = (function() {

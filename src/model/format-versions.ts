@@ -19,6 +19,7 @@
  * | 12 | large values in files of their own |
  * | 13 | managed users, tenants and their leases, limits of users |
  * | 14 | prepared compares, tenants' lease compares with < and >, and short sweeps |
+ * | 15 | closing, filling and opening key spaces; revisions that are not consecutive |
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;
@@ -33,9 +34,10 @@ export const FORMAT_VERSION_USERS = 11;
 export const FORMAT_VERSION_VALUE_FILES = 12;
 export const FORMAT_VERSION_TENANTS = 13;
 export const FORMAT_VERSION_COMPARES = 14;
+export const FORMAT_VERSION_SPACES = 15;
 
 /** The format versions that this program supports, and reports to its peers and in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
-  max: FORMAT_VERSION_COMPARES,
+  max: FORMAT_VERSION_SPACES,
 };

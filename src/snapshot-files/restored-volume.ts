@@ -12,9 +12,16 @@ import {
   markFinished,
   markUnfinished,
 } from "../process/identity/unfinished-restore.ts";
+import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
+import { WHOLE_SPACE } from "../model/spaces.ts";
+import { compareBytes } from "../state-machine/bytes.ts";
+import { gateKey } from "../state-machine/kv/auth/auth-rows.ts";
+import { isProgressKey } from "../state-machine/kv/rows/space-rows.ts";
+import { rowsStage } from "./row-stages.ts";
 
 /** This file in the data folder identifies the snapshot from which the volume was restored. */
 const ORIGIN_FILE = "restored-snapshot";
+const WHOLE_GATE_KEY = gateKey(WHOLE_SPACE);
 
 /**
  * Writes a volume that holds the state of a snapshot and belongs to no cluster yet. A cluster that
@@ -60,7 +67,7 @@ async function fillVolume(
   });
   try {
     const staged = await storage.stage({ formatVersion: snapshot.formatVersion });
-    const lost = await snapshot.stageTo(abortable(staged, signal));
+    const lost = await snapshot.stageTo(rowsStage(abortable(staged, signal), withoutMirrors));
     const { generation } = staged;
     await storage.fillWith({ ...snapshot, generation });
     await writeDurably(join(path, ORIGIN_FILE), originOf(snapshot));
@@ -109,4 +116,14 @@ function abortable(staged: StagedState, signal: AbortSignal): Pick<StagedState, 
       await staged.write(writes);
     },
   };
+}
+
+/**
+ * Leaves out what tied the saved cluster to its mirrors. The restored cluster is a new one, so it
+ * is open even if the saved one was fenced. A mirror into one of its tenants compares all keys
+ * again, because the saved position may not fit the restored revision.
+ */
+function withoutMirrors(row: KeyValue): readonly KeyValueWrite[] {
+  const isLeftOut = isProgressKey(row.key) || compareBytes(row.key, WHOLE_GATE_KEY) === 0;
+  return isLeftOut ? [] : [{ op: "put", ...row }];
 }

@@ -1,6 +1,7 @@
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import type { AuthMode } from "../../state-machine/kv/commands/auth-change.ts";
 import type { UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
+import { type ClosedState, WHOLE_SPACE } from "../../model/spaces.ts";
 
 /** A call to the client port from a client that is not a known user. */
 export interface AnonymousCall {
@@ -38,6 +39,8 @@ export interface AuthStatus {
   readonly isManaged: boolean;
   readonly lastAnonymousCall: AnonymousCall | null;
   readonly defaultLimits: UserLimits;
+  /** Why a mirror has closed the whole cluster. It is absent while the cluster is open. */
+  readonly closedAs?: ClosedState;
 }
 
 /** Builds a member's authentication status. Returns null if no key-value state machine runs. */
@@ -45,6 +48,7 @@ export function authStatusOf(
   auth: AuthState | undefined,
   { last }: Pick<AnonymousCalls, "last">,
 ): AuthStatus | null {
+  const state = auth?.gateOf(WHOLE_SPACE).state ?? "open";
   return auth === undefined
     ? null
     : {
@@ -52,5 +56,6 @@ export function authStatusOf(
         isManaged: auth.settings.command !== null,
         lastAnonymousCall: last,
         defaultLimits: auth.defaultLimits,
+        ...(state === "open" ? {} : { closedAs: state }),
       };
 }

@@ -6,6 +6,7 @@ import type { Clock } from "../../utils/clock.ts";
 import { type Callers, type TokenHolder, whyNotAnonymousCall, whyNotCall } from "./callers.ts";
 import { type MethodRule, ruleOf } from "./method-rules.ts";
 import { asTenant, TENANT_HEADER, withoutTenants } from "./named-tenant.ts";
+import { servesSpaces, whyNotEnter } from "../spaces/closed-calls.ts";
 
 /**
  * How long the watches of a refused certificate wait for their refusal. kube-apiserver opens such a
@@ -26,7 +27,7 @@ export interface GuardDependencies {
  */
 export function guardService(service: RpcService, dependencies: GuardDependencies): RpcService {
   const guarded = (method: RpcMethod): RpcMethod => {
-    const guard = new MethodGuard({ service: service.name, method: method.name }, dependencies);
+    const guard = new MethodGuard({ service: service.name, method }, dependencies);
     if (method.kind === "unary") {
       return {
         kind: "unary",
@@ -94,14 +95,18 @@ async function* after(
 class MethodGuard {
   readonly #name: string;
   readonly #rule: MethodRule;
+  /** The kind of the call, or null if the method also works while its key space is closed. */
+  readonly #spaceCall: "unary" | "stream" | null;
   readonly #dependencies: GuardDependencies;
 
   constructor(
-    { service, method }: { readonly service: string; readonly method: string },
+    { service, method }: { readonly service: string; readonly method: RpcMethod },
     dependencies: GuardDependencies,
   ) {
-    this.#name = `${service}/${method}`;
-    this.#rule = ruleOf(service, method);
+    this.#name = `${service}/${method.name}`;
+    this.#rule = ruleOf(service, method.name);
+    const kind = method.kind === "unary" || method.shape === "unary" ? "unary" : "stream";
+    this.#spaceCall = servesSpaces(service, method.name) ? kind : null;
     this.#dependencies = dependencies;
   }
 
@@ -152,7 +157,7 @@ class MethodGuard {
     const tenant = context.header(TENANT_HEADER);
     if (table === null || table.state.mode === "Off") {
       context.caller = null;
-      return tenant === null ? null : withoutTenants();
+      return tenant === null ? this.#whyNotEnter(context, table) : withoutTenants();
     }
     const auth = table.state;
     context.caller = this.#dependencies.callers.identify(context, auth);
@@ -161,7 +166,17 @@ class MethodGuard {
       return caller;
     }
     context.caller = caller;
-    return whyNotCall(this.#rule, caller, auth) ?? whyNotAnonymousCall(this.#rule, caller, table);
+    return (
+      whyNotCall(this.#rule, caller, auth) ??
+      whyNotAnonymousCall(this.#rule, caller, table) ??
+      this.#whyNotEnter(context, table)
+    );
+  }
+
+  #whyNotEnter(context: RpcContext, table: AuthTable | null): RpcError | null {
+    return table === null || this.#spaceCall === null
+      ? null
+      : whyNotEnter(context, table.state, this.#spaceCall);
   }
 
   #noteAdmitted(context: RpcContext): void {

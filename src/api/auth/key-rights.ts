@@ -9,6 +9,7 @@ import type { ProposalRefusal } from "../../state-machine/types.ts";
 import type { ServedNode } from "../served-node.ts";
 import { rejectionError } from "../status.ts";
 import { whyNotAnonymousCall, whyNotCall } from "./callers.ts";
+import { checkOpen, type SpaceCall } from "../spaces/closed-calls.ts";
 
 /**
  * The part of a gRPC call's context that identifies the caller. `caller` is null if authentication
@@ -46,12 +47,14 @@ export function knownCaller({ caller }: CalledBy, { state }: Pick<AuthTable, "st
  *
  * @throws RpcError
  */
-export function checkRead(keys: RequestedKeys, call: CalledBy, { auth }: Authorizing): void {
+export function checkRead(keys: RequestedKeys, call: SpaceCall, { auth }: Authorizing): void {
+  checkOpen(call, auth.state, "unary");
   throwIf(whyNotValidKey(keys.key) ?? auth.whyNotRead(keys, knownCaller(call, auth)));
 }
 
 /** Throws an RpcError unless the caller may run this read-only transaction. */
-export function checkReadCommand(command: KvCommand, call: CalledBy, { auth }: Authorizing): void {
+export function checkReadCommand(command: KvCommand, call: SpaceCall, { auth }: Authorizing): void {
+  checkOpen(call, auth.state, "unary");
   throwIf(auth.whyNotCommand(command, knownCaller(call, auth)));
 }
 

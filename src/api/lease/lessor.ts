@@ -9,6 +9,7 @@ import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { type Expiring, ExpiryQueue } from "./expiry-queue.ts";
 import { RunningTime } from "./running-time.ts";
+import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-spaces.ts";
 
 /** How often the leader checks for expired leases. etcd uses the same interval. */
 const LOOK_INTERVAL_MS = 500;
@@ -45,7 +46,7 @@ export interface LessorOptions {
 
 export interface LessorDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "position" | "propose" | "read" | "status">;
-  readonly machine: Pick<KvStateMachine, "leases">;
+  readonly machine: Pick<KvStateMachine, "leases" | "auth">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -62,6 +63,7 @@ export class Lessor implements Disposable {
   readonly #time: RunningTime;
   readonly #timer: Disposable;
   readonly #listening: Disposable;
+  readonly #followingGates: Disposable;
   /** The lease timers of the current term, or null while this node is not the leader. */
   #reign: Reign | null = null;
   #isExpiring = false;
@@ -79,11 +81,20 @@ export class Lessor implements Disposable {
         this.#reign = null;
       },
     });
+    let { closed } = machine.auth.state;
+    this.#followingGates = machine.auth.observe(() => {
+      // Clients could not renew the leases of a closed space, which may have just been opened.
+      if (closed !== null) {
+        this.#reign?.renewAll(closed, this.#time.now() + options.electionTimeoutMs);
+      }
+      ({ closed } = machine.auth.state);
+    });
   }
 
   [Symbol.dispose](): void {
     this.#timer[Symbol.dispose]();
     this.#listening[Symbol.dispose]();
+    this.#followingGates[Symbol.dispose]();
     this.#reign = null;
   }
 
@@ -144,11 +155,11 @@ export class Lessor implements Disposable {
   }
 
   async #expire(reign: Reign): Promise<void> {
-    const { node, clock, logger } = this.#dependencies;
+    const { node, machine, clock, logger } = this.#dependencies;
     this.#isExpiring = true;
     try {
       while (this.#reign === reign) {
-        const leases = reign.nextExpired(this.#time.now());
+        const leases = reign.nextExpired(this.#time.now(), machine.auth.state.closed);
         if (leases.length === 0) {
           break;
         }
@@ -189,7 +200,7 @@ interface LeaseTimer extends Expiring, NumberedLease {
 class Reign {
   readonly term: Term;
   readonly #leases: ReturnType<KvStateMachine["leases"]>;
-  readonly #sinceMs: number;
+  #sinceMs: number;
   /**
    * A new leader creates the timers of existing leases gradually. This iterates over the leases
    * that it has not reached yet. Their TTL counts from the start of this leadership.
@@ -265,13 +276,32 @@ class Reign {
    * Returns the next expired leases to revoke. Leases whose revocation was already proposed, with
    * an unknown outcome, are returned again before any others.
    */
-  nextExpired(nowMs: number): readonly NumberedLease[] {
-    if (this.#ending.size === 0) {
-      for (const timer of this.#queue.take({ nowMs, max: EXPIRED_MAX })) {
-        this.#ending.set(timer.id, timer);
+  nextExpired(nowMs: number, closed: ClosedSpaces | null): readonly NumberedLease[] {
+    while (this.#ending.size === 0) {
+      const expired = this.#queue.take({ nowMs, max: EXPIRED_MAX });
+      if (expired.length === 0) {
+        break;
+      }
+      for (const timer of expired) {
+        if (closed?.hasLease(this.#leases.get(timer.id))) {
+          timer.expiresMs = nowMs + Math.max(timer.ttlMs, LOOK_INTERVAL_MS);
+          this.#queue.add(timer);
+        } else {
+          this.#ending.set(timer.id, timer);
+        }
       }
     }
     return Array.from(this.#ending.values());
+  }
+
+  /** Gives the leases of these spaces their full time to live, counted from `fromMs`. */
+  renewAll(spaces: ClosedSpaces, fromMs: number): void {
+    this.#sinceMs = fromMs;
+    for (const timer of this.#timers.values()) {
+      if (spaces.hasLease(this.#leases.get(timer.id))) {
+        timer.expiresMs = Math.max(timer.expiresMs, fromMs + timer.ttlMs);
+      }
+    }
   }
 
   #timerOf(id: LeaseId): LeaseTimer | null {

@@ -36,6 +36,7 @@ import { nextEvent } from "../watch/next-event.ts";
 import { untilChanged } from "../watch/until-changed.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";
 import { keyOnly } from "../watch/watch-index.ts";
+import { checkOpen } from "../spaces/closed-calls.ts";
 
 const EMPTY = new Uint8Array(0);
 const SLASH = 0x2f;
@@ -177,6 +178,7 @@ export class LeaseQueue {
       }
       if (ahead === undefined) {
         await node.read(this.#limit(call));
+        checkOpen(call, machine.auth.state, "unary");
       }
       const own = machine.range({ ...KV_RANGE_DEFAULTS, key: entry.key, rangeEnd: EMPTY });
       if (own.kind === "rejected" || own.kvs[0]?.createRevision !== entry.revision) {

@@ -251,6 +251,7 @@ function toStatusResponse(
     lastTerm: status.lastTerm,
     revision: status.revision ?? 0,
     ...(status.auth === null ? {} : { auth: toAuthStatus(status.auth) }),
+    closedAs: status.auth?.closedAs ?? "",
     ...(node === null ? {} : toNodeFields(node)),
     ...(divergence === null
       ? {}

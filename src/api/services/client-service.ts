@@ -33,6 +33,7 @@ import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts
 import { locateMembers } from "./member-list.ts";
 import { ProposalStream } from "./proposal-stream.ts";
 import { checkRawCommand } from "./raw-command.ts";
+import { checkOpen } from "../spaces/closed-calls.ts";
 
 export interface ClientServiceOptions {
   readonly requestTimeoutMs: number;
@@ -290,6 +291,9 @@ async function query(
       queryBudget === null
         ? null
         : await reserveResponse(queryBudget.budget, queryBudget.readBytesMax, { context, limit });
+    if (kv !== null) {
+      checkOpen(context, kv.auth.state, "unary");
+    }
     if (kv?.auth.state.mode === "Allow") {
       checkRawAccess(() => decodeKvQuery(request.data), context, kv);
     }

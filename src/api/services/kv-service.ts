@@ -75,6 +75,7 @@ import { rejectionError, toEtcdStatus } from "../status.ts";
 import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { proposeWithinLimit } from "../tenants/storage-limit.ts";
+import { checkOpen } from "../spaces/closed-calls.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
   /** The timeout for each step of a compaction. The compaction as a whole may take longer. */
@@ -192,6 +193,7 @@ class KvService {
       checkProposable(command);
       const limit = { deadlineMs: context.deadlineMs };
       if (!(await isLeaseKnown(command.lease, limit, runningKv(this.#dependencies.access)))) {
+        checkOpen(context, runningKv(this.#dependencies.access).machine.auth.state, "unary");
         throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
       }
     }

@@ -22,6 +22,7 @@ import { keySpaceOf } from "../tenants/key-space.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { ProposalStream } from "./proposal-stream.ts";
 import { resumable } from "./resumable-stream.ts";
+import { checkOpen } from "../spaces/closed-calls.ts";
 
 /** The memory that one lease takes in a LeaseLeases response, including temporary objects. */
 const LISTED_LEASE_BYTES = 200;
@@ -124,6 +125,7 @@ class LeaseService {
   ): Promise<etcdserverpb.LeaseRevokeResponse.$Shape> {
     const id = keySpaceOf(context).lease(ID);
     if (!(await isLeaseKnown(id, context, runningKv(this.#dependencies.access)))) {
+      checkOpen(context, runningKv(this.#dependencies.access).machine.auth.state, "unary");
       throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
     }
     const command = { type: "leaseRevoke", id } as const;
@@ -167,6 +169,8 @@ class LeaseService {
           const isKnown = await isLeaseKnown(id, limit, runningKv(access));
           checkLeases([id], { caller: context.caller, use: "write" }, runningKv(access).machine);
           const leftMs = isKnown ? await leases.times.renew(id, limit) : null;
+          // A renewal in a closed space would not reach the copy that serves the clients.
+          checkOpen(context, runningKv(access).machine.auth.state, "stream");
           return { header, ID, TTL: leftMs === null ? 0 : Math.floor(leftMs / 1000) };
         },
       },
@@ -184,6 +188,7 @@ class LeaseService {
     // another member.
     context.trace?.enter("consensus");
     await node.read({ deadlineMs: context.deadlineMs });
+    checkOpen(context, machine.auth.state, "unary");
     if (context.caller !== null && machine.auth.isKeptFromTenants(context.caller)) {
       checkLeases([id], { caller: context.caller, use: "read" }, machine);
     }
@@ -211,6 +216,7 @@ class LeaseService {
     const { LeaseLeasesResponse } = etcdserverpb;
     context.trace?.enter("consensus");
     await node.read({ deadlineMs: context.deadlineMs });
+    checkOpen(context, machine.auth.state, "unary");
     const table = machine.leases();
     const space = keySpaceOf(context);
     const work = this.#dependencies.meters.of(context.caller)?.work;

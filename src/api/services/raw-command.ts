@@ -39,6 +39,9 @@ export function checkRawCommand(
     case "sweep":
     case "leaseExpire":
     case "auth":
+    case "closeSpace":
+    case "copyToSpace":
+    case "openSpace":
       throw new RpcError(
         RPC_CODE.PERMISSION_DENIED,
         `only members may propose the command ${command.type}: use the etcd API`,

@@ -10,6 +10,8 @@ const POLLED: ReadonlySet<string> = new Set([
   "raft.v1.Admin/Status",
   "raft.v1.Archive/Observe",
   "raft.v1.ManagedUsers/ListUsers",
+  "raft.v1.Spaces/Copy",
+  "raft.v1.Spaces/Describe",
   "raft.v1.Usage/CountPrefixes",
   "raft.v1.Usage/MeasureActivity",
 ]);
@@ -29,6 +31,7 @@ const LOGGED_FIELDS: ReadonlySet<string> = new Set(
     "acceptsCertificates certificatesNotBeforeSeconds",
     "nodeId replacesNodeId peerAddress clusterId abandonedClusterId storeId",
     "ID memberID targetID action alarm version revision physical",
+    "space state attempt hidesHistory",
   ].flatMap((names) => names.split(" ")),
 );
 const LOGGED_ITEMS_MAX = 20;

@@ -1,10 +1,11 @@
-import type { RpcContext } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { Rights } from "../../state-machine/kv/auth/rights.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
-import { type CalledBy, knownCaller } from "../auth/key-rights.ts";
+import { knownCaller } from "../auth/key-rights.ts";
 import type { KeyRange } from "./range-tree.ts";
 import { AFTER_ALL_KEYS } from "./range-tree.ts";
+import { checkOpen, historyFromFor, type SpaceCall, whyNotEnter } from "../spaces/closed-calls.ts";
 
 /** Go's names for the status codes with which a watch can be refused. */
 const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {
@@ -18,22 +19,29 @@ const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {
  * stream is open.
  */
 export class WatchRights {
-  readonly #call: CalledBy;
+  /** Watches that start before this revision are told that it has been compacted. */
+  readonly historyFrom: number;
+  readonly #call: SpaceCall;
   readonly #auth: KvStateMachine["auth"];
   #last: Rights | ProposalRefusal | null = null;
 
-  constructor(
-    call: Pick<RpcContext, "caller">,
-    { auth }: { readonly auth: KvStateMachine["auth"] },
-  ) {
+  constructor(call: SpaceCall, { auth }: { readonly auth: KvStateMachine["auth"] }) {
     this.#call = call;
     this.#auth = auth;
+    this.historyFrom = historyFromFor(call, auth.state);
+    checkOpen(call, auth.state, "stream");
   }
 
-  /** `listener` is called when the client may have fewer rights than before. */
-  observe(listener: () => void): Disposable {
+  /**
+   * `listener` is called when the client may have fewer rights than before, and `closed` when the
+   * stream must end because its key space has been closed.
+   */
+  observe(listener: () => void, closed: (error: RpcError) => void): Disposable {
     return this.#auth.observe(() => {
-      if (this.#last !== null && !this.#isAsBefore()) {
+      const refusal = this.#whyNotContinue();
+      if (refusal !== null) {
+        closed(refusal);
+      } else if (this.#last !== null && !this.#isAsBefore()) {
         listener();
       }
     });
@@ -53,6 +61,17 @@ export class WatchRights {
     return rights.isRoot || rights.read.covers({ start, end: end === AFTER_ALL_KEYS ? null : end })
       ? null
       : "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
+  }
+
+  #whyNotContinue(): RpcError | null {
+    const { state } = this.#auth;
+    if (state.gates.size === 0) {
+      return null;
+    }
+    // A member that catches up with a snapshot may never see the space closed.
+    return historyFromFor(this.#call, state) > this.historyFrom
+      ? new RpcError(RPC_CODE.UNAVAILABLE, "etcdserver: the keys have been replaced by a copy")
+      : whyNotEnter(this.#call, state, "stream");
   }
 
   #isAsBefore(): boolean {

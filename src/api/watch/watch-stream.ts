@@ -49,7 +49,7 @@ export interface WatchStreamDependencies {
   readonly context: Pick<RpcContext, "signal" | "stopping" | "destroyConnection" | "party">;
   readonly write: WriteResponse;
   readonly encoder: WatchEncoder;
-  readonly rights: Pick<WatchRights, "observe" | "whyNotWatch">;
+  readonly rights: Pick<WatchRights, "observe" | "whyNotWatch" | "historyFrom">;
   readonly space: KeySpace;
   /** Counts and limits the watches of the client's user. It is null if the client is not a user. */
   readonly meter: Pick<UserMeter, "watches" | "whyNotWatch" | "work"> | null;
@@ -128,7 +128,10 @@ export class WatchStream {
       this.fail(new RpcError(RPC_CODE.UNAVAILABLE, "etcdserver: server stopped"));
     using _aborting = onAbort(signal, abort);
     using _stopping = onSharedAbort(stopping, stop);
-    using _rights = this.#dependencies.rights.observe(() => this.#endForbidden());
+    using _rights = this.#dependencies.rights.observe(
+      () => this.#endForbidden(),
+      (error) => this.#evict(error),
+    );
     if (signal.aborted) {
       abort();
     }
@@ -254,7 +257,10 @@ export class WatchStream {
     if (createRequest) {
       const { space } = this.#dependencies;
       const asked = new WatchCreateRequest(createRequest);
-      this.#create(space.kind === "tenant" ? storedWatch(space, asked) : asked);
+      this.#create(
+        space.kind === "tenant" ? storedWatch(space, asked) : asked,
+        asked.startRevision,
+      );
     } else if (cancelRequest) {
       const { watchId } = new WatchCancelRequest(cancelRequest);
       const watch = this.#watches.get(watchId);
@@ -269,7 +275,7 @@ export class WatchStream {
     }
   }
 
-  #create(request: etcdserverpb.WatchCreateRequest): void {
+  #create(request: etcdserverpb.WatchCreateRequest, askedStart: number): void {
     const wanted = toWatchRequest(request);
     const refusal =
       this.#whyNotCreate(request, wanted) ?? this.#account?.reserve(wanted.range) ?? null;
@@ -297,9 +303,10 @@ export class WatchStream {
       },
     };
     this.#answer({ watchId: watch.id, created: true });
-    if (first < compactedRevision) {
+    const { historyFrom } = this.#dependencies.rights;
+    if (first < compactedRevision || (askedStart > 0 && askedStart < historyFrom)) {
       this.#account?.free(watch.range);
-      this.#answer(this.#endCompacted(watch, compactedRevision), 0);
+      this.#answer(this.#endCompacted(watch, Math.max(compactedRevision, historyFrom)), 0);
       return;
     }
     this.#watches.set(watch.id, watch);

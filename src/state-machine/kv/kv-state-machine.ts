@@ -460,6 +460,9 @@ export class KvStateMachine implements StateMachine {
       this.#deletions = pending.deletions;
       this.#counts = pending.countsAfter(this.#counts);
       this.#pending = null;
+      if (pending.hasCopied) {
+        this.#views.forgetListed();
+      }
       pending.moveTo({ cache: this.#cache, leases: this.#leases });
       this.#storedBytes.take(pending.changes ?? [], this.#compaction.revision);
       this.#storedBytes.follow(pending.auth.tenants, this.#revision);
@@ -567,14 +570,10 @@ export class KvStateMachine implements StateMachine {
     // Open a view of the store even if the requested record is cached. Opening fails if the store
     // no longer holds this state, and the read must then fail too instead of being served from the
     // cache.
-    const view = this.#views.open();
-    try {
-      return (
-        this.#oneRecord(request, view) ?? runAtOnce(rangeSteps(request, this.#rangeSource(view)))
-      );
-    } finally {
-      view.close();
-    }
+    return this.#read(
+      (view) =>
+        this.#oneRecord(request, view) ?? runAtOnce(rangeSteps(request, this.#rangeSource(view))),
+    );
   }
 
   /**

@@ -146,6 +146,9 @@ export class KvModel {
         this.#expire(command.leases);
         return { revision: this.revision };
       case "auth":
+      case "closeSpace":
+      case "copyToSpace":
+      case "openSpace":
         throw new Error("the model has no users");
       default:
         return assertNever(command);

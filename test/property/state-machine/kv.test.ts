@@ -449,7 +449,10 @@ function toAnswer(result: CommandResult): ModelAnswer {
     return { error: result.message };
   }
   const decoded = decodeKvResult(result.result);
-  return decoded.type === "compaction" || decoded.type === "lease" || decoded.type === "auth"
+  return decoded.type === "compaction" ||
+    decoded.type === "lease" ||
+    decoded.type === "auth" ||
+    decoded.type === "space"
     ? { revision: decoded.revision }
     : toModelAnswer(decoded);
 }

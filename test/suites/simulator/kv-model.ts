@@ -193,6 +193,7 @@ export function fromResult(result: KvResult, keysPerGroup: number): GroupOutput 
     case "compaction":
     case "lease":
     case "auth":
+    case "space":
       throw new Error("no request of the history is a compaction or about leases or users");
     default:
       return assertNever(result);

@@ -21,6 +21,10 @@ import {
   writeManagement,
 } from "../commands/managed-change.ts";
 import { type AuthSettings, AuthState, type Role, type User } from "./auth-state.ts";
+import { COPIED_REVISION_MAX, type Gate, NEVER_CLOSED } from "../../../model/spaces.ts";
+import { StateMachineError } from "../../errors.ts";
+import type { ProposalRefusal } from "../../types.ts";
+import { decodeGate, encodeGate } from "../rows/space-rows.ts";
 
 /**
  * The kinds of database rows that store users, roles and auth settings. The kind is the second byte
@@ -31,6 +35,7 @@ const KIND_USER = 1;
 const KIND_ROLE = 2;
 const KIND_TENANT = 3;
 const KIND_DEFAULT_LIMITS = 4;
+const KIND_GATE = 5;
 const PREFIX_BYTES = 2;
 /**
  * The format byte of the stored row of a managed user (one that is declared outside the cluster,
@@ -38,44 +43,106 @@ const PREFIX_BYTES = 2;
  */
 const MANAGED_USER = 2;
 
+const UNKNOWN_ROW: ProposalRefusal = {
+  code: "INVALID_ARGUMENT",
+  message: "a copied row is not a user, role or tenant that this cluster understands",
+};
+
 /**
  * Reads all users, roles, tenants and auth settings from the store.
  *
  * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW.
  */
 export function storedAuth(view: KeyValueView): AuthState {
-  let { settings, defaultLimits } = AuthState.EMPTY;
-  const users = new Map<string, User>();
-  const roles = new Map<string, Role>();
-  const tenants = new Map<string, Tenant>();
   const bounds = { start: Uint8Array.of(TABLE_AUTH), end: Uint8Array.of(TABLE_AUTH + 1) };
-  for (const page of scanPages(view, bounds, 1)) {
-    for (const { key, value } of page) {
-      const name = Buffer.from(key.subarray(PREFIX_BYTES)).toString();
-      switch (key[1]) {
-        case KIND_SETTINGS:
-          settings = decodeSettings(value);
-          break;
-        case KIND_USER:
-          users.set(name, decodeUser(value));
-          break;
-        case KIND_ROLE:
-          roles.set(name, decodeRole(value));
-          break;
-        case KIND_TENANT:
-          tenants.set(name, decodeTenant(name, value));
-          break;
-        case KIND_DEFAULT_LIMITS:
-          defaultLimits = readLimits(rowReader(value, "the default limits"));
-          break;
-        default:
-          throw corruptRow("a row of the users and roles has a key of the wrong form");
-      }
+  const rows = [...scanPages(view, bounds, 1)].flat();
+  return rows.length === 0 ? AuthState.EMPTY : new AuthState(withRows(AuthState.EMPTY, rows));
+}
+
+export function storedGate(view: KeyValueView, space: string): Gate {
+  const row = view.get(gateKey(space));
+  return row === null ? NEVER_CLOSED : decodeGate(row);
+}
+
+export function gateKey(space: string): Uint8Array {
+  return rowKey(KIND_GATE, space);
+}
+
+/**
+ * Returns true for the rows that a mirror of a whole cluster copies. The mode, the default limits
+ * and the gate of the whole cluster belong to each cluster itself.
+ */
+export function isCopiedRow(key: Uint8Array): boolean {
+  const kinds = [KIND_USER, KIND_ROLE, KIND_TENANT, KIND_GATE];
+  return key.length > PREFIX_BYTES && key[0] === TABLE_AUTH && kinds.includes(key[1] ?? -1);
+}
+
+/** Applies rows that were copied from another cluster. An empty value deletes its row. */
+export function withCopiedRows(
+  before: AuthState,
+  rows: readonly KeyValue[],
+): AuthState | ProposalRefusal {
+  if (rows.length === 0) {
+    return before;
+  }
+  if (!rows.every(({ key }) => isCopiedRow(key))) {
+    return UNKNOWN_ROW;
+  }
+  try {
+    const parts = withRows(before, rows);
+    // A login is valid only if the auth revision has reached that of its user's last change.
+    const revision = [...parts.users.values()].reduce(
+      (highest, { since }) => Math.max(highest, since),
+      before.settings.revision + 1,
+    );
+    return revision > COPIED_REVISION_MAX
+      ? UNKNOWN_ROW
+      : new AuthState({ ...parts, settings: { ...before.settings, revision } });
+  } catch (error) {
+    if (error instanceof StateMachineError) {
+      return UNKNOWN_ROW;
+    }
+    throw error;
+  }
+}
+
+function withRows(
+  before: AuthState,
+  rows: readonly KeyValue[],
+): ConstructorParameters<typeof AuthState>[0] {
+  let { settings, defaultLimits } = before;
+  const users = new Map(before.users);
+  const roles = new Map(before.roles);
+  const tenants = new Map(before.tenants);
+  const gates = new Map(before.gates);
+  for (const { key, value } of rows) {
+    const name = Buffer.from(key.subarray(PREFIX_BYTES)).toString();
+    const update = <Item>(items: Map<string, Item>, decode: (row: Uint8Array) => Item): unknown =>
+      value.length === 0 ? items.delete(name) : items.set(name, decode(value));
+    switch (key[1]) {
+      case KIND_SETTINGS:
+        settings = decodeSettings(value);
+        break;
+      case KIND_USER:
+        update(users, decodeUser);
+        break;
+      case KIND_ROLE:
+        update(roles, decodeRole);
+        break;
+      case KIND_TENANT:
+        update(tenants, (row) => decodeTenant(name, row));
+        break;
+      case KIND_DEFAULT_LIMITS:
+        defaultLimits = readLimits(rowReader(value, "the default limits"));
+        break;
+      case KIND_GATE:
+        update(gates, decodeGate);
+        break;
+      default:
+        throw corruptRow("a row of the users and roles has a key of the wrong form");
     }
   }
-  return settings === AuthState.EMPTY.settings
-    ? AuthState.EMPTY
-    : new AuthState({ settings, users, roles, tenants, defaultLimits });
+  return { settings, users, roles, tenants, defaultLimits, gates };
 }
 
 /**
@@ -84,6 +151,10 @@ export function storedAuth(view: KeyValueView): AuthState {
  * rows are unchanged.
  */
 export function authValueAt({ key, value }: KeyValue, revision: number): Uint8Array {
+  if (key[1] === KIND_GATE) {
+    const gate = decodeGate(value);
+    return encodeGate({ ...gate, historyFrom: Math.min(gate.historyFrom, revision) });
+  }
   if (key[1] !== KIND_TENANT) {
     return value;
   }
@@ -99,6 +170,7 @@ export function* authWrites(before: AuthState, after: AuthState): Generator<KeyV
   yield* changedRows(KIND_USER, before.users, after.users, encodeUser);
   yield* changedRows(KIND_ROLE, before.roles, after.roles, encodeRole);
   yield* changedRows<Tenant>(KIND_TENANT, before.tenants, after.tenants, encodeTenant);
+  yield* changedRows(KIND_GATE, before.gates, after.gates, encodeGate);
   if (after.defaultLimits !== before.defaultLimits) {
     const value = writeLimits(rowWriter(), after.defaultLimits).finish();
     yield { op: "put", key: rowKey(KIND_DEFAULT_LIMITS, ""), value };

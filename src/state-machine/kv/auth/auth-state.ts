@@ -31,9 +31,17 @@ import {
 } from "./auth-texts.ts";
 import { managedUserAfter, prefixOf, whyNotUsePrefix, userOfTenant } from "./managed-users.ts";
 import { ALL_RIGHTS, type Rights, rightsOfAccess, rightsOfRoles } from "./rights.ts";
+import { type Gate, NEVER_CLOSED, WHOLE_SPACE } from "../../../model/spaces.ts";
+import { ClosedSpaces } from "./closed-spaces.ts";
 
 /** The user and the role that may do everything, as in etcd. */
 export const ROOT = "root";
+
+const USERS_ARE_MIRRORED: ProposalRefusal = {
+  code: "FAILED_PRECONDITION",
+  message:
+    "a mirror has closed this cluster and copies its users, so change them in the cluster that serves the clients",
+};
 
 const ROOT_NEEDED: ProposalRefusal = {
   code: "FAILED_PRECONDITION",
@@ -109,9 +117,11 @@ interface Parts {
   readonly roles: ReadonlyMap<string, Role>;
   readonly tenants?: ReadonlyMap<string, Tenant>;
   readonly defaultLimits?: UserLimits;
+  readonly gates?: ReadonlyMap<string, Gate>;
 }
 
 const NO_TENANTS: ReadonlyMap<string, Tenant> = new Map();
+const NO_GATES: ReadonlyMap<string, Gate> = new Map();
 
 interface KnownRights {
   readonly user: User;
@@ -133,6 +143,10 @@ export class AuthState {
   /** The tenants by key prefix, including those whose user was deleted. */
   readonly tenants: ReadonlyMap<string, Tenant>;
   readonly defaultLimits: UserLimits;
+  /** The gates of all key spaces that have ever been closed. */
+  readonly gates: ReadonlyMap<string, Gate>;
+  /** The key spaces that are closed to their clients, or null if all are open. */
+  readonly closed: ClosedSpaces | null;
   /**
    * Caches which keys each user may read and write. Successive `AuthState` objects share the cache,
    * since a change affects few users.
@@ -145,11 +159,27 @@ export class AuthState {
     this.roles = parts.roles;
     this.tenants = parts.tenants ?? NO_TENANTS;
     this.defaultLimits = parts.defaultLimits ?? NO_LIMITS;
+    this.gates = parts.gates ?? NO_GATES;
+    this.closed = ClosedSpaces.of(this.gates, this.tenants);
     this.#known = known;
   }
 
   get mode(): AuthMode {
     return this.settings.mode;
+  }
+
+  gateOf(space: string): Gate {
+    return this.gates.get(space) ?? NEVER_CLOSED;
+  }
+
+  /** Replaces a gate. If it hides a tenant's earlier history, the tenant begins anew there. */
+  withGate(space: string, gate: Gate): AuthState {
+    const tenant = this.tenants.get(space);
+    const tenants =
+      tenant === undefined || gate.historyFrom <= tenant.since
+        ? this.tenants
+        : withItem(this.tenants, space, { ...tenant, since: gate.historyFrom });
+    return this.#with({ gates: withItem(this.gates, space, gate), tenants });
   }
 
   /**
@@ -159,9 +189,12 @@ export class AuthState {
    * @param revision is the current revision of the keys, at which a new tenant's history begins.
    */
   after(change: AuthChange | ManagedChange, revision = 0): AuthState | ProposalRefusal {
-    return isManagedChange(change)
+    const after = isManagedChange(change)
       ? this.#afterManaged(change, revision)
       : (this.#whyNotChangeManaged(change) ?? this.#afterChange(change));
+    const changesUsers =
+      after instanceof AuthState && (after.users !== this.users || after.roles !== this.roles);
+    return changesUsers && this.gateOf(WHOLE_SPACE).copiesUsers ? USERS_ARE_MIRRORED : after;
   }
 
   /**
@@ -176,7 +209,10 @@ export class AuthState {
       return { code: "FAILED_PRECONDITION", message };
     }
     return this.tenants.has(prefix)
-      ? this.#changed({ tenants: withoutItem(this.tenants, prefix) })
+      ? this.#changed({
+          tenants: withoutItem(this.tenants, prefix),
+          gates: withoutItem(this.gates, prefix),
+        })
       : { code: "NOT_FOUND", message: `there is no tenant with the prefix ${prefix}` };
   }
 
@@ -523,8 +559,11 @@ export class AuthState {
   }
 
   #with(parts: Partial<Parts>): AuthState {
-    const { settings, users, roles, tenants, defaultLimits } = this;
-    return new AuthState({ settings, users, roles, tenants, defaultLimits, ...parts }, this.#known);
+    const { settings, users, roles, tenants, defaultLimits, gates } = this;
+    return new AuthState(
+      { settings, users, roles, tenants, defaultLimits, gates, ...parts },
+      this.#known,
+    );
   }
 }
 

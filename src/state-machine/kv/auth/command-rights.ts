@@ -49,6 +49,9 @@ export function isPermitted(
       return true;
     case "compact":
     case "auth":
+    case "closeSpace":
+    case "copyToSpace":
+    case "openSpace":
     // Only cluster members, which have all rights, propose sweeps (removals of compacted rows) and
     // lease expiries.
     case "sweep":

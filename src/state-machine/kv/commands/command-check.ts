@@ -10,6 +10,7 @@ import {
 import type { KvCommand, KvPutCommand, KvTxnCommand, KvTxnOperation } from "./operations.ts";
 import type { KvRangeRequest } from "./query.ts";
 import { writesTwice } from "./txn-writes.ts";
+import { whyNotValidSpaceCommand } from "./space-commands.ts";
 
 /**
  * The most compares in a transaction, and the most operations in each of its branches. As in etcd,
@@ -60,6 +61,12 @@ export function whyNotValidCommand(command: KvCommand): ProposalRefusal | null {
           ? whyNotValidLargeTxn(command, LARGE_TXN_RANGES_MAX)
           : whyNotValidTxn(command, TXN_OPERATIONS_MAX)) ?? whyNotValidWrites(command)
       );
+    case "closeSpace":
+    case "copyToSpace":
+    case "openSpace": {
+      const reason = whyNotValidSpaceCommand(command);
+      return reason === null ? null : invalid(reason);
+    }
     case "compact":
     case "sweep":
     case "leaseGrant":

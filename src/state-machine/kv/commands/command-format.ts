@@ -6,6 +6,7 @@ import {
   FORMAT_VERSION_LARGE_RANGES,
   FORMAT_VERSION_LARGE_TXNS,
   FORMAT_VERSION_LEASES,
+  FORMAT_VERSION_SPACES,
   FORMAT_VERSION_TENANTS,
   FORMAT_VERSION_USERS,
 } from "../../../model/format-versions.ts";
@@ -46,6 +47,8 @@ export const KV_FORMAT_TENANTS = 9;
  * that order lease ids as a tenant sees them, and short sweeps.
  */
 export const KV_FORMAT_COMPARES = 10;
+/** Command format 11 adds the commands that close, fill and open a key space. */
+export const KV_FORMAT_SPACES = 11;
 
 /**
  * The newest format of commands and results that this code reads. Every command uses the lowest
@@ -54,13 +57,16 @@ export const KV_FORMAT_COMPARES = 10;
  * (`formatVersionOf`). No released version reads only format 1, so format 2 needs no such
  * agreement.
  */
-const KV_COMMAND_FORMAT: number = KV_FORMAT_COMPARES;
+const KV_COMMAND_FORMAT: number = KV_FORMAT_SPACES;
 
 /**
  * Maps a command's encoding format to the cluster-wide format version that all members must support
  * before such a command may be appended to the Raft log.
  */
 export function formatVersionOf(format: number): number {
+  if (format >= KV_FORMAT_SPACES) {
+    return FORMAT_VERSION_SPACES;
+  }
   if (format >= KV_FORMAT_COMPARES) {
     return FORMAT_VERSION_COMPARES;
   }

@@ -27,12 +27,14 @@ export const TYPE_AUTH = 12;
 export const TYPE_CALLED = 13;
 /**
  * The type byte of a command that changes users who are declared outside the cluster. This type and
- * the ones after it are used only for commands, never for results.
+ * the next three are used only for commands, never for results.
  */
 export const TYPE_MANAGED = 14;
 export const TYPE_OWNED_LEASE_GRANT = 15;
 export const TYPE_DELETE_TENANT = 16;
 export const TYPE_SHORT_SWEEP = 17;
+/** The type byte of all commands that close, fill or open a key space, and of their result. */
+export const TYPE_SPACE = 18;
 
 const FLAG_PREV_KV = 1;
 const FLAG_IGNORE_VALUE = 2;

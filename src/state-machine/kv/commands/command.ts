@@ -19,6 +19,7 @@ import {
   KV_FORMAT_FIRST,
   KV_FORMAT_LARGE_RANGES,
   KV_FORMAT_LEASES,
+  KV_FORMAT_SPACES,
   KV_FORMAT_TENANTS,
   KV_FORMAT_TXN,
   KV_FORMAT_USERS,
@@ -43,6 +44,7 @@ import {
   TYPE_OWNED_LEASE_GRANT,
   TYPE_PUT,
   TYPE_SHORT_SWEEP,
+  TYPE_SPACE,
   TYPE_SWEEP,
   TYPE_TXN,
   writeDeleteRange,
@@ -59,6 +61,7 @@ import type {
   NumberedLease,
 } from "./operations.ts";
 import { formatOfTxn, readTxn, readTxnResult, writeTxn, writeTxnResult } from "./txn-codec.ts";
+import { readSpaceCommand, writeSpaceCommand } from "./space-commands.ts";
 
 /**
  * The first bytes of every encoded command. Without them, a log entry of arbitrary bytes could be
@@ -125,6 +128,10 @@ export function encodeKvCommand(command: KvCommand): Uint8Array {
         ? writeManagedChange(commandWriter(KV_FORMAT_TENANTS).byte(TYPE_MANAGED), change).finish()
         : writeAuthChange(commandWriter(KV_FORMAT_USERS).byte(TYPE_AUTH), change).finish();
     }
+    case "closeSpace":
+    case "copyToSpace":
+    case "openSpace":
+      return writeSpaceCommand(commandWriter(KV_FORMAT_SPACES).byte(TYPE_SPACE), command).finish();
     default:
       return assertNever(command);
   }
@@ -248,6 +255,8 @@ function readCommand(reader: ByteReader, { format, type }: Head): KvCommand {
       return { type: "leaseExpire", term: reader.varint("the term"), leases: readLeases(reader) };
     case TYPE_AUTH:
       return { type: "auth", change: readAuthChange(reader) };
+    case TYPE_SPACE:
+      return readSpaceCommand(reader);
     case TYPE_MANAGED:
       return { type: "auth", change: readManagedChange(reader) };
     default:
@@ -297,6 +306,8 @@ export function encodeKvResult(result: KvResult): Uint8Array {
       return writer.byte(KV_FORMAT_LEASES).byte(TYPE_LEASE).varint(result.revision).finish();
     case "auth":
       return writer.byte(KV_FORMAT_USERS).byte(TYPE_AUTH).varint(result.revision).finish();
+    case "space":
+      return writer.byte(KV_FORMAT_SPACES).byte(TYPE_SPACE).varint(result.revision).finish();
     default:
       return assertNever(result);
   }
@@ -324,6 +335,8 @@ function readResult(reader: ByteReader, type: number): KvResult {
       return { type: "lease", revision: reader.varint("the revision") };
     case TYPE_AUTH:
       return { type: "auth", revision: reader.varint("the revision") };
+    case TYPE_SPACE:
+      return { type: "space", revision: reader.varint("the revision") };
     default:
       throw undecodable(`there is no result of type ${type}`);
   }
@@ -349,7 +362,8 @@ function readHead(reader: ByteReader, what: "command" | "result"): Head {
     (type !== TYPE_DELETE_LARGE_RANGE || format >= KV_FORMAT_LARGE_RANGES) &&
     (type < TYPE_AUTH || format >= KV_FORMAT_USERS) &&
     (type < TYPE_MANAGED || format >= KV_FORMAT_TENANTS) &&
-    (type < TYPE_SHORT_SWEEP || format >= KV_FORMAT_COMPARES);
+    (type < TYPE_SHORT_SWEEP || format >= KV_FORMAT_COMPARES) &&
+    (type < TYPE_SPACE || format >= KV_FORMAT_SPACES);
   if (!isKnown) {
     // The type is newer than the format version that the bytes claim. Older releases, which do not
     // know the type at all, refuse it with this same message. The message must match, because all

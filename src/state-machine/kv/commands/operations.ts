@@ -1,3 +1,4 @@
+import type { SpaceCommand } from "../../../model/spaces.ts";
 import type { Term } from "../../../raft/types.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
@@ -217,7 +218,8 @@ export type KvCommand =
   | KvLeaseGrantCommand
   | KvLeaseRevokeCommand
   | KvLeaseExpireCommand
-  | KvAuthCommand;
+  | KvAuthCommand
+  | SpaceCommand;
 
 export interface KvPutResult {
   readonly type: "put";
@@ -267,13 +269,20 @@ export interface KvAuthResult {
   readonly revision: number;
 }
 
+/** The result of closing, filling or opening a key space. */
+export interface KvSpaceResult {
+  readonly type: "space";
+  readonly revision: number;
+}
+
 export type KvResult =
   | KvPutResult
   | KvDeleteRangeResult
   | KvTxnResult
   | KvCompactionResult
   | KvLeaseResult
-  | KvAuthResult;
+  | KvAuthResult
+  | KvSpaceResult;
 
 /** The result of a refused command. Every member refuses it in the same way and changes nothing. */
 export type KvRefusal = { readonly type: "rejected" } & ProposalRefusal;

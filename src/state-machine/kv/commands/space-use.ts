@@ -7,6 +7,10 @@ import { mayPut } from "./txn-contents.ts";
  */
 export function freesSpace(data: Uint8Array): boolean {
   const command = decodeKvCommand(data);
+  if (command.type === "copyToSpace") {
+    const { changes, leases } = command;
+    return changes.every(({ record }) => record === null) && leases.every(({ ttl }) => ttl === 0);
+  }
   return command.type === "txn"
     ? !mayPut(command)
     : command.type !== "put" && command.type !== "leaseGrant";

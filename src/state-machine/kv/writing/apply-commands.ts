@@ -115,6 +115,9 @@ function addKeysOf(command: KvCommand | KvTxnOperation, keys: Uint8Array[]): voi
     case "leaseRevoke":
     case "leaseExpire":
     case "auth":
+    case "closeSpace":
+    case "copyToSpace":
+    case "openSpace":
       break;
     default:
       assertNever(command);

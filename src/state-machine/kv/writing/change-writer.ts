@@ -54,6 +54,11 @@ export interface KeyWrite {
   readonly previousRevision: number;
   /** The version of the new record; 0 for a deletion. */
   readonly version: number;
+  /**
+   * Set for a copied record that is not the next version of the previous one. Readers would not
+   * look behind such a record, so the previous one gets a row in the history.
+   */
+  readonly breaksChain?: boolean;
 }
 
 /** The writes of a transaction so far, which are dropped if it is refused. */
@@ -212,6 +217,16 @@ export class ChangeWriter {
     return this.#revision;
   }
 
+  /** Skips ahead to `revision`, unless the store has already reached it. */
+  raiseTo(revision: number): void {
+    this.#revision = Math.max(this.#revision, revision);
+  }
+
+  /** Lets the next write join the current revision, which already has this many changes. */
+  continueRevision(changes: number): void {
+    this.#subCount = changes;
+  }
+
   /**
    * Encodes the record of the put that is written next. In the row layout that stores each value
    * once, the record includes that put's sequence number within the revision.
@@ -237,7 +252,8 @@ export class ChangeWriter {
       if (undone !== null) {
         this.write({ key: changeKey(undone), value: changeValue("put", key) });
       }
-      const isLink = record === null || version % CHAIN_LENGTH_MAX === 0;
+      const isLink =
+        record === null || write.breaksChain === true || version % CHAIN_LENGTH_MAX === 0;
       this.#writeChange(change, { key, record, tail, replaced, isLink });
     } else {
       if (previous !== null && !isUndone) {

@@ -26,6 +26,7 @@ import type {
   KvDeleteLargeRangeCommand,
   KvDeleteRangeCommand,
   KvDeleteRangeResult,
+  KvLeaseExpireCommand,
   KvPutCommand,
   KvPutResult,
   KvRefusal,
@@ -71,6 +72,10 @@ import { refused, rejected } from "./refusals.ts";
 import { nextSweep } from "./sweep.ts";
 import { type TxnState, txnSteps } from "./txn-steps.ts";
 import { WrittenRecords } from "./written-records.ts";
+import { type SpaceCommand, WHOLE_SPACE } from "../../../model/spaces.ts";
+import { SPACE_CLOSED } from "../auth/closed-spaces.ts";
+import { storedProgress } from "../rows/space-rows.ts";
+import { applyToSpace, forgetReplacedCopies } from "./space-batch.ts";
 
 /**
  * A batch with this many bytes accepts no more commands, so its memory is limited to this plus the
@@ -108,6 +113,7 @@ export class KvBatch {
    * later commands in the same batch would not see the last one's effect.
    */
   #isComplete = false;
+  #hasCopied = false;
   /**
    * The key range that this batch of commands has marked as deleted, leaving its rows for
    * background removal; null if there is none.
@@ -209,6 +215,11 @@ export class KvBatch {
     return this.#leases.deletions;
   }
 
+  /** True if this batch may have added changes to a revision that readers have already seen. */
+  get hasCopied(): boolean {
+    return this.#hasCopied;
+  }
+
   get auth(): AuthState {
     return this.#auth;
   }
@@ -237,7 +248,10 @@ export class KvBatch {
     command: KvCommand,
     { term, caller }: Pick<Command, "term"> & { readonly caller: Caller },
   ): CommandResult {
-    const refusal = whyNotValidCommand(command) ?? this.#whyNotCaller(command, caller);
+    const refusal =
+      whyNotValidCommand(command) ??
+      this.#whyNotCaller(command, caller) ??
+      this.#whyNotOpen(command);
     if (refusal !== null) {
       return rejected(refusal);
     }
@@ -259,7 +273,11 @@ export class KvBatch {
       case "leaseRevoke":
         return this.#leaseResult(this.#leases.revoke(command.id));
       case "leaseExpire":
-        return this.#leaseResult(this.#leases.expire(command, term));
+        return this.#leaseResult(this.#leases.expire(this.#ofOpenSpaces(command), term));
+      case "closeSpace":
+      case "copyToSpace":
+      case "openSpace":
+        return this.#changeSpace(command);
       case "auth":
         return this.#changeAuth(command);
       default:
@@ -279,6 +297,9 @@ export class KvBatch {
     switch (command.type) {
       case "sweep":
       case "deleteLargeRange":
+      case "closeSpace":
+      case "copyToSpace":
+      case "openSpace":
         return this.#hasChanges;
       case "deleteRange":
         return this.#hasChanges && this.#leases.isAmongDeleted(command);
@@ -342,7 +363,7 @@ export class KvBatch {
     // using the newer row layout (each value stored once). That row is written even if the revision
     // is unchanged, because background cleanup may write the first row of the newer layout without
     // creating a revision.
-    const isNewLayout = this.#storesOnce && (this.#hasChanges || remembers);
+    const isNewLayout = this.#storesOnce && (this.#hasChanges || remembers || this.#hasCopied);
     if (this.revision !== this.#revisionBefore || isNewLayout) {
       const format = this.#storesOnce ? RECORD_IN_CHANGE : KV_ROW_FORMAT_FIRST;
       const value = encodeRevision(this.revision, format);
@@ -489,6 +510,47 @@ export class KvBatch {
     );
   }
 
+  #whyNotOpen(command: KvCommand): ProposalRefusal | null {
+    const { closed } = this.#auth;
+    if (closed === null) {
+      return null;
+    }
+    // A sweep must not pass a revision to which a copy may still add changes.
+    const isRefused =
+      command.type === "compact"
+        ? command.revision >= this.revision &&
+          storedProgress(this.#records.view(), WHOLE_SPACE).unfinishedChanges > 0
+        : closed.refuses(command, this.#leases);
+    return isRefused ? SPACE_CLOSED : null;
+  }
+
+  /** Leaves out the leases of closed spaces, because their clients cannot renew them. */
+  #ofOpenSpaces(command: KvLeaseExpireCommand): KvLeaseExpireCommand {
+    const { closed } = this.#auth;
+    const leases = command.leases.filter(({ id }) => !closed?.hasLease(this.#leases.get(id)));
+    return { ...command, leases };
+  }
+
+  #changeSpace(command: SpaceCommand): CommandResult {
+    const outcome = applyToSpace(command, {
+      auth: this.#auth,
+      records: this.#records,
+      writer: this.#writer,
+      leases: this.#leases,
+    });
+    if ("message" in outcome) {
+      return rejected(outcome);
+    }
+    const { revision } = this;
+    this.#auth = outcome.auth;
+    this.#isComplete = true;
+    this.#hasCopied = command.type === "copyToSpace" && command.space === WHOLE_SPACE;
+    if (outcome.compacts && revision > this.#compaction.revision) {
+      this.#compact({ type: "compact", revision });
+    }
+    return this.#encodeResult({ type: "space", revision });
+  }
+
   #changeAuth({ change }: KvAuthCommand): CommandResult {
     const after = this.#auth.after(change, this.revision);
     if (!(after instanceof AuthState)) {
@@ -571,6 +633,10 @@ export class KvBatch {
     const deleted = keysToDelete(command, { revision, compaction: this.#compaction, past });
     if (typeof deleted === "string") {
       return refused("RESOURCE_EXHAUSTED", deleted);
+    }
+    if (auth.gates.size < this.#auth.gates.size) {
+      forgetReplacedCopies(this.#auth, auth, this.#writer);
+      this.#isComplete = true;
     }
     this.#auth = auth;
     if (deleted > 0) {

@@ -1,5 +1,6 @@
 import type { Term } from "../../../raft/types.ts";
 import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../model/key-value.ts";
+import type { CopiedLease } from "../../../model/spaces.ts";
 import { toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import { LEASE_EXISTS, LEASE_NOT_FOUND } from "../commands/etcd-errors.ts";
@@ -39,7 +40,7 @@ import {
   leaseKeyBounds,
   leaseKeyKey,
 } from "../rows/lease-rows.ts";
-import type { LeaseTable } from "../rows/leases.ts";
+import { countLeaseKeys, type LeaseTable } from "../rows/leases.ts";
 import { scanPages } from "../rows/pages.ts";
 import { latestRows } from "../rows/records-at.ts";
 import { decodeHead, recordSize } from "../rows/stored-record.ts";
@@ -179,6 +180,24 @@ export class LeaseBatch {
     this.#changed.set(id, lease);
     this.#rows.write({ key: leaseKey(id), value: encodeLease(lease) });
     return null;
+  }
+
+  /** Grants, updates or removes a copied lease. It never deletes a key or creates a revision. */
+  copy({ id, ttl, owner }: CopiedLease): void {
+    const known = this.get(id);
+    const facts = { ttl, ...(owner === 0 ? {} : { owner }) };
+    if (known === null) {
+      if (ttl > 0) {
+        this.grant({ type: "leaseGrant", id, ...facts });
+      }
+    } else if (ttl > 0) {
+      const lease = { ...known, ...facts };
+      this.#changed.set(id, lease);
+      this.#rows.write({ key: leaseKey(id), value: encodeLease(lease) });
+    } else if (countLeaseKeys(this.#rows.view(), known, 1) === 0) {
+      this.#changed.set(id, null);
+      this.#rows.remove(leaseKey(id));
+    }
   }
 
   revoke(id: LeaseId): ProposalRefusal | null {

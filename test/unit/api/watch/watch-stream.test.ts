@@ -77,7 +77,11 @@ it("drops the part of a revision whose rest was compacted, so that no other watc
       requests: createWatches("a", "b"),
       context: fakeContext({}),
       encoder: new WatchEncoder((revision) => ({ revision })),
-      rights: { observe: () => ({ [Symbol.dispose]: () => undefined }), whyNotWatch: () => null },
+      rights: {
+        historyFrom: 0,
+        observe: () => ({ [Symbol.dispose]: () => undefined }),
+        whyNotWatch: () => null,
+      },
     }).run(),
   );
 

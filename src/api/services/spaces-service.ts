@@ -1,0 +1,97 @@
+import { raft } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
+import { type SpaceCommand, type SpaceFacts, WHOLE_SPACE } from "../../model/spaces.ts";
+import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
+import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
+import { OUTDATED_ENTRY } from "../../state-machine/kv/commands/space-commands.ts";
+import { storedProgress } from "../../state-machine/kv/rows/space-rows.ts";
+import { checkLeaseGrant } from "../lease/grant-lease.ts";
+import { runningKv } from "../node-access.ts";
+import { proposeCommand } from "../propose-command.ts";
+import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
+import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
+import { toClose, toCopy, toDescription, toOpen } from "../spaces/space-messages.ts";
+import { toEtcdStatus } from "../status.ts";
+
+export const registration: ServiceRegistration = {
+  port: "client",
+  isEtcd: true,
+  create: createSpacesService,
+};
+
+/** Creates `raft.v1.Spaces`, which closes, fills and opens the whole cluster or one tenant. */
+function createSpacesService(environment: ServiceEnvironment): RpcService {
+  const pb = raft.v1;
+  const response = pb.SpaceChangeResponse;
+  const headers = new ResponseHeaders();
+  const propose = async (
+    command: SpaceCommand,
+    context: RpcContext,
+  ): Promise<{ readonly revision: number }> => {
+    const running = runningKv(environment);
+    for (const lease of command.type === "copyToSpace" ? command.leases : []) {
+      if (lease.ttl > 0) {
+        checkLeaseGrant(lease, running);
+      }
+    }
+    try {
+      return (await proposeCommand(command, context, { node: running.node, headers })).result;
+    } catch (error) {
+      throw error instanceof RpcError && error.message === OUTDATED_ENTRY.message
+        ? new RpcError(RPC_CODE.ABORTED, error.message)
+        : error;
+    }
+  };
+  return {
+    name: "raft.v1.Spaces",
+    toStatus: toEtcdStatus,
+    methods: [
+      unaryMethod(
+        { name: "Describe", request: pb.DescribeSpaceRequest, response: pb.DescribeSpaceResponse },
+        async ({ tenant }, context) => toDescription(await describe(tenant, context, environment)),
+      ),
+      unaryMethod({ name: "Close", request: pb.CloseSpaceRequest, response }, (request, context) =>
+        propose(toClose(request), context),
+      ),
+      unaryMethod({ name: "Copy", request: pb.CopyToSpaceRequest, response }, (request, context) =>
+        propose(toCopy(request), context),
+      ),
+      unaryMethod({ name: "Open", request: pb.OpenSpaceRequest, response }, (request, context) =>
+        propose(toOpen(request), context),
+      ),
+    ],
+  };
+}
+
+async function describe(
+  name: string,
+  { deadlineMs }: RpcContext,
+  environment: ServiceEnvironment,
+): Promise<SpaceFacts> {
+  const { node, machine } = runningKv(environment);
+  await node.read({ deadlineMs });
+  const auth = machine.auth.state;
+  const space = name === "" ? WHOLE_SPACE : (auth.tenantOf(name) ?? auth.tenants.get(name))?.prefix;
+  if (space === undefined) {
+    const shown = JSON.stringify(name.slice(0, 100));
+    throw new RpcError(RPC_CODE.NOT_FOUND, `there is no tenant ${shown}`);
+  }
+  const user = userOfTenant(auth.users, space);
+  const { clusterId, formats } = node.status();
+  return {
+    // The gate in memory may be ahead of the stored progress, so both are read from one view.
+    ...machine.readRows(({ past, revision }) => {
+      const { view } = past();
+      return { revision, gate: storedGate(view, space), progress: storedProgress(view, space) };
+    }),
+    space,
+    clusterId: etcdClusterId(clusterId),
+    isSupported: Math.max(formats.used, formats.knownByAll) >= FORMAT_VERSION_SPACES,
+    authMode: auth.mode,
+    requestBytesMax: environment.requestBytesMax,
+    limitBytes: user === null ? 0 : auth.limitsOf(user).storageBytes,
+    spareBytes: environment.control.status().spareBytes,
+  };
+}

@@ -1,0 +1,97 @@
+/** Decides which calls a closed key space refuses. Writes are checked again when applied. */
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { type Caller, tenantOfCaller } from "../../model/caller.ts";
+import { CLOSED_SPACE_HEADER, type Gate, WHOLE_SPACE } from "../../model/spaces.ts";
+import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { SPACE_CLOSED } from "../../state-machine/kv/auth/closed-spaces.ts";
+
+/** The services and methods that serve a space's keys or leases. */
+const OF_SPACES: ReadonlySet<string> = new Set([
+  "etcdserverpb.KV",
+  "etcdserverpb.Watch",
+  "etcdserverpb.Lease",
+  "etcdserverpb.Maintenance/Snapshot",
+  "v3lockpb.Lock",
+  "v3electionpb.Election",
+  "raft.v1.Archive",
+]);
+
+export interface SpaceCall {
+  readonly caller: Caller | null;
+  header?(name: string): string | null;
+}
+
+export function servesSpaces(service: string, method: string): boolean {
+  return OF_SPACES.has(service) || OF_SPACES.has(`${service}/${method}`);
+}
+
+/** Returns the gates that a call must pass: the whole cluster's, and that of its tenant. */
+function gatesOf({ caller }: SpaceCall, auth: AuthState): readonly Gate[] {
+  const tenant = tenantOfCaller(caller);
+  return [WHOLE_SPACE, ...(tenant === null ? [] : [tenant.prefix])].map((space) =>
+    auth.gateOf(space),
+  );
+}
+
+/** Returns the first revision at which the caller may start a watch. */
+export function historyFromFor(call: SpaceCall, auth: AuthState): number {
+  return Math.max(...gatesOf(call, auth).map(({ historyFrom }) => historyFrom));
+}
+
+/**
+ * Returns the error for a call to a closed space, or null if the call may proceed. etcd's clients
+ * move to their next endpoint after these errors, which differ for unary calls and for streams.
+ */
+export function whyNotEnter(
+  call: SpaceCall,
+  auth: AuthState,
+  kind: "unary" | "stream",
+): RpcError | null {
+  if (auth.closed === null) {
+    return null;
+  }
+  const whole = auth.gateOf(WHOLE_SPACE);
+  // Nobody may watch a whole cluster or save it while its last revision can still change.
+  const gate =
+    kind === "stream" && whole.state === "target"
+      ? whole
+      : gatesOf(call, auth).find((one) => !passes(call, one));
+  if (gate === undefined) {
+    return null;
+  }
+  const trailers = { [CLOSED_SPACE_HEADER]: gate.state };
+  const reason = gate.state === "fenced" ? "a mirror has fenced it" : "it is receiving a copy";
+  return kind === "unary"
+    ? new RpcError(RPC_CODE.FAILED_PRECONDITION, SPACE_CLOSED.message, { trailers })
+    : new RpcError(RPC_CODE.UNAVAILABLE, `etcdserver: the key space is closed, because ${reason}`, {
+        trailers,
+      });
+}
+
+/**
+ * Checks that the caller's space is open. A linearizable read must call this after it has caught
+ * up, because the clients may be writing to another copy by then.
+ *
+ * @throws RpcError
+ */
+export function checkOpen(call: SpaceCall, auth: AuthState, kind: "unary" | "stream"): void {
+  const refusal = whyNotEnter(call, auth, kind);
+  if (refusal !== null) {
+    throw refusal;
+  }
+}
+
+function passes(call: SpaceCall, { state }: Gate): boolean {
+  if (state === "open") {
+    return true;
+  }
+  const accepted = call.header?.(CLOSED_SPACE_HEADER) ?? null;
+  if (state === "target") {
+    return accepted === "target";
+  }
+  // Backups use the admin token, and continue while the data is complete.
+  const hasToken =
+    (call.caller === null || call.caller.kind === "cluster") &&
+    call.header?.("authorization")?.startsWith("Bearer ") === true;
+  return accepted !== null || hasToken;
+}
