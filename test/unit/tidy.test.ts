@@ -74,6 +74,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "utils",
   ],
   backup: ["model", "utils"],
+  mirror: ["snapshot-files/sorted-rows.ts", "state-machine", "model", "utils"],
   operator: ["fairness", "grpc", "gen", "tls", "utils"],
   cli: [
     "snapshot-files",
@@ -82,6 +83,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "api",
     "operator",
     "backup",
+    "mirror",
     "grpc",
     "gen",
     "tls",

@@ -1,0 +1,142 @@
+/** Decides whether a mirror may write to its target, and with which plan. It changes nothing. */
+import { isDeepStrictEqual } from "node:util";
+import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
+import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
+import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";
+import type { Source, Target } from "./ports.ts";
+import { MirrorProblem } from "./problems.ts";
+
+export interface Claim {
+  readonly plan: MirrorPlan;
+  readonly copiesUsers: boolean;
+  /** The revision of the source that a new target already equals, or null. */
+  readonly position: number | null;
+}
+
+interface ClaimParts extends Pick<MirrorPlan, "name" | "guardId"> {
+  readonly newMark: number;
+  readonly source: Source;
+  readonly target: Target;
+  readonly facts: SpaceFacts;
+}
+
+/** @throws MirrorProblem */
+export async function claimTarget(parts: ClaimParts): Promise<Claim> {
+  const { name, guardId, source, target, facts } = parts;
+  const { control } = source;
+  const ofSource = control.kind === "gate" ? await control.space.describe() : null;
+  const copiesUsers = source.hasUsers && facts.space === WHOLE_SPACE;
+  checkPair(parts, ofSource);
+  const described = {
+    guardId,
+    source: source.id,
+    sourceText: source.text,
+    control: control.kind,
+    whyNotFence: control.kind === "none" ? control.why : null,
+  };
+  const found = facts.gate.state === "target" ? mirrorPlanOf(facts.gate) : null;
+  if (facts.gate.state === "target" && found?.name !== name) {
+    const other = found === null ? "a restore or a discard" : `the mirror ${found.name}`;
+    throw new MirrorProblem("TargetBusy", `${other} has closed the target`);
+  }
+  if (found !== null && isDeepStrictEqual(found.source, source.id)) {
+    const plan = { ...withoutInterrupted(found, guardId), ...described };
+    return { plan, copiesUsers, position: null };
+  }
+  const reversal = ofSource === null ? null : reversalOf(facts, ofSource);
+  if (reversal === null) {
+    await checkEmpty(target, { facts, found, source });
+  }
+  if (source.id.prefix !== "" && (await source.count(0)) === 0) {
+    const prefix = JSON.stringify(source.id.prefix);
+    throw new MirrorProblem("SourceEmpty", `no key of the source begins with ${prefix}`);
+  }
+  const plan: MirrorPlan = {
+    kind: "mirror",
+    name,
+    mark: parts.newMark,
+    ...described,
+    sourceAttempt: ofSource?.gate.attempt ?? 0,
+    hasFenced: false,
+    stage: { kind: "mirroring", outcome: null },
+  };
+  return { plan, copiesUsers, position: reversal?.position ?? null };
+}
+
+function checkPair({ source, facts }: ClaimParts, ofSource: SpaceFacts | null): void {
+  const { clusterId, space } = source.id;
+  if (!facts.isSupported) {
+    throw new MirrorProblem("TargetUnsupported", "not all members support the format of mirrors");
+  }
+  const overlaps = space === facts.space || [space, facts.space].includes(WHOLE_SPACE);
+  if (clusterId === facts.clusterId && overlaps) {
+    throw new MirrorProblem("SourceChanged", `${source.text} is the target itself`);
+  }
+  if (ofSource?.gate.state === "target") {
+    throw new MirrorProblem("SourceClosed", `${source.text} is closed`);
+  }
+  const strictness = (mode: string): number => AUTH_MODES.findIndex((one) => one === mode);
+  const copiesUsers = source.hasUsers && facts.space === WHOLE_SPACE;
+  if (copiesUsers && strictness(source.authMode) > strictness(facts.authMode)) {
+    throw new MirrorProblem(
+      "TargetLessProtected",
+      `the source's authentication mode is ${source.authMode}, but the target's is ${facts.authMode}`,
+    );
+  }
+}
+
+async function checkEmpty(
+  target: Target,
+  { facts, found, source }: { facts: SpaceFacts; found: MirrorPlan | null; source: Source },
+): Promise<void> {
+  const keys = await target.count(0);
+  if (found !== null && (keys > 0 || found.hasFenced)) {
+    throw new MirrorProblem(
+      "SourceChanged",
+      `the target has a copy of ${found.sourceText}, but ${source.text} has another cluster id, tenant or prefix`,
+    );
+  }
+  if (keys > 0) {
+    const caution =
+      facts.gate.state === "fenced"
+        ? ". It is fenced, and may have writes that the source lacks: save it, and then empty it with `reopen --discard`"
+        : "";
+    throw new MirrorProblem("TargetNotEmpty", `the target has ${keys} keys${caution}`);
+  }
+}
+
+/**
+ * Cancels a promotion that was interrupted while fencing, because verifying everything again would
+ * keep the source fenced for too long. A new RaftMirror also drops the request to its predecessor.
+ */
+function withoutInterrupted(plan: MirrorPlan, guardId: string | null): MirrorPlan {
+  const { stage } = plan;
+  return stage.kind === "fencing" || (stage.kind === "requested" && plan.guardId !== guardId)
+    ? withOutcome(plan, {
+        requestId: stage.request.id,
+        isSuccess: false,
+        message: "the mirror was interrupted before it had opened the target",
+      })
+    : plan;
+}
+
+/**
+ * Recognizes the way back after a planned switchover: the target was the source then, and has been
+ * fenced ever since, so it has no write that would be lost.
+ */
+function reversalOf(target: SpaceFacts, source: SpaceFacts): Pick<Claim, "position"> | null {
+  const earlier = mirrorPlanOf(source.gate);
+  if (earlier?.stage.kind !== "promoted" || earlier.stage.mode !== "planned") {
+    return null;
+  }
+  const isUnchanged =
+    hasSource(earlier, target) &&
+    fencePlanOf(target.gate)?.mark === earlier.mark &&
+    target.gate.attempt === earlier.sourceAttempt;
+  if (!isUnchanged) {
+    return null;
+  }
+  const { position, hidesHistory } = earlier.stage;
+  const isEqual = target.space === WHOLE_SPACE && !hidesHistory && target.revision === position;
+  return { position: isEqual ? position : null };
+}

@@ -1,0 +1,179 @@
+/**
+ * A fence stops all writes of a source. Each fence has a number, which is the target's attempt in
+ * which it was raised. A request that lifts one fence never lifts a later one, however late it
+ * arrives.
+ */
+import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
+import { type FencePlan, fencePlanOf, type MirrorPlan, textOf } from "./plans.ts";
+import type { AlarmPort, SourceControl, SpacePort } from "./ports.ts";
+import { MirrorProblem, Overtaken } from "./problems.ts";
+
+/** An alarm's invented member id consists of the mirror's mark and the number of the fence. */
+const FENCES_MAX: number = 2 ** 24;
+export const MARKS_MAX: number = 2 ** 28;
+
+type Owner = Pick<MirrorPlan, "name" | "mark">;
+
+export interface Fence {
+  /** Returns why the source cannot be fenced now, or null. It changes nothing. */
+  whyNotRaise(): Promise<string | null>;
+  /**
+   * Raises the fence. With `seen`, it does so only if the source's gate is still as described.
+   * Returns the attempt of the source's gate afterwards, or 0 for an etcd.
+   */
+  raise(number: number, seen?: SpaceFacts): Promise<number>;
+  isRaised(number: number): Promise<boolean>;
+  /** Returns true if this fence stops the writes, and no other mirror has fenced the source too. */
+  holdsAlone(number: number): Promise<boolean>;
+  liftBelow(number: number): Promise<void>;
+}
+
+/** Returns null for a source that cannot be fenced. */
+export function fenceOf(control: SourceControl, owner: Owner): Fence | null {
+  if (control.kind === "none") {
+    return null;
+  }
+  return control.kind === "alarm"
+    ? new AlarmFence(control.alarms, owner)
+    : new GateFence(control.space, owner);
+}
+
+/** Fences an etcd with the alarm CORRUPT. NOSPACE would let deletions and lease expiry pass. */
+class AlarmFence implements Fence {
+  readonly #alarms: AlarmPort;
+  readonly #firstId: number;
+
+  constructor(alarms: AlarmPort, { mark }: Owner) {
+    this.#alarms = alarms;
+    this.#firstId = mark * FENCES_MAX;
+  }
+
+  async whyNotRaise(): Promise<string | null> {
+    // No fence has the number 0, so this only tests the permission to change alarms.
+    await this.#alarms.disarm(this.#firstId);
+    const [other] = (await this.#list()).others;
+    return other === undefined
+      ? null
+      : `the source already has a ${other} alarm. Remove its cause, and run etcdctl alarm disarm`;
+  }
+
+  async raise(number: number): Promise<number> {
+    await this.#alarms.raise(this.#firstId + number);
+    return 0;
+  }
+
+  async isRaised(number: number): Promise<boolean> {
+    return (await this.#list()).own.includes(number);
+  }
+
+  async holdsAlone(number: number): Promise<boolean> {
+    const [{ own, others }, refusesWrites] = await Promise.all([
+      this.#list(),
+      this.#alarms.refusesWrites(),
+    ]);
+    return refusesWrites && own.includes(number) && others.length === 0;
+  }
+
+  async liftBelow(number: number): Promise<void> {
+    for (const raised of (await this.#list()).own.filter((one) => one < number)) {
+      await this.#alarms.disarm(this.#firstId + raised);
+    }
+  }
+
+  /** Returns the numbers of this mirror's fences, and the types of all other alarms. */
+  async #list(): Promise<{ readonly own: number[]; readonly others: string[] }> {
+    const own: number[] = [];
+    const others: string[] = [];
+    for (const { memberId, type } of await this.#alarms.list()) {
+      const number = memberId - this.#firstId;
+      if (type === "CORRUPT" && number >= 0 && number < FENCES_MAX) {
+        own.push(number);
+      } else {
+        others.push(type);
+      }
+    }
+    return { own, others };
+  }
+}
+
+/** Fences a RaftCluster, or one of its tenants, by closing it. */
+class GateFence implements Fence {
+  readonly #port: SpacePort;
+  readonly #owner: Owner;
+
+  constructor(port: SpacePort, { name, mark }: Owner) {
+    this.#port = port;
+    this.#owner = { name, mark };
+  }
+
+  async whyNotRaise(): Promise<string | null> {
+    return this.#whyNotClose(await this.#port.describe());
+  }
+
+  async raise(number: number, seen?: SpaceFacts): Promise<number> {
+    const facts = seen ?? (await this.#port.describe());
+    const { space, gate } = facts;
+    const reason = this.#whyNotClose(facts);
+    if (reason !== null) {
+      throw new MirrorProblem("SourceRefused", reason);
+    }
+    const own = this.#ownPlan(facts);
+    if (own !== null && own.fence >= number) {
+      return gate.attempt;
+    }
+    const before = own?.before ?? gate.plan;
+    const revision = await this.#port.apply({
+      type: "closeSpace",
+      space,
+      attempt: gate.attempt,
+      state: "fenced",
+      copiesUsers: space === WHOLE_SPACE,
+      plan: textOf({ kind: "fence", ...this.#owner, fence: number, before }),
+    });
+    if (revision === null) {
+      throw new Overtaken();
+    }
+    return gate.attempt + 1;
+  }
+
+  async isRaised(number: number): Promise<boolean> {
+    return this.#ownPlan(await this.#port.describe())?.fence === number;
+  }
+
+  async holdsAlone(number: number): Promise<boolean> {
+    return await this.isRaised(number);
+  }
+
+  async liftBelow(number: number): Promise<void> {
+    for (;;) {
+      const facts = await this.#port.describe();
+      const own = this.#ownPlan(facts);
+      if (own === null || own.fence >= number) {
+        return;
+      }
+      await this.#port.apply({
+        type: "openSpace",
+        space: facts.space,
+        attempt: facts.gate.attempt,
+        step: facts.progress.step,
+        revision: 0,
+        hidesHistory: false,
+        plan: own.before,
+      });
+    }
+  }
+
+  #ownPlan({ gate }: SpaceFacts): FencePlan | null {
+    const plan = fencePlanOf(gate);
+    return plan?.mark === this.#owner.mark ? plan : null;
+  }
+
+  #whyNotClose(facts: SpaceFacts): string | null {
+    if (!facts.isSupported) {
+      return "a member of the source is down or runs a release without mirrors. Upgrade the source, and start all its members";
+    }
+    return facts.gate.state === "open" || this.#ownPlan(facts) !== null
+      ? null
+      : "another mirror or a restore has closed the source, so its clients may already use another copy";
+  }
+}

@@ -1,0 +1,77 @@
+import { copyAll } from "./copy-all.ts";
+import { fenceOf } from "./fences.ts";
+import { Follower, HistoryLost } from "./follower.ts";
+import { type MirrorPlan, withOutcome } from "./plans.ts";
+import { Promotion } from "./promotion.ts";
+import type { Run } from "./run.ts";
+import { alignUsers } from "./user-copies.ts";
+
+/** The pause between two rounds of catching up, which is about the lag of a healthy mirror. */
+const ROUND_PAUSE_MS = 100;
+/** Users and fences are checked this often, because no watch reports their changes. */
+const CHORES_MS = 1000;
+/** Leases without keys are copied this often. */
+const LEASES_MS = 10_000;
+
+/**
+ * Does the work of one run: copies the source, follows it, or carries out a requested promotion. It
+ * returns when the next run should look at the target again.
+ */
+export async function keepUp(run: Run, plan: MirrorPlan, holdRun: () => Disposable): Promise<void> {
+  const { log, observer } = run;
+  const { position } = log.note;
+  const request = plan.stage.kind === "requested" ? plan.stage.request : null;
+  if (position === null) {
+    const message = "the mirror is still copying the source";
+    await (request === null
+      ? copyAll(run)
+      : log.replan(withOutcome(plan, { requestId: request.id, isSuccess: false, message })));
+    return;
+  }
+  try {
+    using follower = new Follower(run, position);
+    await (request === null
+      ? follow(run, plan, follower)
+      : new Promotion(run, { plan, request, follower, holdRun }).carryOut());
+  } catch (error) {
+    if (!(error instanceof HistoryLost)) {
+      throw error;
+    }
+    observer.event(`copying the source again, because ${error.message}`);
+    await copyAll(run);
+  }
+}
+
+/** Lifts the fences of cancelled promotions. A request to raise one may arrive very late. */
+export async function liftOldFences({ source, facts }: Run, plan: MirrorPlan): Promise<void> {
+  if (plan.hasFenced) {
+    await fenceOf(source.control, plan)?.liftBelow(facts.gate.attempt);
+  }
+}
+
+async function follow(run: Run, plan: MirrorPlan, follower: Follower): Promise<never> {
+  const { log, clock, signal, source, observer } = run;
+  const every = (intervalMs: number, work: () => Promise<unknown>): (() => Promise<void>) => {
+    let lastMs = Number.NEGATIVE_INFINITY;
+    return async () => {
+      if (Math.abs(clock.now() - lastMs) >= intervalMs) {
+        await work();
+        lastMs = clock.now();
+      }
+    };
+  };
+  const chores = [
+    every(CHORES_MS, () => liftOldFences(run, plan)),
+    every(CHORES_MS, () => alignUsers(run)),
+    every(LEASES_MS, () => follower.leases.align({ rereads: false })),
+  ];
+  await log.write({}, { phase: "Following", detail: `following ${source.text}` });
+  for (;;) {
+    await follower.catchUp();
+    for (const chore of chores) {
+      await chore();
+    }
+    observer.advanced();
+    await clock.sleep(ROUND_PAUSE_MS, signal);
+  }
+}

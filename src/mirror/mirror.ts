@@ -1,0 +1,290 @@
+import { isDeepStrictEqual } from "node:util";
+import type { SpaceFacts } from "../model/spaces.ts";
+import { onAbort } from "../utils/on-abort.ts";
+import { claimTarget } from "./claim.ts";
+import { fenceOf, MARKS_MAX } from "./fences.ts";
+import { Guard, type GuardFinding } from "./guard.ts";
+import { keepUp, liftOldFences } from "./keep-up.ts";
+import { type MirrorStatus, StatusBoard } from "./mirror-status.ts";
+import {
+  fencePlanOf,
+  type MirrorNote,
+  type MirrorPlan,
+  mirrorPlanOf,
+  noteOf,
+  type Promoted,
+  textOf,
+} from "./plans.ts";
+import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
+import { hasReason, MirrorProblem, Overtaken, type ProblemReason } from "./problems.ts";
+import { RunLife } from "./run-life.ts";
+import type { Run } from "./run.ts";
+import { SpaceWriter } from "./space-writer.ts";
+import { HEARTBEAT_MS, TargetLog } from "./target-log.ts";
+
+const RETRY_MS = 1000;
+/** A second process takes over once the first has missed this many heartbeats. */
+const MISSED_BEATS = 4;
+/** After a copy has failed for its size, the source is spared this long unless the target grows. */
+const COPY_RETRY_MS = 300_000;
+
+const COPY_PROBLEMS: ReadonlySet<ProblemReason | undefined> = new Set([
+  "TargetTooSmall",
+  "ScratchFailed",
+  "SourceCompacted",
+] as const);
+
+const FINDINGS: Readonly<Record<GuardFinding, string>> = {
+  fenced: "the target is open, and the source is fenced",
+  fencedAgain: "the source accepted writes, so the mirror has fenced it again",
+  unfenced: "the target is open, and the source is not fenced",
+  superseded: "a later mirror or a restore has taken over, so this mirror can be deleted",
+};
+
+export interface MirrorOptions extends Pick<MirrorPlan, "name" | "guardId"> {
+  /** Tells this process from all others, including earlier ones. */
+  readonly process: string;
+  readonly bytesPerSecond: number;
+}
+
+export interface MirrorDependencies {
+  /** Connections last until their signal is aborted, and their calls then throw its reason. */
+  readonly connectSource: (signal: AbortSignal) => Promise<Source>;
+  readonly connectTarget: (signal: AbortSignal) => Target;
+  readonly newSpool: (signal: AbortSignal) => Spool;
+  readonly clock: MirrorClock;
+  /** Returns a random number from 0 up to 1. */
+  readonly random: () => number;
+  readonly event: (message: string) => void;
+  readonly copied: (bytes: number) => void;
+}
+
+/** Copies a source into a closed key space, follows it, and promotes the copy on request. */
+export class Mirror {
+  readonly #options: MirrorOptions;
+  readonly #dependencies: MirrorDependencies;
+  readonly #board = new StatusBoard();
+  #runs = 0;
+  /** The mark of the plan that this process has served, and whose fence it may therefore raise. */
+  #servedMark: number | null = null;
+  #failedCopy: { readonly facts: SpaceFacts; readonly atMs: number } | null = null;
+
+  constructor(options: MirrorOptions, dependencies: MirrorDependencies) {
+    this.#options = options;
+    this.#dependencies = dependencies;
+  }
+
+  status(): MirrorStatus {
+    return this.#board.status(this.#dependencies.clock.now());
+  }
+
+  /** Works until `stop` is aborted. It reports problems in its status, and tries again. */
+  async run(stop: AbortSignal): Promise<void> {
+    while (!stop.aborted) {
+      try {
+        using life = new RunLife();
+        using _stopping = onAbort(stop, () => life.end(stop.reason));
+        await this.#runOnce(life);
+      } catch (error) {
+        if (error instanceof MirrorProblem) {
+          this.#board.problem = error;
+          await this.#dependencies.clock.sleep(RETRY_MS, stop);
+        } else if (!(error instanceof Overtaken || (stop.aborted && error === stop.reason))) {
+          throw error;
+        }
+      }
+    }
+  }
+
+  async #runOnce(life: RunLife): Promise<void> {
+    const { signal } = life;
+    const { connectTarget, clock } = this.#dependencies;
+    this.#runs += 1;
+    const target = connectTarget(signal);
+    const facts = await this.#awaitTurn(target, signal);
+    const plan = mirrorPlanOf({ plan: fencePlanOf(facts.gate)?.before ?? facts.gate.plan });
+    if (
+      plan?.stage.kind === "promoted" &&
+      (await this.#mayGuard(plan, plan.stage, facts, signal))
+    ) {
+      this.#board.promoted(plan.stage);
+      await this.#guard({ plan, promoted: plan.stage, target, facts, signal });
+    } else if (this.#sparesSource(facts)) {
+      await clock.sleep(RETRY_MS, signal);
+    } else {
+      await this.#work(target, facts, life);
+    }
+  }
+
+  /** Waits while another process of this mirror is at work, and shows its progress meanwhile. */
+  async #awaitTurn(target: Target, signal: AbortSignal): Promise<SpaceFacts> {
+    let [step, missed] = [-1, 0];
+    for (;;) {
+      const facts = await target.describe();
+      const [plan, note] = [mirrorPlanOf(facts.gate), noteOf(facts)];
+      if (plan?.name !== this.#options.name || note === null) {
+        return facts;
+      }
+      this.#servedMark = plan.mark;
+      this.#board.noted(note);
+      const hasMoved = step !== -1 && facts.progress.step !== step;
+      this.#board.problem = hasMoved ? null : this.#board.problem;
+      [step, missed] = [facts.progress.step, hasMoved ? 0 : missed + 1];
+      // A process that starts during the fencing probably replaces one that died holding the fence.
+      const isUrgent = plan.stage.kind === "fencing" && this.#runs === 1 && missed > 1;
+      if (note.process === this.#options.process || missed > MISSED_BEATS || isUrgent) {
+        return facts;
+      }
+      await this.#dependencies.clock.sleep(HEARTBEAT_MS, signal);
+    }
+  }
+
+  #sparesSource({ limitBytes, spareBytes, requestBytesMax, gate }: SpaceFacts): boolean {
+    const failed = this.#failedCopy;
+    return (
+      failed !== null &&
+      this.#dependencies.clock.now() - failed.atMs < COPY_RETRY_MS &&
+      gate.attempt === failed.facts.gate.attempt &&
+      limitBytes === failed.facts.limitBytes &&
+      requestBytesMax === failed.facts.requestBytesMax &&
+      (spareBytes ?? 0) <= 1.1 * (failed.facts.spareBytes ?? 0)
+    );
+  }
+
+  async #work(target: Target, found: SpaceFacts, life: RunLife): Promise<void> {
+    const { signal } = life;
+    const { connectSource, clock, random } = this.#dependencies;
+    const source = await connectSource(signal);
+    const newMark = 1 + Math.floor(random() * (MARKS_MAX - 1));
+    const claim = await claimTarget({ ...this.#options, newMark, source, target, facts: found });
+    const { plan, copiesUsers } = claim;
+    const closing = { state: "target", copiesUsers, plan: textOf(plan) } as const;
+    const writer = new SpaceWriter(found, { port: target, clock, signal });
+    if (closing.plan !== found.gate.plan) {
+      await writer.close(closing);
+    }
+    this.#servedMark = plan.mark;
+    const facts = { ...found, gate: { ...found.gate, ...closing, attempt: writer.attempt } };
+    const stored = noteOf(facts);
+    const note: MirrorNote = {
+      kind: "note",
+      phase: "Copying",
+      detail: "starting",
+      position: claim.position,
+      isComplete: claim.position !== null,
+      caughtUpAtMs: null,
+      ...(stored?.mark === plan.mark ? stored : {}),
+      mark: plan.mark,
+      process: this.#options.process,
+      run: `${this.#options.process}/${this.#runs}`,
+      attempt: writer.attempt,
+    };
+    const run = this.#newRun({ source, target, facts, signal }, note);
+    await liftOldFences(run, plan);
+    await run.log.write({});
+    run.log.beat().catch((error: unknown) => life.end(error));
+    try {
+      await keepUp(run, plan, () => life.hold());
+    } catch (error) {
+      const isTooLarge = hasReason(error, "TargetTooSmall") || hasReason(error, "ScratchFailed");
+      const wasCopying = run.log.note.phase === "Copying";
+      this.#failedCopy = isTooLarge && wasCopying ? { facts, atMs: clock.now() } : null;
+      throw error;
+    }
+  }
+
+  #newRun(parts: Pick<Run, "source" | "target" | "facts" | "signal">, first: MirrorNote): Run {
+    const { clock, newSpool, event, copied } = this.#dependencies;
+    const { target, facts, signal } = parts;
+    const board = this.#board;
+    // Reading the source takes long, and a problem that it may meet again stays visible meanwhile.
+    if (first.position === null && !COPY_PROBLEMS.has(board.problem?.reason)) {
+      board.problem = null;
+    }
+    const noted = (note: MirrorNote): void => board.noted(note);
+    return {
+      ...parts,
+      clock,
+      log: new TargetLog(facts, first, { port: target, clock, signal, noted }),
+      bytesPerSecond: this.#options.bytesPerSecond,
+      newSpool: () => newSpool(signal),
+      observer: {
+        event,
+        copied: (bytes) => {
+          board.problem = null;
+          copied(bytes);
+        },
+        advanced: () => {
+          board.problem = null;
+        },
+        sourceRevision: (revision) => {
+          board.sourceRevision = revision;
+        },
+      },
+    };
+  }
+
+  /**
+   * A new mirror with an old name must not fence a source to which the clients have returned. So
+   * a process guards only its own promotion, or a fence that is still in place.
+   */
+  async #mayGuard(
+    plan: MirrorPlan,
+    { fence }: Promoted,
+    facts: SpaceFacts,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { name, guardId } = this.#options;
+    if (plan.mark === this.#servedMark || (guardId !== null && guardId === plan.guardId)) {
+      return true;
+    }
+    if (plan.name !== name || facts.gate.state !== "open") {
+      return false;
+    }
+    const source = await this.#dependencies.connectSource(signal);
+    const isInPlace = (await fenceOf(source.control, plan)?.isRaised(fence)) === true;
+    this.#servedMark = isInPlace ? plan.mark : null;
+    return isInPlace;
+  }
+
+  async #guard(parts: {
+    readonly plan: MirrorPlan;
+    readonly promoted: Promoted;
+    readonly target: Target;
+    readonly facts: SpaceFacts;
+    readonly signal: AbortSignal;
+  }): Promise<void> {
+    const { plan, promoted, target, facts, signal } = parts;
+    const { connectSource, clock, event } = this.#dependencies;
+    const board = this.#board;
+    const show = async (detail: string): Promise<void> => {
+      board.problem = null;
+      board.promoted(promoted, detail);
+      await clock.sleep(HEARTBEAT_MS, signal);
+    };
+    if (facts.gate.state !== "open") {
+      return await show(FINDINGS.superseded);
+    }
+    try {
+      const source = await connectSource(signal);
+      if (!isDeepStrictEqual(source.id, plan.source)) {
+        return await show("the target is open, and the source's endpoints lead to another cluster");
+      }
+      using guard = new Guard(source, plan, promoted);
+      while ((await target.describe()).gate.attempt === facts.gate.attempt) {
+        const finding = await guard.holdFence(facts);
+        if (finding === "fencedAgain") {
+          event(FINDINGS.fencedAgain);
+        }
+        board.isSourceWritten =
+          finding !== "superseded" && (board.isSourceWritten || (await guard.findsWrites()));
+        await show(FINDINGS[finding]);
+      }
+    } catch (error) {
+      if (!hasReason(error, "SourceUnreachable") && !hasReason(error, "SourceChanged")) {
+        throw error;
+      }
+      await show("the target is open, and the source does not respond");
+    }
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * A mirror keeps all its state in its target's log: the plan in the entries that close and open the
+ * space, and the note in each copy entry. Both are JSON, and later releases must keep reading them.
+ */
+import type { Gate, SpaceFacts } from "../model/spaces.ts";
+import { textAt } from "../utils/json.ts";
+import type { SourceControl, SourceId } from "./ports.ts";
+
+export const PHASES = [
+  "Pending",
+  "Copying",
+  "Following",
+  "Verifying",
+  "Fencing",
+  "Promoted",
+] as const;
+
+export type Phase = (typeof PHASES)[number];
+
+export interface PromotionRequest {
+  readonly id: string;
+  readonly mode: "planned" | "clientsStopped";
+  readonly isDryRun: boolean;
+  readonly atMs: number;
+}
+
+/** How a request ended that did not open the target. Only a dry run can be a success. */
+export interface Outcome {
+  readonly requestId: string;
+  readonly isSuccess: boolean;
+  readonly message: string;
+}
+
+export interface Promoted {
+  readonly kind: "promoted";
+  readonly mode: PromotionRequest["mode"] | "sourceIsGone";
+  /** The number of the fence that must stay in place. */
+  readonly fence: number;
+  /** The last revision of the source that the target has. */
+  readonly position: number;
+  readonly caughtUpAtMs: number;
+  readonly hidesHistory: boolean;
+  /** The time from raising the fence until the target was asked to open. */
+  readonly fencedMs: number;
+}
+
+export type Stage =
+  | { readonly kind: "mirroring"; readonly outcome: Outcome | null }
+  | { readonly kind: "requested"; readonly request: PromotionRequest }
+  /** Only the run that is named here may open the target in this attempt. */
+  | { readonly kind: "fencing"; readonly request: PromotionRequest; readonly run: string }
+  | Promoted;
+
+/** The plan of a mirror's target. */
+export interface MirrorPlan {
+  readonly kind: "mirror";
+  readonly name: string;
+  /** A random number that marks this mirror's fences. */
+  readonly mark: number;
+  /** The uid of the RaftMirror whose pods keep the fence in place after the promotion. */
+  readonly guardId: string | null;
+  readonly source: SourceId;
+  readonly sourceText: string;
+  readonly control: SourceControl["kind"];
+  readonly whyNotFence: string | null;
+  /** The attempt of the source's gate when the mirror began, or when it fenced the source. */
+  readonly sourceAttempt: number;
+  /** True once the mirror may have raised a fence. */
+  readonly hasFenced: boolean;
+  readonly stage: Stage;
+}
+
+/** The plan of a RaftCluster or tenant that a mirror has fenced. */
+export interface FencePlan {
+  readonly kind: "fence";
+  readonly name: string;
+  readonly mark: number;
+  readonly fence: number;
+  /** The plan from before the fence, which is put back when the fence is lifted. */
+  readonly before: string;
+}
+
+export interface MirrorNote {
+  readonly kind: "note";
+  /** The mark of the plan to which the position belongs. */
+  readonly mark: number;
+  readonly process: string;
+  /** Identifies one connection of the process to the source and the target. */
+  readonly run: string;
+  /** The attempt in which the run began. The run has lifted all fences of earlier attempts. */
+  readonly attempt: number;
+  readonly phase: Phase;
+  /** Says how far the phase has come, for people. */
+  readonly detail: string;
+  /** The last source revision that was copied in full, or null if all keys must be compared. */
+  readonly position: number | null;
+  /** False while the target has a state that the source never had. */
+  readonly isComplete: boolean;
+  /** The target has every write that the source acknowledged before this time. */
+  readonly caughtUpAtMs: number | null;
+}
+
+type Written = MirrorPlan | FencePlan | MirrorNote;
+
+export function mirrorPlanOf({ plan }: Pick<Gate, "plan">): MirrorPlan | null {
+  return parse(plan, "mirror");
+}
+
+export function fencePlanOf({ plan, state }: Gate): FencePlan | null {
+  return state === "fenced" ? parse(plan, "fence") : null;
+}
+
+export function noteOf({ progress }: SpaceFacts): MirrorNote | null {
+  return parse(progress.note, "note");
+}
+
+export function textOf(written: Written): string {
+  return JSON.stringify(written);
+}
+
+/** Returns true if the mirror copies all keys of the described space. */
+export function hasSource({ source }: MirrorPlan, { clusterId, space }: SpaceFacts): boolean {
+  return source.clusterId === clusterId && source.space === space && source.prefix === "";
+}
+
+/** Returns the plan after a request has ended without opening the target. */
+export function withOutcome(plan: MirrorPlan, outcome: Outcome): MirrorPlan {
+  return { ...plan, stage: { kind: "mirroring", outcome } };
+}
+
+/** Returns null for a text that another program, such as a restore, has written. */
+function parse<Kind extends Written["kind"]>(
+  text: string,
+  kind: Kind,
+): Extract<Written, { kind: Kind }> | null {
+  const isWanted = (value: unknown): value is Extract<Written, { kind: Kind }> =>
+    textAt(value, "kind") === kind;
+  try {
+    const value: unknown = JSON.parse(text);
+    return isWanted(value) ? value : null;
+  } catch (error) {
+    if (error instanceof SyntaxError) {
+      return null;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,94 @@
+/** What a mirror needs from its source, its target and its machine. Calls throw `MirrorProblem`. */
+import type { KeyValue } from "../model/key-value.ts";
+import type { CopiedChange, CopiedLease, SpaceCommand, SpaceFacts } from "../model/spaces.ts";
+import type { Int64 } from "../utils/bytes.ts";
+
+/** Linearizable reads of the mirrored keys and leases, at the source or at the target. */
+export interface Store {
+  revision(): Promise<number>;
+  /** Yields all records in key order. Revision 0 stands for the latest state. */
+  pages(revision: number): AsyncIterable<readonly CopiedChange[]>;
+  count(revision: number): Promise<number>;
+  leaseIds(): Promise<readonly Int64[]>;
+  /** Returns the stored rows of a whole RaftCluster's users, roles and tenants. */
+  users(): Promise<readonly KeyValue[]>;
+}
+
+/** One key space of a RaftCluster. */
+export interface SpacePort {
+  describe(): Promise<SpaceFacts>;
+  /**
+   * Returns the cluster's revision afterwards, or null if the attempt or step is outdated. If it
+   * throws, the command may still take effect at any later time.
+   */
+  apply(command: SpaceCommand): Promise<number | null>;
+}
+
+export interface Target extends Store, SpacePort {}
+
+/** The alarms of an etcd cluster. `raise` and `disarm` concern the alarm CORRUPT. */
+export interface AlarmPort {
+  list(): Promise<readonly { readonly memberId: number; readonly type: string }[]>;
+  raise(memberId: number): Promise<void>;
+  disarm(memberId: number): Promise<void>;
+  /** Sends a write that changes nothing, and returns true if an alarm makes etcd refuse it. */
+  refusesWrites(): Promise<boolean>;
+}
+
+/** Tells one source from all others. */
+export interface SourceId {
+  readonly clusterId: number;
+  /** The key prefix of a tenant, or the empty string for a whole cluster. */
+  readonly space: string;
+  /** The prefix of the mirrored keys within the space, or the empty string for all keys. */
+  readonly prefix: string;
+}
+
+export type SourceControl =
+  | { readonly kind: "alarm"; readonly alarms: AlarmPort }
+  | { readonly kind: "gate"; readonly space: SpacePort }
+  /** The source cannot be fenced. `why` continues the word "because". */
+  | { readonly kind: "none"; readonly why: string };
+
+export interface Source extends Store {
+  readonly id: SourceId;
+  /** Names the source for people, such as "etcd 3.6.6 at 10.0.0.1:2379". */
+  readonly text: string;
+  readonly control: SourceControl;
+  /** True for a whole RaftCluster, whose users can be copied. */
+  readonly hasUsers: boolean;
+  /** The authentication mode of a source whose users can be copied. */
+  readonly authMode: string;
+  /** True for a whole etcd, where each revision has a change, so that a gap means lost events. */
+  readonly isConsecutive: boolean;
+  /** Returns those of the leases that exist. */
+  leases(ids: readonly Int64[]): Promise<readonly CopiedLease[]>;
+  watch(firstRevision: number): SourceWatch;
+}
+
+export type WatchNews =
+  /** All further changes up to the revision `through`, which may be none. */
+  | {
+      readonly kind: "changes";
+      readonly changes: readonly CopiedChange[];
+      readonly through: number;
+    }
+  | { readonly kind: "lost"; readonly why: string };
+
+export interface SourceWatch extends Disposable {
+  /** Waits for news. It is called only while the source is known to be further than the watch. */
+  next(): Promise<WatchNews>;
+}
+
+/** Sorts any number of changes by revision and key, without holding them in memory. */
+export interface Spool extends Disposable {
+  add(changes: readonly CopiedChange[]): Promise<void>;
+  sorted(): Promise<Iterable<CopiedChange>>;
+}
+
+export interface MirrorClock {
+  /** Returns the milliseconds since 1970. */
+  now(): number;
+  /** Resolves after the time, or as soon as the signal is aborted. */
+  sleep(ms: number, signal: AbortSignal): Promise<void>;
+}

@@ -1,0 +1,57 @@
+/** The reasons why a mirror cannot work, with what each means and what to do about it. */
+export const MIRROR_PROBLEMS = {
+  SourceUnreachable:
+    "No endpoint of the source responds, or the TLS handshake fails. Check the endpoints, the certificates and the network policies.",
+  SourceRefused:
+    "The source rejects the mirror's credentials or requests. Give the mirror the credentials of a root user, and check the name of the source's tenant.",
+  SourceUnsupported: "The source's watches may lose events. Upgrade it to etcd 3.5.18 or newer.",
+  SourceEmpty: "The source has no key with the prefix. Correct the prefix.",
+  SourceChanged:
+    "The endpoints lead to other data than the target has a copy of, or the source's revision has fallen. Correct the source, or discard the copy with `reopen --discard`.",
+  SourceClosed:
+    "The source is receiving a copy itself. Wait for its restore to finish, or mirror the cluster that serves the clients.",
+  SourceCompacted:
+    "The source compacted its history before the mirror had read all keys. Raise the copy rate, or let the source compact less often.",
+  SourceWritten:
+    "The source has writes that the promoted target lacks. Move its remaining clients to the target, and copy the missing changes by hand.",
+  TargetUnreachable: "The target does not respond or has no leader. Check the target's status.",
+  TargetRefused:
+    "The target rejects the mirror's requests. Create the tenant if it is missing, and let the mirror log in as root.",
+  TargetUnsupported:
+    "A member of the target is down or runs a release without mirrors. Upgrade the cluster, and start all members.",
+  TargetNotEmpty:
+    "The target has keys of its own. Use a new cluster or tenant, or delete the keys.",
+  TargetBusy:
+    "Another mirror or a restore has closed the target. Finish that work, or give it up with `reopen --discard`.",
+  TargetTooSmall:
+    "The data does not fit into the target. Grow its volumes, or raise the limit that the message names.",
+  TargetLessProtected:
+    "The source requires users and the target does not. Give the target the same `spec.auth.mode`.",
+  ScratchFailed:
+    "The mirror cannot write its temporary files. Give it scratch space for twice the source's data.",
+} as const;
+
+export type ProblemReason = keyof typeof MIRROR_PROBLEMS;
+
+/** A failure that the mirror reports, and after which it tries again. */
+export class MirrorProblem extends Error {
+  readonly reason: ProblemReason;
+
+  constructor(reason: ProblemReason, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.name = "MirrorProblem";
+    this.reason = reason;
+  }
+}
+
+/** Somebody else has changed the key space, so the sender must read its state again. */
+export class Overtaken extends Error {
+  constructor() {
+    super("another program has changed the key space meanwhile");
+    this.name = "Overtaken";
+  }
+}
+
+export function hasReason(error: unknown, reason: ProblemReason): error is MirrorProblem {
+  return error instanceof MirrorProblem && error.reason === reason;
+}

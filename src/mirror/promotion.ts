@@ -1,0 +1,226 @@
+import { WHOLE_SPACE } from "../model/spaces.ts";
+import { errorText } from "../utils/thrown.ts";
+import { differences, keyText } from "./differences.ts";
+import { type Fence, fenceOf } from "./fences.ts";
+import { type Follower, HistoryLost } from "./follower.ts";
+import { type MirrorPlan, type PromotionRequest, withOutcome } from "./plans.ts";
+import { hasReason, MirrorProblem } from "./problems.ts";
+import type { Run } from "./run.ts";
+import { sourcePages } from "./source-reads.ts";
+import { alignUsers } from "./user-copies.ts";
+
+/** The longest that a source stays fenced before the promotion is cancelled. */
+export const FENCED_MAX_MS = 5000;
+/** A request that has waited longer is dropped, because nobody may be there to switch clients. */
+const REQUEST_AGE_MAX_MS = 600_000;
+/** The source is fenced once catching up takes less than this, or after the most rounds. */
+const CLOSE_BEHIND_MS = 200;
+const ROUNDS_MAX = 20;
+/** Without a fence, the source must have no puts for this long. Controllers write every 2 s. */
+const QUIET_MS = 3000;
+
+/** Ends a promotion while the target is still closed. The message says why. */
+class Refusal extends Error {}
+
+interface PromotionParts {
+  readonly plan: MirrorPlan;
+  readonly request: PromotionRequest;
+  readonly follower: Follower;
+  /** Keeps the run's connections open until the result is disposed of, even if it must stop. */
+  readonly holdRun: () => Disposable;
+}
+
+/** Carries out one request for a promotion, and writes its outcome to the target. */
+export class Promotion {
+  readonly #run: Run;
+  readonly #parts: PromotionParts;
+  #plan: MirrorPlan;
+  #hidesHistory = true;
+
+  constructor(run: Run, parts: PromotionParts) {
+    this.#run = run;
+    this.#parts = parts;
+    this.#plan = parts.plan;
+  }
+
+  async carryOut(): Promise<void> {
+    try {
+      await this.#promote();
+    } catch (error) {
+      // After an outage, the next run takes up the request again.
+      const isOutage =
+        hasReason(error, "SourceUnreachable") || hasReason(error, "TargetUnreachable");
+      if (error instanceof HistoryLost) {
+        await this.#end(false, `the mirror must copy the source again, because ${error.message}`);
+      } else if (error instanceof Refusal || (error instanceof MirrorProblem && !isOutage)) {
+        await this.#end(false, error.message);
+      } else {
+        throw error;
+      }
+    }
+  }
+
+  async #promote(): Promise<void> {
+    const { log, clock } = this.#run;
+    const { request } = this.#parts;
+    if (clock.now() - request.atMs > REQUEST_AGE_MAX_MS) {
+      throw new Refusal("the request is more than ten minutes old by the mirror's clock");
+    }
+    await log.write({}, { phase: "Verifying", detail: "catching up" });
+    const fence = request.mode === "planned" ? await this.#checkedFence() : null;
+    await this.#verify();
+    await (fence === null ? this.#checkQuiet() : this.#comeClose());
+    if ((await this.#run.target.describe()).spareBytes === 0) {
+      throw new Refusal("the target's volumes are nearly full. Grow them first");
+    }
+    if (request.isDryRun) {
+      await this.#end(true, "all records are equal, and the mirror can be promoted");
+    } else if (fence === null) {
+      await this.#finishCopy();
+      await this.#open(0);
+    } else {
+      await this.#switchOver(fence);
+    }
+  }
+
+  async #checkedFence(): Promise<Fence> {
+    const fence = fenceOf(this.#run.source.control, this.#plan);
+    const reason = fence === null ? this.#plan.whyNotFence : await fence.whyNotRaise();
+    if (fence === null || reason !== null) {
+      throw new Refusal(`the source cannot be fenced, because ${reason}`);
+    }
+    return fence;
+  }
+
+  /** Compares all records at one revision, while the source still accepts writes. */
+  async #verify(): Promise<void> {
+    const { target, log } = this.#run;
+    const { follower } = this.#parts;
+    await follower.catchUp();
+    const { space, progress } = await target.describe();
+    // Clients that remember other revisions than the target has must read everything again.
+    this.#hidesHistory = space !== WHOLE_SPACE || progress.isShifted;
+    const revision = follower.position;
+    const source = sourcePages(this.#run, { revision, verb: "compared" });
+    const rules = { revision, isExact: !this.#hidesHistory };
+    const first = await differences({ source, target: target.pages(0) }, rules).next();
+    const [change] = first.done === true ? [] : first.value;
+    if (change !== undefined) {
+      await log.write({}, { position: null });
+      throw new Refusal(
+        `the key ${keyText(change.key)} differs at revision ${revision}. The mirror copies the source again; check the source with etcdctl endpoint hashkv`,
+      );
+    }
+    await follower.leases.align({ rereads: true });
+  }
+
+  /** Leaves as little work as possible for the time in which the source is fenced. */
+  async #comeClose(): Promise<void> {
+    const { clock } = this.#run;
+    const { follower } = this.#parts;
+    await follower.catchUp();
+    await follower.leases.align({ rereads: false });
+    for (let round = 1; ; round += 1) {
+      const startedMs = clock.now();
+      await follower.catchUp();
+      const tookMs = clock.now() - startedMs;
+      if (round === ROUNDS_MAX && tookMs > FENCED_MAX_MS) {
+        throw new Refusal("the source is written faster than the mirror can follow");
+      }
+      if (tookMs < CLOSE_BEHIND_MS || round === ROUNDS_MAX) {
+        return;
+      }
+    }
+  }
+
+  /** Only puts count, because leases go on deleting keys after their clients have stopped. */
+  async #checkQuiet(): Promise<void> {
+    const { clock, signal } = this.#run;
+    const { follower } = this.#parts;
+    await follower.catchUp();
+    const { puts } = follower;
+    await clock.sleep(QUIET_MS, signal);
+    await follower.catchUp();
+    if (follower.puts > puts) {
+      throw new Refusal("clients are still writing to the source. Stop all of them first");
+    }
+  }
+
+  async #switchOver(fence: Fence): Promise<void> {
+    const { log, clock, signal, observer } = this.#run;
+    const { request, holdRun } = this.#parts;
+    using _held = holdRun();
+    const stage = { kind: "fencing", request, run: log.note.run } as const;
+    this.#plan = { ...this.#plan, hasFenced: true, stage };
+    await log.replan(this.#plan);
+    const number = log.attempt;
+    log.update({ phase: "Fencing", detail: "copying the last changes" });
+    const startedMs = clock.now();
+    const timeout = async (): Promise<never> => {
+      await clock.sleep(FENCED_MAX_MS, signal);
+      throw new Refusal(`the last changes were not copied within ${FENCED_MAX_MS / 1000} seconds`);
+    };
+    try {
+      const sourceAttempt = await Promise.race([this.#fenceAndFinish(fence, number), timeout()]);
+      this.#plan = { ...this.#plan, sourceAttempt };
+    } catch (error) {
+      // Only this run may open the target in this attempt, and it has not asked for that. So the
+      // fence can be lifted even if the target does not respond.
+      await fence.liftBelow(number + 1);
+      observer.event(`lifted the fence: ${errorText(error)}`);
+      throw error instanceof MirrorProblem ? new Refusal(error.message) : error;
+    }
+    // If this fails, its outcome is unknown, so the fence stays until the target has been asked.
+    await this.#open(clock.now() - startedMs);
+  }
+
+  async #fenceAndFinish(fence: Fence, number: number): Promise<number> {
+    const sourceAttempt = await fence.raise(number);
+    await this.#finishCopy();
+    if (!(await fence.holdsAlone(number))) {
+      throw new Refusal("somebody has lifted the fence, or has raised another alarm at the source");
+    }
+    return sourceAttempt;
+  }
+
+  async #finishCopy(): Promise<void> {
+    const { source, target } = this.#run;
+    const { follower, request } = this.#parts;
+    await follower.catchUp();
+    const [hasLeases, wanted, present] = await Promise.all([
+      follower.leases.align({ rereads: false }),
+      source.count(follower.position),
+      target.count(0),
+      alignUsers(this.#run),
+    ]);
+    if (wanted !== present) {
+      throw new Refusal(`the source has ${wanted} keys, but the target has ${present}`);
+    }
+    if (!hasLeases && request.mode === "planned") {
+      throw new Refusal("a lease of the source could not be read");
+    }
+  }
+
+  async #open(fencedMs: number): Promise<void> {
+    const { log, clock } = this.#run;
+    const { position } = this.#parts.follower;
+    const hidesHistory = this.#hidesHistory;
+    const stage = {
+      kind: "promoted",
+      mode: this.#parts.request.mode,
+      fence: log.attempt,
+      position,
+      caughtUpAtMs: clock.now(),
+      hidesHistory,
+      fencedMs,
+    } as const;
+    await log.open({ ...this.#plan, stage }, { revision: position, hidesHistory });
+  }
+
+  async #end(isSuccess: boolean, message: string): Promise<void> {
+    const { log, observer } = this.#run;
+    const requestId = this.#parts.request.id;
+    await log.replan(withOutcome(this.#plan, { requestId, isSuccess, message }));
+    observer.event(isSuccess ? `dry run: ${message}` : `not promoted: ${message}`);
+  }
+}

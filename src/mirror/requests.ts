@@ -1,0 +1,87 @@
+/** What `promote` writes to a mirror's target. Each function throws `Overtaken` on a conflict. */
+import { COPIED_REVISION_MAX, type SpaceFacts } from "../model/spaces.ts";
+import {
+  type MirrorPlan,
+  noteOf,
+  type Promoted,
+  type PromotionRequest,
+  textOf,
+  withOutcome,
+} from "./plans.ts";
+import { SpaceWriter, type SpaceWriterDependencies } from "./space-writer.ts";
+
+/** More revisions than a lost source can have made since the mirror last caught up. */
+const LOST_REVISIONS = 1_000_000_000;
+
+/** A mirror that has not been promoted, as its target has described it. */
+export interface FoundMirror {
+  readonly facts: SpaceFacts;
+  readonly plan: MirrorPlan;
+}
+
+export async function requestPromotion(
+  { facts, plan }: FoundMirror,
+  request: PromotionRequest,
+  dependencies: SpaceWriterDependencies,
+): Promise<void> {
+  await replan({ facts, plan: { ...plan, stage: { kind: "requested", request } } }, dependencies);
+}
+
+/** Afterwards the request can no longer open the target, and the mirror lifts its fence. */
+export async function cancelPromotion(
+  { facts, plan }: FoundMirror,
+  dependencies: SpaceWriterDependencies,
+): Promise<void> {
+  if ("request" in plan.stage) {
+    const requestId = plan.stage.request.id;
+    const outcome = { requestId, isSuccess: false, message: "the promotion was cancelled" };
+    await replan({ facts, plan: withOutcome(plan, outcome) }, dependencies);
+  }
+}
+
+/** Returns what the target would have without its source, or null if its copy is incomplete. */
+export function stateWithoutSource({ facts, plan }: FoundMirror): Promoted | null {
+  const note = noteOf(facts);
+  if (note?.mark !== plan.mark || !note.isComplete) {
+    return null;
+  }
+  const { position, caughtUpAtMs } = note;
+  return position === null || caughtUpAtMs === null
+    ? null
+    : {
+        kind: "promoted",
+        mode: "sourceIsGone",
+        fence: facts.gate.attempt + 1,
+        position,
+        caughtUpAtMs,
+        hidesHistory: true,
+        fencedMs: 0,
+      };
+}
+
+/** Opens the target without its source. No mirror needs to run for that. */
+export async function promoteWithoutSource(
+  { facts, plan }: FoundMirror,
+  stage: Promoted,
+  dependencies: SpaceWriterDependencies,
+): Promise<void> {
+  await new SpaceWriter(facts, dependencies).open({
+    revision: revisionAfterLoss(stage.position),
+    hidesHistory: true,
+    plan: textOf({ ...plan, stage }),
+  });
+}
+
+/** Returns a revision above all that the clients of a lost source can have seen. */
+export function revisionAfterLoss(position: number): number {
+  return Math.min(COPIED_REVISION_MAX, position + LOST_REVISIONS);
+}
+
+async function replan(
+  { facts, plan }: FoundMirror,
+  dependencies: SpaceWriterDependencies,
+): Promise<void> {
+  const { copiesUsers } = facts.gate;
+  const writer = new SpaceWriter(facts, dependencies);
+  await writer.close({ state: "target", copiesUsers, plan: textOf(plan) });
+}

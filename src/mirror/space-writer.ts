@@ -1,0 +1,97 @@
+import {
+  type CloseSpace,
+  type CopyContents,
+  NO_CONTENTS,
+  type OpenSpace,
+  type SpaceCommand,
+  type SpaceFacts,
+} from "../model/spaces.ts";
+import type { MirrorClock, SpacePort } from "./ports.ts";
+import { hasReason, Overtaken } from "./problems.ts";
+
+/** These retries outlast an election. */
+const TRIES_MAX = 8;
+const RETRY_MS = 250;
+
+export interface SpaceWriterDependencies {
+  readonly port: SpacePort;
+  readonly clock: Pick<MirrorClock, "sleep">;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Sends entries to one key space, one at a time, and repeats an entry whose response is lost. It
+ * recognizes its own entry by the plan or note, so those must differ from another writer's.
+ *
+ * Each method returns the cluster's revision, and throws `Overtaken` if somebody else has changed
+ * the space since it was described. The writer must not be used after an error.
+ */
+export class SpaceWriter {
+  readonly #dependencies: SpaceWriterDependencies;
+  readonly #space: string;
+  #attempt: number;
+  #step: number;
+
+  constructor({ space, gate, progress }: SpaceFacts, dependencies: SpaceWriterDependencies) {
+    this.#dependencies = dependencies;
+    this.#space = space;
+    this.#attempt = gate.attempt;
+    this.#step = progress.step;
+  }
+
+  get attempt(): number {
+    return this.#attempt;
+  }
+
+  async close(fields: Pick<CloseSpace, "state" | "copiesUsers" | "plan">): Promise<number> {
+    const revision = await this.#send({ type: "closeSpace", ...this.#place(), ...fields });
+    this.#attempt += 1;
+    return revision;
+  }
+
+  async copy(contents: Partial<CopyContents>, note: string): Promise<number> {
+    const fields = { ...NO_CONTENTS, ...contents, note };
+    const revision = await this.#send({ type: "copyToSpace", ...this.#place(), ...fields });
+    this.#step += 1;
+    return revision;
+  }
+
+  async open(fields: Pick<OpenSpace, "revision" | "hidesHistory" | "plan">): Promise<number> {
+    return await this.#send({ type: "openSpace", ...this.#place(), ...fields });
+  }
+
+  #place(): Pick<OpenSpace, "space" | "attempt" | "step"> {
+    return { space: this.#space, attempt: this.#attempt, step: this.#step };
+  }
+
+  async #send(command: SpaceCommand): Promise<number> {
+    const { port, clock, signal } = this.#dependencies;
+    for (let tries = 1; ; tries += 1) {
+      signal.throwIfAborted();
+      try {
+        const revision = await port.apply(command);
+        if (revision !== null) {
+          return revision;
+        }
+        const facts = tries === 1 ? null : await port.describe();
+        if (facts !== null && isLastApplied(command, facts)) {
+          return facts.revision;
+        }
+        throw new Overtaken();
+      } catch (error) {
+        if (!hasReason(error, "TargetUnreachable") || tries === TRIES_MAX) {
+          throw error;
+        }
+      }
+      await clock.sleep(RETRY_MS, signal);
+    }
+  }
+}
+
+function isLastApplied(command: SpaceCommand, { gate, progress }: SpaceFacts): boolean {
+  return command.type === "copyToSpace"
+    ? gate.attempt === command.attempt &&
+        progress.step === command.step + 1 &&
+        progress.note === command.note
+    : gate.attempt === command.attempt + 1 && gate.plan === command.plan;
+}

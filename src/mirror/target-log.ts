@@ -1,0 +1,84 @@
+import type { CopyContents, OpenSpace, SpaceFacts } from "../model/spaces.ts";
+import { type MirrorNote, type MirrorPlan, textOf } from "./plans.ts";
+import type { MirrorClock } from "./ports.ts";
+import { SpaceWriter, type SpaceWriterDependencies } from "./space-writer.ts";
+
+/**
+ * How often an idle mirror writes its note. This tells a second pod that the first is alive, stores
+ * the time at which the mirror last caught up, and reveals a request for a promotion.
+ */
+export const HEARTBEAT_MS = 1000;
+
+interface TargetLogDependencies extends SpaceWriterDependencies {
+  readonly clock: MirrorClock;
+  readonly noted: (note: MirrorNote) => void;
+}
+
+/**
+ * Writes the entries of one run in order, each with a note that fits the data after it. Once a
+ * write has failed, all later ones fail in the same way.
+ */
+export class TargetLog {
+  readonly #dependencies: TargetLogDependencies;
+  readonly #writer: SpaceWriter;
+  readonly #copiesUsers: boolean;
+  #note: MirrorNote;
+  #last: Promise<unknown> = Promise.resolve();
+  #isIdle = true;
+
+  constructor(facts: SpaceFacts, note: MirrorNote, dependencies: TargetLogDependencies) {
+    this.#dependencies = dependencies;
+    this.#writer = new SpaceWriter(facts, dependencies);
+    this.#copiesUsers = facts.gate.copiesUsers;
+    this.#note = note;
+  }
+
+  get note(): MirrorNote {
+    return this.#note;
+  }
+
+  get attempt(): number {
+    return this.#writer.attempt;
+  }
+
+  /** Changes the note without writing it. The next entry stores it. */
+  update(change: Partial<MirrorNote>): void {
+    this.#dependencies.signal.throwIfAborted();
+    this.#note = { ...this.#note, ...change };
+    this.#dependencies.noted(this.#note);
+  }
+
+  async write(contents: Partial<CopyContents>, change: Partial<MirrorNote> = {}): Promise<void> {
+    await this.#inOrder(async () => {
+      await this.#writer.copy(contents, textOf({ ...this.#note, ...change }));
+      this.#isIdle = false;
+      this.update(change);
+    });
+  }
+
+  async replan(plan: MirrorPlan): Promise<void> {
+    const fields = { state: "target", copiesUsers: this.#copiesUsers, plan: textOf(plan) } as const;
+    await this.#inOrder(() => this.#writer.close(fields));
+  }
+
+  async open(plan: MirrorPlan, how: Pick<OpenSpace, "revision" | "hidesHistory">): Promise<void> {
+    await this.#inOrder(() => this.#writer.open({ ...how, plan: textOf(plan) }));
+  }
+
+  /** Writes the note whenever nothing else is written, until a write fails or the run ends. */
+  async beat(): Promise<never> {
+    const { clock, signal } = this.#dependencies;
+    for (;;) {
+      this.#isIdle = true;
+      await clock.sleep(HEARTBEAT_MS, signal);
+      if (this.#isIdle) {
+        await this.write({});
+      }
+    }
+  }
+
+  async #inOrder(send: () => Promise<unknown>): Promise<void> {
+    this.#last = this.#last.then(send);
+    await this.#last;
+  }
+}

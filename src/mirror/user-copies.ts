@@ -1,0 +1,34 @@
+import type { KeyValue } from "../model/key-value.ts";
+import { compareBytes, toByteString } from "../state-machine/bytes.ts";
+import { isCopiedRow } from "../state-machine/kv/auth/auth-rows.ts";
+import { groupsOf } from "./entries.ts";
+import type { Run } from "./run.ts";
+
+/** Makes the users, roles and tenants of a whole cluster equal to those of its source. */
+export async function alignUsers({ source, target, log, facts }: Run): Promise<void> {
+  if (!facts.gate.copiesUsers) {
+    return;
+  }
+  const [wanted, present] = await Promise.all([
+    source.users().then(byKey),
+    target.users().then(byKey),
+  ]);
+  const removed = [...present].flatMap(([name, { key }]) =>
+    wanted.has(name) ? [] : [{ key, value: new Uint8Array(0) }],
+  );
+  const changed = [...wanted].flatMap(([name, row]) => {
+    const copy = present.get(name);
+    return copy !== undefined && compareBytes(copy.value, row.value) === 0 ? [] : [row];
+  });
+  // Users sort before roles and tenants. In this order, no user ever lacks what it refers to.
+  const rows = [...changed.toReversed(), ...removed];
+  const sizeOf = ({ key, value }: KeyValue): number => key.length + value.length;
+  for (const users of groupsOf(rows, { ...facts, sizeOf })) {
+    await log.write({ users });
+  }
+}
+
+function byKey(rows: readonly KeyValue[]): ReadonlyMap<string, KeyValue> {
+  const copied = rows.filter(({ key }) => isCopiedRow(key));
+  return new Map(copied.map((row) => [toByteString(row.key), row]));
+}
