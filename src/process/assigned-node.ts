@@ -190,11 +190,12 @@ export class AssignedNode {
       },
     );
     const { clock, logger, failed, historyBounds: bounds } = dependencies;
+    const formatVersion = (): number => node.status().formats.used;
     const housekeeping: readonly Disposable[] =
       kv === null
         ? createRulesSwitch(rulesVersions, { node, transport, clock, logger })
         : [
-            new KvCompactor({ node, machine: kv, bounds, clock, logger }),
+            new KvCompactor({ node, machine: kv, bounds, formatVersion, clock, logger }),
             new KvSweeper({ node, machine: kv, clock, logger }),
             new FormatSwitch(
               { version: FORMAT_VERSION_VALUE_FILES, delayMs: options.newFormatsAfterMs },

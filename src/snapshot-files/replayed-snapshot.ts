@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { compareBytes, fromByteString, toByteString } from "../state-machine/bytes.ts";
+import { authValueAt } from "../state-machine/kv/auth/auth-rows.ts";
 import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
 import { encodeCompaction } from "../state-machine/kv/rows/compaction.ts";
 import { LargeDeletions } from "../state-machine/kv/rows/large-deletions.ts";
@@ -37,7 +38,7 @@ import {
 import { encodeRevision } from "../state-machine/kv/rows/stored-state.ts";
 import type { StateStage } from "../state-machine/types.ts";
 import { assert } from "../utils/assert.ts";
-import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
+import { FORMAT_VERSION_COMPACTION, FORMAT_VERSION_SPACES } from "../model/format-versions.ts";
 import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 import { type ReadLeases, ReplayedLeases } from "./replayed-leases.ts";
 import { rowsStage, writeInGroups } from "./row-stages.ts";
@@ -55,6 +56,9 @@ const WAITING_ROW_BYTES = 250;
  * restore. A group may repeat revisions that earlier groups already had.
  */
 export interface ChangeGroup {
+  /** The group has all changes of the revisions from `first` to `last`. */
+  readonly first: number;
+  readonly last: number;
   /** The archived polls of the cluster's leases, in the order in which they were made. */
   readonly leases: readonly ReadLeases[];
   changes(): Iterable<{
@@ -193,15 +197,19 @@ class ReplayedRows {
     const waiting = new Map<string, KeyValueWrite>();
     let waitingBytes = 0;
     let done = after;
+    const mayJump = this.#replay.formatVersion >= FORMAT_VERSION_SPACES;
     for await (const group of this.#replay.groups()) {
       const before = done;
-      let known = this.#replay.revision;
+      assert(group.first <= done + 1, "the changes of revision {} are missing", done + 1);
       for (const { revision, key, record } of group.changes()) {
         if (revision > this.#replay.revision) {
-          known = revision;
           this.#noteLater({ revision, key, lease: record?.lease ?? 0 });
         } else if (revision > before) {
-          assert(revision <= done + 1, "the changes of revision {} are missing", done + 1);
+          assert(
+            mayJump || revision <= done + 1,
+            "the changes of revision {} are missing",
+            done + 1,
+          );
           done = revision;
           const value = record === null ? null : encodeRecord({ ...record, modRevision: revision });
           const row = latestKey(key);
@@ -216,7 +224,10 @@ class ReplayedRows {
           }
         }
       }
-      this.#takeLeases(group.leases, known);
+      if (mayJump) {
+        done = Math.max(done, Math.min(group.last, this.#replay.revision));
+      }
+      this.#takeLeases(group.leases, Math.max(group.last, this.#replay.revision));
       if (waitingBytes >= WAITING_BYTES_MAX) {
         await writeInGroups(this.#stage, waiting.values());
         waiting.clear();
@@ -282,7 +293,9 @@ class ReplayedRows {
       yield { op: "put", key: LEASE_NUMBER_KEY, value: encodeLeaseNumber(numbers.size) };
     }
     for (const row of users ?? []) {
-      yield { op: "put", ...row };
+      // The users may have been read after a jump. A tenant whose history began at that later
+      // revision would miss all events until the restored cluster has reached it.
+      yield { op: "put", key: row.key, value: authValueAt(row, revision) };
     }
     const swept = { revision, next: { revision: revision + 1, sub: 0 } };
     yield { op: "put", key: REVISION_KEY, value: encodeRevision(revision) };

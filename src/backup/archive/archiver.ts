@@ -3,7 +3,12 @@ import { onAbort } from "../../utils/on-abort.ts";
 import { BackupError } from "../backup-error.ts";
 import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
 import { BaseSnapshots } from "./base-snapshots.ts";
-import { type ChangeSource, SourceError, type WallClock } from "./change-source.ts";
+import {
+  type ChangeSource,
+  MirrorTargetError,
+  SourceError,
+  type WallClock,
+} from "./change-source.ts";
 import { type FileBuffer, writeOnce } from "./file-buffer.ts";
 import { ChangeRecorder } from "./change-recorder.ts";
 import { findStart } from "./recorder-start.ts";
@@ -73,6 +78,7 @@ export type ArchiveReason =
   | "Archiving"
   | "Starting"
   | "SavingSnapshot"
+  | "WaitingForPromotion"
   | "ClusterUnavailable"
   | "DestinationUnavailable"
   | "BufferFull";
@@ -475,9 +481,12 @@ export class Archiver {
     }
     const isCluster = error instanceof SourceError;
     const failure = isCluster ? "ClusterUnavailable" : "DestinationUnavailable";
-    const reason = task === "buffer" ? "BufferFull" : failure;
+    const isWaiting = error instanceof MirrorTargetError;
+    const reason = isWaiting ? "WaitingForPromotion" : task === "buffer" ? "BufferFull" : failure;
     const message = `${FAILURES[task]}: ${error.message}`;
-    this.#dependencies.failed(isCluster ? "cluster" : "destination");
+    if (!isWaiting) {
+      this.#dependencies.failed(isCluster ? "cluster" : "destination");
+    }
     if (this.#problems.get(task)?.reason !== reason) {
       this.#dependencies.report({ event: "problem", message });
     }

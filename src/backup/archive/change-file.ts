@@ -16,6 +16,9 @@ import { BackupError } from "../backup-error.ts";
  *
  * Both formats have the same layout. Release 0.3.0 ignores the `HistoryFacts` at the end of the
  * head and would join all timelines of a folder, so format 2 makes it refuse the files instead.
+ *
+ * From the data format version 15 on, some revisions of a file may have no changes. Older releases
+ * refuse to restore such a file because of the `formatVersion` in its head.
  */
 const MAGIC = "raftcluster changes ";
 const FIRST_LINE = Buffer.from(`${MAGIC}1\n`);
@@ -123,7 +126,7 @@ export interface ChangeFileHead {
    */
   readonly formatVersion: number;
   readonly first: number;
-  /** The last revision in the file, or `first - 1` if no key has changed. */
+  /** The last revision in the file, or `first - 1` if the revision has not risen. */
   readonly last: number;
   /**
    * The times and revisions that the archiver saw when it polled the cluster, oldest first. The

@@ -1,16 +1,18 @@
+import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
 import { BackupError } from "../backup-error.ts";
 import type { ChangeFileEntry } from "./archive-index.ts";
 import { encodeChanges, type HistoryFacts, type Mark } from "./change-file.ts";
 import {
-  type ChangeWatch,
   type Observation,
   type SourceConnection,
   SourceError,
   type WallClock,
+  type WatchStep,
 } from "./change-source.ts";
 import { type Continuity, Fingerprints } from "./fingerprints.ts";
 import { LeaseReader, type Reading } from "./lease-reader.ts";
 import { OpenFile } from "./open-file.ts";
+import { RevisionReader } from "./revision-reader.ts";
 
 /**
  * How often the cluster's revision is polled. A point-in-time restore yields a state that is at
@@ -116,7 +118,7 @@ interface Run {
 interface Session {
   readonly run: Run;
   readonly connection: SourceConnection;
-  readonly watch: ChangeWatch;
+  readonly watch: RevisionReader;
   readonly leases: LeaseReader;
 }
 
@@ -333,7 +335,7 @@ export class ChangeRecorder {
    */
   async #watch(connection: SourceConnection, run: Run, stop: AbortSignal): Promise<string | null> {
     const { clock } = this.#dependencies;
-    using watch = connection.watch(run.file.last + 1);
+    using watch = new RevisionReader(connection.watch(run.file.last + 1));
     this.#leases = new LeaseReader({ connection, clock });
     const session = { run, connection, watch, leases: this.#leases };
     for (;;) {
@@ -404,15 +406,15 @@ export class ChangeRecorder {
         await this.#close(run);
         continue;
       }
-      const step = await watch.next();
+      const step = await watch.nextUpTo(mark.revision);
       if (step.kind === "lost") {
         return step.why;
       }
-      if (step.revision !== run.file.last + 1) {
+      if (!this.#continues(step, run.file.last)) {
         return `the watch has continued with revision ${step.revision}`;
       }
       const changes = encodeChanges(step.changes);
-      run.file.addRevision(changes);
+      run.file.addRevision(step.revision, changes);
       run.fingerprints.add(changes);
       leases.noteChanges(step.changes);
     }
@@ -425,6 +427,15 @@ export class ChangeRecorder {
       await this.#close(run, isLate);
     }
     return null;
+  }
+
+  /**
+   * Returns true if a step of the watch can follow the revision `last`. In a cluster whose format
+   * has no jumps, a revision without changes means that they were lost.
+   */
+  #continues({ revision, changes }: WatchStep & { kind: "revision" }, last: number): boolean {
+    const mayJump = (this.#latest?.observation.formatVersion ?? 0) >= FORMAT_VERSION_SPACES;
+    return mayJump ? revision > last : revision === last + 1 && changes.length > 0;
   }
 
   async #awaitLastHash({ run, connection }: Session): Promise<void> {

@@ -7,6 +7,16 @@ export class SourceError extends Error {
   override readonly name = "SourceError";
 }
 
+/** The whole cluster is the target of a mirror, and cannot be archived before its promotion. */
+export class MirrorTargetError extends SourceError {
+  constructor(options?: ErrorOptions) {
+    super(
+      "it is the target of a mirror, and archiving starts by itself after the promotion; until then, back up the mirror's source",
+      options,
+    );
+  }
+}
+
 export interface Observation {
   readonly clusterId: string;
   readonly formatVersion: number;
@@ -25,7 +35,10 @@ export interface Observation {
 }
 
 export type WatchStep =
-  /** All changes of one revision. */
+  /**
+   * All changes of one revision. No key has changed between the previous step and this revision. If
+   * the cluster's revision has jumped, a step may have no changes at all.
+   */
   | { readonly kind: "revision"; readonly revision: number; readonly changes: readonly Change[] }
   /** The watch cannot continue, for example because its revisions are compacted. */
   | { readonly kind: "lost"; readonly why: string };

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { encodeChanges, type Fingerprint } from "./change-file.ts";
 import { type SourceConnection, SourceError, type WallClock } from "./change-source.ts";
+import { RevisionReader } from "./revision-reader.ts";
 
 const HASH_INTERVAL_MIN_MS = 4000;
 /**
@@ -44,9 +45,13 @@ export class Fingerprints {
 
   /**
    * Extends the running digest of the archived changes with the encoded changes of the next
-   * revision.
+   * revision. A revision without changes does not count, because two watches may divide the same
+   * jump differently.
    */
   add(changes: Uint8Array): void {
+    if (changes.length === 0) {
+      return;
+    }
     const own = digestOf(changes);
     if (this.#current !== null) {
       this.#current = { ...this.#current, digest: digestOf(this.#current.digest, own) };
@@ -93,7 +98,7 @@ export class Fingerprints {
     // The comparison with the archive needs both the cluster's hash at `revision` and the changes
     // after it. The watch for those changes starts first, so that it receives them while the hash
     // is computed.
-    using watch = connection.watch(revision + 1);
+    using watch = new RevisionReader(connection.watch(revision + 1));
     const found = await connection.hash(revision);
     if (found === null) {
       return {
@@ -105,12 +110,15 @@ export class Fingerprints {
       return { kind: "different", why: `the cluster has other data at revision ${revision}` };
     }
     let foundDigest: Uint8Array = NO_CHANGES;
-    for (let next = revision + 1; next <= last; next += 1) {
-      const step = await watch.next();
-      if (step.kind === "lost" || step.revision !== next) {
+    for (let next = revision + 1; next <= last; ) {
+      const step = await watch.nextUpTo(last);
+      if (step.kind === "lost" || step.revision < next) {
         return { kind: "unknown", why: `the cluster no longer has revision ${next} to compare` };
       }
-      foundDigest = digestOf(foundDigest, digestOf(encodeChanges(step.changes)));
+      if (step.changes.length > 0) {
+        foundDigest = digestOf(foundDigest, digestOf(encodeChanges(step.changes)));
+      }
+      next = step.revision + 1;
     }
     return Buffer.compare(foundDigest, digest) === 0
       ? { kind: "same" }

@@ -24,6 +24,7 @@ export class OpenFile {
   readonly #changes: Uint8Array[] = [];
   readonly #marks: Mark[] = [];
   readonly #leaseReadings: LeaseReading[] = [];
+  #last: number;
   #bytes = 0;
   #sinceMs: number;
   #untilMs: number;
@@ -31,12 +32,13 @@ export class OpenFile {
   constructor(place: Place, after: Position) {
     this.place = place;
     this.first = after.revision + 1;
+    this.#last = after.revision;
     this.#sinceMs = after.timeMs;
     this.#untilMs = after.timeMs;
   }
 
   get last(): number {
-    return this.first + this.#changes.length - 1;
+    return this.#last;
   }
 
   get bytes(): number {
@@ -44,12 +46,12 @@ export class OpenFile {
   }
 
   get isEmpty(): boolean {
-    return this.#changes.length === 0 && this.#marks.length === 0;
+    return this.#last < this.first && this.#marks.length === 0;
   }
 
-  /** True if this change file has recorded no change of keys or leases so far. */
+  /** True if this change file has recorded no new revision and no change of leases so far. */
   get isQuiet(): boolean {
-    return this.#changes.length === 0 && this.#leaseReadings.length === 0;
+    return this.#last < this.first && this.#leaseReadings.length === 0;
   }
 
   /**
@@ -60,8 +62,9 @@ export class OpenFile {
     return timeMs < this.#untilMs || timeMs - this.#untilMs > MARKS_APART_MAX_MS;
   }
 
-  /** Appends all key changes of the next revision, already encoded, to this change file. */
-  addRevision(changes: Uint8Array): void {
+  /** Extends this change file to `revision`, with that revision's encoded changes, if any. */
+  addRevision(revision: number, changes: Uint8Array): void {
+    this.#last = revision;
     this.#changes.push(changes);
     this.#bytes += changes.length;
   }

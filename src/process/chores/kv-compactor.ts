@@ -1,10 +1,22 @@
 import { RaftError } from "../../core/errors.ts";
 import type { RaftNode } from "../../node.ts";
 import { encodeCalled, encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
-import { type HistoryBounds, HistoryWindow } from "../../state-machine/kv/history-window.ts";
+import {
+  consecutiveRevisions,
+  type RevisionRuler,
+  WrittenRevisions,
+} from "../../state-machine/kv/counting/written-revisions.ts";
+import {
+  beyondRevisions,
+  isBounded,
+  type HistoryBounds,
+  HistoryWindow,
+} from "../../state-machine/kv/history-window.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { FIRST_REVISION } from "../../state-machine/kv/rows/stored-state.ts";
 import { ANONYMOUS, CLUSTER } from "../../model/caller.ts";
+import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
+import { isBeingRestored, RESTORE_HOLD_MINUTES } from "../../model/restore-gate.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
@@ -20,10 +32,17 @@ const PAUSE_MS = 30_000;
  * revisions than a cluster writes in that time.
  */
 const STEP_REVISIONS_MAX = 200_000;
+/** The pause between two pages while the revisions of the history are counted. */
+const COUNT_PAUSE_MS = 5;
 
 export interface KvCompactorDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
-  readonly machine: Pick<KvStateMachine, "auth" | "compaction" | "settledRevision">;
+  readonly machine: Pick<
+    KvStateMachine,
+    "auth" | "changeCount" | "compaction" | "readRows" | "settledRevision"
+  >;
+  /** Returns the format version that the cluster uses. */
+  readonly formatVersion: () => number;
   /**
    * Returns the limits on how many old revisions are kept, and for how long. It is a function
    * because they can change at run time.
@@ -41,7 +60,11 @@ export interface KvCompactorDependencies {
 export class KvCompactor implements Disposable {
   readonly #dependencies: KvCompactorDependencies;
   readonly #window = new HistoryWindow();
+  readonly #written = new WrittenRevisions();
   readonly #chore: LeaderChore;
+  #counting: Disposable | null = null;
+  /** When this member first saw each unfinished restore, by the revision at which it began. */
+  #restoresSinceMs: ReadonlyMap<number, number> = new Map();
   /**
    * The message of the last refused compaction that was logged, so that a repeated refusal is
    * logged once.
@@ -63,16 +86,68 @@ export class KvCompactor implements Disposable {
 
   [Symbol.dispose](): void {
     this.#chore[Symbol.dispose]();
+    this.#counting?.[Symbol.dispose]();
   }
 
   #poll(atMs: number): ChoreProposal | null {
-    const { machine, bounds } = this.#dependencies;
-    const beyond = this.#window.look({ atMs, revision: machine.settledRevision() }, bounds());
-    const { revision, isSwept } = machine.compaction();
-    const compacted = Math.max(revision, FIRST_REVISION);
-    return beyond > compacted && isSwept
-      ? (call) => this.#compact(Math.min(beyond, compacted + STEP_REVISIONS_MAX), call)
-      : null;
+    const { machine } = this.#dependencies;
+    const bounds = this.#dependencies.bounds();
+    const compaction = machine.compaction();
+    const compacted = Math.max(compaction.revision, FIRST_REVISION);
+    const revision = machine.settledRevision();
+    const ruler = this.#ruler({ compacted, revision }, bounds);
+    // A restore never suspends `maxRevisions`, because that limit protects the volumes.
+    const held = Math.max(this.#heldForRestores(atMs), beyondRevisions(ruler, bounds));
+    const beyond = this.#window.look({ atMs, revision }, bounds, ruler);
+    const next = Math.min(beyond, held, ruler.afterFirst(STEP_REVISIONS_MAX));
+    return next > compacted && compaction.isSwept ? (call) => this.#compact(next, call) : null;
+  }
+
+  #ruler(
+    ends: Readonly<Record<"compacted" | "revision", number>>,
+    bounds: HistoryBounds,
+  ): RevisionRuler {
+    const { machine, formatVersion } = this.#dependencies;
+    if (!isBounded(bounds) || formatVersion() < FORMAT_VERSION_SPACES) {
+      return consecutiveRevisions(ends);
+    }
+    this.#written.advance({ ...ends, changeCount: machine.changeCount() });
+    this.#countSoon();
+    return this.#written;
+  }
+
+  #countSoon(): void {
+    if (!this.#written.isCounted) {
+      this.#counting ??= this.#dependencies.clock.after(COUNT_PAUSE_MS, () => this.#count());
+    }
+  }
+
+  #count(): void {
+    this.#counting = null;
+    try {
+      this.#dependencies.machine.readRows(({ past }) => this.#written.countNext(past().view));
+      this.#countSoon();
+    } catch (err) {
+      // The store cannot be read while a snapshot replaces it. The next poll tries again.
+      this.#logRefusal(err);
+    }
+  }
+
+  /**
+   * Returns the oldest revision that is needed to cancel the restore of a tenant, or Infinity. The
+   * time is limited, because the longer history counts against the limits of all other tenants.
+   */
+  #heldForRestores(atMs: number): number {
+    const { machine } = this.#dependencies;
+    this.#restoresSinceMs = new Map(
+      [...machine.auth.state.gates.values()]
+        .filter((gate) => isBeingRestored(gate) && gate.closedAt >= machine.compaction().revision)
+        .map(({ closedAt }) => [closedAt, this.#restoresSinceMs.get(closedAt) ?? atMs]),
+    );
+    const recent = [...this.#restoresSinceMs].filter(
+      ([, sinceMs]) => atMs - sinceMs < RESTORE_HOLD_MINUTES * 60_000,
+    );
+    return Math.min(...recent.map(([closedAt]) => closedAt));
   }
 
   async #compact(revision: number, call: { readonly deadlineMs: number }): Promise<void> {

@@ -8,6 +8,7 @@ import type { PastEvent } from "../../state-machine/kv/snapshots/imported-histor
 import { LargeDeletions } from "../../state-machine/kv/rows/large-deletions.ts";
 import { LeaseTable } from "../../state-machine/kv/rows/leases.ts";
 import type { PastRecords } from "../../state-machine/kv/rows/records-at.ts";
+import { FIRST_REVISION } from "../../state-machine/kv/rows/stored-state.ts";
 import { ByteWriter } from "../../utils/bytes.ts";
 import type { KeyValueView } from "../../model/key-value.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
@@ -77,7 +78,8 @@ async function writeDatabase(
       "when this snapshot was saved, very many deleted keys were still being removed: save another one",
     );
   }
-  const keys = await writer.writeBucket(entriesOf(past, { compactedRevision, signal }));
+  const revision = machine.revision();
+  const keys = await writer.writeBucket(entriesOf(past, { revision, compactedRevision, signal }));
   const leases = await writer.writeBucket(Readable.from(leaseEntries(view)));
   const auth = etcdUserBuckets(machine.auth.state);
   const buckets: readonly (readonly [string, Buffer])[] = [
@@ -107,8 +109,13 @@ function metaBucket(compactedRevision: number): Buffer {
 
 async function* entriesOf(
   past: PastRecords,
-  options: { readonly compactedRevision: number; readonly signal: AbortSignal },
+  options: {
+    readonly revision: number;
+    readonly compactedRevision: number;
+    readonly signal: AbortSignal;
+  },
 ): AsyncGenerator<BboltEntry, void, void> {
+  let reached = Math.max(FIRST_REVISION, options.compactedRevision);
   for (const event of exportedHistory(past, options)) {
     options.signal.throwIfAborted();
     const { revision, sub, record } = event;
@@ -116,6 +123,13 @@ async function* entriesOf(
       key: eventKey({ revision, sub, isDeleted: record === null }),
       value: keyValueOf(event),
     };
+    reached = Math.max(reached, revision);
+  }
+  if (reached < options.revision) {
+    // The revision has jumped after the last change. etcd continues at the revision of its last
+    // entry, so an empty one is added, as `etcdutl snapshot restore --bump-revision` does.
+    const key = eventKey({ revision: options.revision, sub: 0, isDeleted: false });
+    yield { key, value: Buffer.alloc(0) };
   }
 }
 

@@ -1,10 +1,12 @@
+import { consecutiveRevisions, type RevisionRuler } from "./counting/written-revisions.ts";
+
 /**
  * How much history is kept. Revisions beyond either bound may be compacted. A bound of 0 is off.
  */
 export interface HistoryBounds {
   /** A revision is kept for this long after a newer one has replaced it as the latest. */
   readonly maxAgeSeconds: number;
-  /** How many revisions before the latest one are kept. */
+  /** How many revisions before the latest one are kept. Skipped revisions do not count. */
   readonly maxRevisions: number;
 }
 
@@ -56,8 +58,12 @@ export class HistoryWindow {
    * compacted (0 for none). Call it about every second. A member that lags sees a revision late,
    * and so treats it as younger than it is.
    */
-  look(now: Mark, bounds: HistoryBounds): number {
-    return Math.max(this.#beyondAge(now, bounds), beyondRevisions(now, bounds));
+  look(
+    now: Mark,
+    bounds: HistoryBounds,
+    ruler: RevisionRuler = consecutiveRevisions({ ...now, compacted: 0 }),
+  ): number {
+    return Math.max(this.#beyondAge(now, bounds), beyondRevisions(ruler, bounds));
   }
 
   #beyondAge(now: Mark, { maxAgeSeconds }: HistoryBounds): number {
@@ -84,7 +90,7 @@ export class HistoryWindow {
  * revisions are kept. It is rounded down to a multiple of a hundredth of `maxRevisions`, so that
  * not every write is followed by a compaction.
  */
-function beyondRevisions({ revision }: Mark, { maxRevisions }: HistoryBounds): number {
+export function beyondRevisions(ruler: RevisionRuler, { maxRevisions }: HistoryBounds): number {
   const grain = Math.max(1, Math.floor(maxRevisions / GRAINS));
-  return maxRevisions === 0 ? 0 : Math.floor(Math.max(0, revision - maxRevisions) / grain) * grain;
+  return maxRevisions === 0 ? 0 : Math.floor(ruler.beforeLast(maxRevisions) / grain) * grain;
 }

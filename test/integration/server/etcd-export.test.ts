@@ -18,6 +18,7 @@ import { EtcdProcess, findEtcd, findEtcdutl } from "../../support/etcd-process.t
 import { eventually } from "../../support/eventually.ts";
 import { createKvServiceHarness } from "../../support/kv-service-harness.ts";
 import { encodeKvRequest, RandomKvRequests } from "../../support/random-kv-requests.ts";
+import { copyAndOpen } from "../../support/revision-jumps.ts";
 import { callUnary, fakeContext } from "../../support/service-fakes.ts";
 import { ALL, KvDriver, put, show } from "../../support/kv-driver.ts";
 import { TestClient } from "./grpc-client.ts";
@@ -81,6 +82,22 @@ async function randomState(seed: number): Promise<KvStateMachine> {
   return machine;
 }
 
+/** Returns a state with a copied record, whose revision has then risen without a change. */
+async function jumpedState(): Promise<KvStateMachine> {
+  const kv = new KvDriver();
+  const record = { createRevision: 5, version: 3, lease: 0, value: Buffer.from("copied") };
+  await kv.done(put("a", "1"));
+  await copyAndOpen(kv, {
+    revision: 20,
+    changes: [{ revision: 9, key: Buffer.from("b"), record }],
+  });
+  return kv.machine;
+}
+
+it("keeps a revision that has risen without a change", async () => {
+  expect((await thereAndBack(await jumpedState())).revision()).toBe(20);
+});
+
 it.each([1, 2, 3])("random state %i has the same records at every revision", async (seed) => {
   const machine = await randomState(seed);
 
@@ -107,30 +124,33 @@ function showAnswered(record: etcdserverpb.RangeResponse["kvs"][number]): string
   });
 }
 
-it.skipIf(etcdutl === null)("an etcd begins with it, by etcdutl", async () => {
-  const machine = await randomState(4);
-  const file = await exported(machine);
-  const data = join(dirname(file), "data");
-  await promisify(execFile)(etcdutl!, ["snapshot", "restore", file, "--data-dir", data]);
-  const process = await EtcdProcess.start(findEtcd()!.path, data);
-  onTestFinished(() => process.stop());
-  const client = new TestClient(process.endpoint);
-  onTestFinished(() => client.close());
-  await eventually(() => client.get("a"));
+it.skipIf(etcdutl === null).each(["random", "jumped"])(
+  "etcdutl restores a %s state",
+  async (kind) => {
+    const machine = await (kind === "random" ? randomState(4) : jumpedState());
+    const file = await exported(machine);
+    const data = join(dirname(file), "data");
+    await promisify(execFile)(etcdutl!, ["snapshot", "restore", file, "--data-dir", data]);
+    const process = await EtcdProcess.start(findEtcd()!.path, data);
+    onTestFinished(() => process.stop());
+    const client = new TestClient(process.endpoint);
+    onTestFinished(() => client.close());
+    await eventually(() => client.get("a"));
 
-  for (let revision = 1; revision <= machine.revision() + 1; revision += 1) {
-    const answer = client.unary(
-      "/etcdserverpb.KV/Range",
-      { request: etcdserverpb.RangeRequest, response: etcdserverpb.RangeResponse },
-      { ...ALL, revision },
-    );
-    const records = await answer.then(
-      ({ kvs }) => kvs.map(showAnswered),
-      (error: unknown) => String(Reflect.get(Object(error), "details")),
-    );
-    expect(records, `at revision ${revision}`).toEqual(recordsAt(machine, revision));
-  }
-});
+    for (let revision = 1; revision <= machine.revision() + 1; revision += 1) {
+      const answer = client.unary(
+        "/etcdserverpb.KV/Range",
+        { request: etcdserverpb.RangeRequest, response: etcdserverpb.RangeResponse },
+        { ...ALL, revision },
+      );
+      const records = await answer.then(
+        ({ kvs }) => kvs.map(showAnswered),
+        (error: unknown) => String(Reflect.get(Object(error), "details")),
+      );
+      expect(records, `at revision ${revision}`).toEqual(recordsAt(machine, revision));
+    }
+  },
+);
 
 it("users and roles come with it", async () => {
   const kv = new KvDriver();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { checkDamage, checkTimeline, restoreAndCompare, timelineIn } from "./checks.ts";
 import { OperatedArchive } from "./operated-archive.ts";
-import { createWorld, expectNewest, ROOMY, SEEDS, write } from "./scenes.ts";
+import { createRandomWorld, createWorld, expectNewest, ROOMY, SEEDS, write } from "./scenes.ts";
 import { saveLikeAJob, type World, Writer, type WriterSettings } from "./writer.ts";
 
 /** Outages, kills with and without the buffer, and what other programs do meanwhile. */
@@ -74,7 +74,7 @@ describe("an archive in a simulation", () => {
   it.each(SEEDS)(
     "is kept and reported by operators that are killed, with seed %i",
     async (seed) => {
-      const world = createWorld(seed);
+      const world = createRandomWorld(seed);
       const archive = new OperatedArchive(world, ROOMY);
       archive.killedPercent = 8;
       world.lostPercent = world.random.pick([0, 2, 10]);
@@ -102,7 +102,7 @@ describe("an archive in a simulation", () => {
   );
 
   it.each(SEEDS)("restores the model's states, with seed %i", async (seed) => {
-    const world = createWorld(seed);
+    const world = createRandomWorld(seed);
     const { time, random } = world;
     const settings = {
       bufferBytes: random.pick([1500, 1e9]),

@@ -86,7 +86,7 @@ async function compare(
   const what = JSON.stringify(target);
   const { revision } = state.snapshot;
   const driver = await stagedDriver(state.snapshot);
-  const { records, timeMs, leases } = cluster.revisions[revision]!;
+  const { records, timeMs, leases } = cluster.at(revision)!;
   expect(driver.machine.revision(), what).toBe(revision);
   const expected = [...records].sort(([left], [right]) => (left < right ? -1 : 1));
   const lines = (isLeft: (lease: Int64) => boolean): readonly string[] =>
@@ -123,7 +123,7 @@ async function compare(
     expect(revision).toBe(target.revision);
   } else if (target.kind === "time") {
     expect(timeMs, what).toBeLessThanOrEqual(target.timeMs);
-    const replacedMs = cluster.revisions[revision + 1]?.timeMs ?? Infinity;
+    const replacedMs = cluster.after(revision)?.timeMs ?? Infinity;
     const isTold = notes.some((note) => note.startsWith("nothing was recorded"));
     const earliestMs = isTold ? state.timeMs : target.timeMs - EARLY_MAX_MS;
     expect(replacedMs, what).toBeGreaterThanOrEqual(earliestMs - NAMED_LATER_MAX_MS);
@@ -142,7 +142,7 @@ export async function checkTimeline(world: World, samples: number): Promise<void
   const copy = { ...world, bucket: new Map(world.bucket) };
   const { periods, byRevisionOnly } = await timelineIn(copy.bucket);
   for (let count = 0; count < samples && periods.length > 0; count += 1) {
-    const revision = random.between(1, cluster.revision);
+    const revision = Math.max(1, random.pick(cluster.revisions).revision - random.below(2));
     const isShown = [...periods, ...byRevisionOnly].some(
       ({ fromRevision, untilRevision }) => fromRevision <= revision && revision <= untilRevision,
     );
@@ -186,7 +186,7 @@ export async function checkDamage(world: World): Promise<boolean> {
   }
   const last = Number(/-(\d+)-/.exec(key)![1]);
   const revision = Math.min(cluster.revision, last + random.below(3));
-  const timeMs = cluster.revisions[revision]!.timeMs + 1000;
+  const timeMs = cluster.at(revision)!.timeMs + 1000;
   let isRefused = false;
   for (const target of [
     { kind: "revision", revision },

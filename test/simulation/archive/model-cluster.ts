@@ -7,10 +7,11 @@ import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeLease, leaseKey } from "../../../src/state-machine/kv/rows/lease-rows.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
-import { FORMAT_VERSION_USERS } from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_SPACES, FORMAT_VERSION_USERS } from "../../../src/model/format-versions.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
 import { KvDriver, put, remove } from "../../support/kv-driver.ts";
+import { copyAndOpen } from "../../support/revision-jumps.ts";
 import type { VirtualTime } from "./world.ts";
 
 const KEYS = ["a", "a\0", "b", "c", "d", "e", "f", "g"];
@@ -20,6 +21,7 @@ const USERS = ["ann", "bob", "eve"];
 type ModelRecord = NonNullable<Change["record"]> & { readonly modRevision: number };
 
 interface Revision {
+  readonly revision: number;
   readonly timeMs: number;
   readonly changes: readonly Change[];
   readonly records: ReadonlyMap<string, ModelRecord>;
@@ -37,6 +39,7 @@ type Step = { readonly timeMs: number } & (
       readonly ttl: number | null;
       readonly key: string | null;
     }
+  | { readonly kind: "jump"; readonly by: number; readonly key: string | null }
   | { readonly kind: "compact" }
 );
 
@@ -45,10 +48,13 @@ type Step = { readonly timeMs: number } & (
  * state machine gets the same commands, only to write snapshots and rows.
  */
 export class ModelCluster {
-  /** By revision. */
+  /** The revisions that the cluster has had, in order. Those inside a jump are left out. */
   readonly revisions: Revision[];
   readonly userSets: { readonly timeMs: number; readonly names: readonly string[] }[];
   compactedRevision = 0;
+  /** The share of the random changes that are jumps of the revision. */
+  jumpPercent = 0;
+  #formatVersion = FORMAT_VERSION_USERS;
   readonly clusterId: string;
   /** When this history was the cluster's. It has the earlier revisions in common with another. */
   readonly startedMs: number;
@@ -60,16 +66,27 @@ export class ModelCluster {
   #userRows: readonly KeyValue[] = [];
 
   constructor(time: VirtualTime, clusterId = "c1") {
-    const empty = { timeMs: 0, changes: [], records: new Map(), leases: new Map() };
+    const empty = { revision: 1, timeMs: 0, changes: [], records: new Map(), leases: new Map() };
     this.clusterId = clusterId;
     this.startedMs = time.now();
     this.#time = time;
-    this.revisions = [empty, empty];
+    this.revisions = [empty];
     this.userSets = [{ timeMs: 0, names: [] }];
   }
 
   get revision(): number {
-    return this.revisions.length - 1;
+    return this.revisions.at(-1)!.revision;
+  }
+
+  /** Returns the state at a revision, which may lie inside a jump. */
+  at(revision: number): Revision | undefined {
+    return revision > this.revision
+      ? undefined
+      : this.revisions.findLast((one) => one.revision <= revision);
+  }
+
+  after(revision: number): Revision | undefined {
+    return this.revisions.find((one) => one.revision > revision);
   }
 
   get stepCount(): number {
@@ -79,6 +96,7 @@ export class ModelCluster {
   /** A cluster that starts from an earlier state of this one, as a copy of its volumes does. */
   async copyAt(stepCount: number, clusterId: string): Promise<ModelCluster> {
     const copy = new ModelCluster(this.#time, clusterId);
+    copy.jumpPercent = this.jumpPercent;
     for (const step of this.#steps.slice(0, stepCount)) {
       await copy.#play(step);
     }
@@ -86,7 +104,16 @@ export class ModelCluster {
     return copy;
   }
 
+  /** Raises the revision. With a key, a record with a past of its own is copied at the new one. */
+  async jump(by: number, key: string | null = null): Promise<void> {
+    await this.#play({ kind: "jump", by, key, timeMs: this.#time.now() });
+  }
+
   async change(random: Random): Promise<void> {
+    if (this.jumpPercent > 0 && random.chance(this.jumpPercent)) {
+      await this.jump(random.pick([1, 3, 50_000_000, 1e9]), random.pick([null, random.pick(KEYS)]));
+      return;
+    }
     await this.#play({ kind: "change", seed: random.below(1e9), timeMs: this.#time.now() });
   }
 
@@ -107,6 +134,8 @@ export class ModelCluster {
     this.#steps.push(step);
     if (step.kind === "put") {
       await this.#put(step.key, step.value, 0);
+    } else if (step.kind === "jump") {
+      await this.#jump(this.revision + step.by, step.key);
     } else if (step.kind === "lease") {
       await this.#replaceLease(step.id, step.ttl);
       await (step.key === null ? undefined : this.#put(step.key, "leased", step.id));
@@ -161,11 +190,19 @@ export class ModelCluster {
     ]);
   }
 
-  #commit(changed: readonly (readonly [string, Change["record"]])[]): void {
-    if (changed.length === 0) {
+  async #jump(revision: number, key: string | null): Promise<void> {
+    const record = { createRevision: revision - 1, version: 7, lease: 0, value: Buffer.from("c") };
+    const changes = key === null ? [] : [{ revision, key: Buffer.from(key), record }];
+    this.#formatVersion = FORMAT_VERSION_SPACES;
+    await copyAndOpen(this.#driver, { revision, changes });
+    this.#commit(key === null ? [] : [[key, record]], revision);
+  }
+
+  #commit(changed: readonly (readonly [string, Change["record"]])[], jumpedTo?: number): void {
+    if (changed.length === 0 && jumpedTo === undefined) {
       return;
     }
-    const revision = this.revision + 1;
+    const revision = jumpedTo ?? this.revision + 1;
     const records = new Map(this.revisions.at(-1)!.records);
     for (const [key, record] of changed) {
       if (record === null) {
@@ -175,7 +212,13 @@ export class ModelCluster {
       }
     }
     const changes = changed.map(([key, record]) => ({ revision, key: Buffer.from(key), record }));
-    this.revisions.push({ timeMs: this.#stepMs, changes, records, leases: new Map(this.leases) });
+    this.revisions.push({
+      revision,
+      timeMs: this.#stepMs,
+      changes,
+      records,
+      leases: new Map(this.leases),
+    });
   }
 
   async #toggleUser(name: string): Promise<void> {
@@ -203,7 +246,7 @@ export class ModelCluster {
     return {
       clusterId: this.clusterId,
       uptimeMs: this.#time.now() - this.startedMs,
-      formatVersion: FORMAT_VERSION_USERS,
+      formatVersion: this.#formatVersion,
       revision: this.revision,
       users: this.#userRows,
       leases: leases.flatMap((id) => {
@@ -215,7 +258,7 @@ export class ModelCluster {
 
   /** Returns null if the cluster does not have the revision. */
   hash(revision: number): number | null {
-    const records = revision < this.compactedRevision ? null : this.revisions[revision]?.records;
+    const records = revision < this.compactedRevision ? null : this.at(revision)?.records;
     const lines = [...(records ?? [])].map(
       ([key, { value, ...facts }]) =>
         `${key} ${Buffer.from(value).toString()} ${Object.values(facts).join()}`,
@@ -229,7 +272,7 @@ export class ModelCluster {
       chunkBytesMax: 1 << 18,
       signal,
     });
-    const header = { program: "0", formatVersion: FORMAT_VERSION_USERS, clusterId: this.clusterId };
+    const header = { program: "0", formatVersion: this.#formatVersion, clusterId: this.clusterId };
     return { revision, bytes: await joinPieces(snapshotFile({ ...header, revision }, chunks)) };
   }
 }

@@ -23,6 +23,13 @@ export function createWorld(seed: number): World {
   return { time, cluster, abandoned: [], random, bucket: new Map(), lostPercent: 0 };
 }
 
+/** Creates the world of a randomized test. With two of three seeds, its revision often jumps. */
+export function createRandomWorld(seed: number): World {
+  const world = createWorld(seed);
+  world.cluster.jumpPercent = 10 * (seed % 3);
+  return world;
+}
+
 export async function write({ time, random, cluster }: World, seconds: number): Promise<void> {
   for (const endMs = time.now() + seconds * 1000; time.now() < endMs; ) {
     await cluster.change(random);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { checkTimeline, restoreAndCompare, timelineIn } from "./checks.ts";
 import type { ModelCluster } from "./model-cluster.ts";
-import { createWorld, expectNewest, ROOMY, SEEDS, write } from "./scenes.ts";
+import { createRandomWorld, createWorld, expectNewest, ROOMY, SEEDS, write } from "./scenes.ts";
 import { saveLikeAJob, type World, Writer, type WriterSettings } from "./writer.ts";
 
 /** Stops the members, and starts them again with an earlier state of one of the histories. */
@@ -18,6 +18,9 @@ async function goBack(
 }
 
 async function writeUntil({ cluster, random }: World, revision: number): Promise<void> {
+  if (revision - cluster.revision > 10_000) {
+    await cluster.jump(revision - cluster.revision - 3);
+  }
   while (cluster.revision < revision) {
     await cluster.change(random);
   }
@@ -92,7 +95,7 @@ async function disturb(world: World, writers: Writer[], settings: WriterSettings
 
 describe("an archive whose cluster changes its history", () => {
   it.each(SEEDS)("restores only states of the model, with seed %i", async (seed) => {
-    const world = createWorld(seed);
+    const world = createRandomWorld(seed);
     const { random, time } = world;
     const settings = {
       ...ROOMY,
@@ -173,6 +176,22 @@ describe("an archive whose cluster changes its history", () => {
       await expectNewest(world);
     },
   );
+
+  it("notices a change where the archive has a jump", async () => {
+    const world = createWorld(2);
+    const writer = new Writer(world, ROOMY);
+    await write(world, 15);
+    const { stepCount } = world.cluster;
+    await world.cluster.jump(1e9);
+    await world.time.advance(500);
+    await goBack(world, { stepCount });
+    await world.cluster.put("a", "new");
+    await world.cluster.jump(1e9 - 1);
+    await world.time.advance(20_000);
+
+    expect(writer.events.map(({ message }) => message).join()).toContain("the cluster has other");
+    await expectNewest(world);
+  });
 
   it("does not continue a snapshot whose changes were undone before it read them", async () => {
     const world = createWorld(7);

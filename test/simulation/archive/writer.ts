@@ -42,6 +42,8 @@ export class Writer {
   clusterAwayUntilMs = 0;
   /** Until this time the watch delivers nothing, while the member answers all other calls. */
   watchLagsUntilMs = 0;
+  /** The watch silently leaves out the changes of this revision. */
+  droppedRevision = 0;
   archiver: Archiver | null = null;
   /** A bug, or a refusal. */
   failure: unknown = null;
@@ -175,11 +177,18 @@ export class Writer {
             await this.#sleep(500);
             check();
           }
-          const revision = next;
-          next += 1;
-          return revision < cluster.compactedRevision
-            ? { kind: "lost", why: "compacted" }
-            : { kind: "revision", revision, changes: cluster.revisions[revision]!.changes };
+          if (next < cluster.compactedRevision) {
+            return { kind: "lost", why: "compacted" };
+          }
+          // A watch reports a revision without changes only as its progress, after all events.
+          const { revision, changes } = cluster.revisions.find(
+            (one) =>
+              one.revision >= next &&
+              one.changes.length > 0 &&
+              one.revision !== this.droppedRevision,
+          ) ?? { revision: cluster.revision, changes: [] };
+          next = revision + 1;
+          return { kind: "revision", revision, changes };
         },
       };
     };

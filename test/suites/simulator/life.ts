@@ -405,7 +405,8 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
     };
     const node = { isLeader: () => parts.node.isLeader(), propose };
     const bounds = (): HistoryBounds => historyBounds;
-    return [new KvCompactor({ ...parts, node, bounds, clock: this.clock })];
+    const formatVersion = (): number => parts.node.status().formats.used;
+    return [new KvCompactor({ ...parts, node, bounds, formatVersion, clock: this.clock })];
   }
 
   #createLessor(dependencies: Omit<LessorDependencies, "clock">): Lessor {

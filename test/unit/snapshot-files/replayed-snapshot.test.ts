@@ -46,7 +46,12 @@ async function replayed(
       users: null,
       note: (sentence) => notes.push(sentence),
       groups: async function* groups() {
-        yield { leases, changes: () => changes };
+        yield {
+          first: revision + 1,
+          last: revision + skipped + puts.length,
+          leases,
+          changes: () => changes,
+        };
       },
     }),
   );

@@ -3,6 +3,7 @@ import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import {
   type ChangeSource,
   type ChangeWatch,
+  MirrorTargetError,
   type Observation,
   type SourceConnection,
   SourceError,
@@ -15,6 +16,7 @@ import { ConfigurationError } from "../../../process/process-outcome.ts";
 import { CertificateError } from "../../../tls/pem.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import type { KeyValue } from "../../../model/key-value.ts";
+import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
 import { GrpcChangeWatch } from "../connect/change-watch.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { clientTarget } from "../connect/client-target.ts";
@@ -192,6 +194,9 @@ async function asking<T>(ask: () => Promise<T>): Promise<T> {
     const kinds = [CliError, CertificateError, ConfigurationError, HostError];
     if (!(error instanceof Error && kinds.some((kind) => error instanceof kind))) {
       throw error;
+    }
+    if (isCallError(error.cause) && error.cause.metadata.get(CLOSED_SPACE_HEADER)[0] === "target") {
+      throw new MirrorTargetError({ cause: error });
     }
     const isUnknown = isCallError(error.cause) && error.cause.code === RPC_CODE.UNIMPLEMENTED;
     throw new SourceError(

@@ -23,6 +23,11 @@ const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 const REVISION_BYTES_MAX = 128 * 1024 * 1024;
 /** The estimated memory that one change takes in addition to its key and value. */
 const CHANGE_BYTES = 200;
+/**
+ * How often a waiting reader asks for the watch's progress, which is the only way to learn that the
+ * revision has risen without an event. A member may answer with an older revision, or not at all.
+ */
+const PROGRESS_INTERVAL_MS = 50;
 
 interface Received {
   readonly revision: number;
@@ -52,6 +57,8 @@ export class GrpcChangeWatch implements ChangeWatch {
    * several watch responses, so more of its changes may follow.
    */
   #partial: Received | null = null;
+  /** The last revision that has been received completely. */
+  #revision: number;
   #end: WatchStep | SourceError | null = null;
 
   constructor(
@@ -59,6 +66,7 @@ export class GrpcChangeWatch implements ChangeWatch {
     { firstRevision, signal }: { readonly firstRevision: number; readonly signal: AbortSignal },
   ) {
     this.#endpoint = connection.endpoint;
+    this.#revision = firstRevision - 1;
     const metadata = connection.metadata.clone();
     // With this header, a member that has no leader ends the watch instead of staying silent.
     metadata.set("hasleader", "true");
@@ -96,7 +104,9 @@ export class GrpcChangeWatch implements ChangeWatch {
       if (this.#end !== null) {
         return this.#end;
       }
+      const asking = setInterval(() => this.#askForProgress(), PROGRESS_INTERVAL_MS).unref();
       await this.#woken.wait();
+      clearInterval(asking);
     }
   }
 
@@ -111,6 +121,12 @@ export class GrpcChangeWatch implements ChangeWatch {
     this.#call.cancel();
   }
 
+  #askForProgress(): void {
+    if (this.#call.writableLength === 0) {
+      this.#call.write({ progressRequest: {} });
+    }
+  }
+
   #receive(response: etcdserverpb.WatchResponse): void {
     if (this.#end !== null) {
       return;
@@ -119,8 +135,17 @@ export class GrpcChangeWatch implements ChangeWatch {
       this.#lose(`the history is compacted up to revision ${response.compactRevision}`);
     } else if (response.canceled) {
       this.#fail(response.cancelReason);
-    } else {
+    } else if (response.events.length > 0 || response.fragment || this.#partial !== null) {
       this.#take(response);
+    } else if (!response.created) {
+      this.#takeProgress(response.header?.revision ?? 0);
+    }
+  }
+
+  #takeProgress(revision: number): void {
+    if (revision > this.#revision) {
+      this.#partial = { revision, changes: [], bytes: 0 };
+      this.#complete();
     }
   }
 
@@ -145,6 +170,7 @@ export class GrpcChangeWatch implements ChangeWatch {
 
   #complete(): void {
     if (this.#partial !== null) {
+      this.#revision = this.#partial.revision;
       this.#waiting.push(this.#partial);
       this.#waitingBytes += this.#partial.bytes;
       this.#partial = null;

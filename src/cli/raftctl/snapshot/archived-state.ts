@@ -311,7 +311,7 @@ async function* plannedGroups(
     if (file instanceof BackupError) {
       throw file;
     }
-    yield { changes: () => file.changes(), leases: plannedLeases({ entry, file }, { plan, base }) };
+    yield { ...file, leases: plannedLeases({ entry, file }, { plan, base }) };
     progress?.(`applied the changes up to revision ${file.last} of ${plan.revision}`);
   }
 }

@@ -8,6 +8,7 @@ interface Part {
   readonly from: number;
   through: number;
   bytes: number;
+  records: number;
 }
 
 /**
@@ -20,6 +21,7 @@ export class HistoryBytes {
    */
   readonly #parts: Part[] = [];
   #bytes = 0;
+  #records = 0;
 
   /**
    * Adds the size of an overwritten or deleted record, which a compaction at `revision` will free.
@@ -30,15 +32,26 @@ export class HistoryBytes {
     const { revision, compacted } = at;
     this.#release(compacted);
     const last = this.#parts.at(-1);
-    if (last !== undefined && revision - last.from <= (revision - compacted) / GRAINS) {
+    if (last !== undefined && this.#hasRoom(last, at)) {
       last.through = Math.max(last.through, revision);
       last.bytes += bytes;
+      last.records += 1;
     } else if (revision > compacted) {
-      this.#parts.push({ from: revision, through: revision, bytes });
+      this.#parts.push({ from: revision, through: revision, bytes, records: 1 });
     } else {
       return;
     }
     this.#bytes += bytes;
+    this.#records += 1;
+  }
+
+  /**
+   * Limits a bucket to its share of the revisions and of the records. After a jump of the revision,
+   * the first limit alone would put all later records into one bucket, which is then freed late.
+   */
+  #hasRoom(part: Part, at: { readonly revision: number; readonly compacted: number }): boolean {
+    const isNear = at.revision - part.from <= (at.revision - at.compacted) / GRAINS;
+    return at.revision <= part.through || (isNear && part.records <= this.#records / GRAINS);
   }
 
   /**
@@ -53,6 +66,7 @@ export class HistoryBytes {
   #release(compacted: number): void {
     while (this.#parts[0] !== undefined && this.#parts[0].through <= compacted) {
       this.#bytes -= this.#parts[0].bytes;
+      this.#records -= this.#parts[0].records;
       this.#parts.shift();
     }
   }

@@ -1570,9 +1570,9 @@ mutants:
     edits:
       - file: src/state-machine/kv/history-window.ts
         before: |-
-          Math.max(0, revision - maxRevisions)
+          ruler.beforeLast(maxRevisions)
         after: |-
-          Math.max(0, revision - 1)
+          ruler.beforeLast(1)
   - name: own-compaction-of-young-history
     group: state-machine
     rule: "a cluster that compacts by itself keeps what was the latest within the window"

@@ -57,13 +57,25 @@ describe("compaction by itself", () => {
           return { index: 1, term: 1, result };
         },
       };
+      const empty = new KvDriver().machine;
       const machine = {
-        auth: new KvDriver().machine.auth,
+        auth: empty.auth,
+        changeCount: () => 0,
+        readRows: empty.readRows.bind(empty),
         settledRevision: () => this.revision,
         compaction: () => ({ revision: this.compacted, isSwept: this.isSwept }),
       };
       const bounds = (): HistoryBounds => this.bounds;
-      compactors.push(new KvCompactor({ node, machine, bounds, clock: this.clock, logger }));
+      compactors.push(
+        new KvCompactor({
+          node,
+          machine,
+          bounds,
+          formatVersion: () => 1,
+          clock: this.clock,
+          logger,
+        }),
+      );
     }
 
     async pass(seconds: number, writesEach = 0): Promise<void> {

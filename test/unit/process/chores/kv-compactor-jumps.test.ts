@@ -1,0 +1,120 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import { FORMAT_VERSION_SPACES } from "../../../../src/model/format-versions.ts";
+import { RESTORE_HOLD_MINUTES, RESTORE_PLAN } from "../../../../src/model/restore-gate.ts";
+import { NO_CONTENTS } from "../../../../src/model/spaces.ts";
+import { KvCompactor } from "../../../../src/process/chores/kv-compactor.ts";
+import type { HistoryBounds } from "../../../../src/state-machine/kv/history-window.ts";
+import { yieldToIo } from "../../../../src/utils/clock.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { KvDriver, put } from "../../../support/kv-driver.ts";
+import { copyAndOpen } from "../../../support/revision-jumps.ts";
+import { FakeClock } from "../../../support/service-fakes.ts";
+
+const MINUTE: HistoryBounds = { maxAgeSeconds: 60, maxRevisions: 0 };
+const THOUSAND: HistoryBounds = { maxAgeSeconds: 0, maxRevisions: 1000 };
+
+/** Starts a leader's compactor. The result lets seconds pass, and gives the compacted revision. */
+function lead(kv: KvDriver, bounds: HistoryBounds): (seconds: number) => Promise<number> {
+  const { machine } = kv;
+  const clock = new FakeClock();
+  const compactor = new KvCompactor({
+    node: {
+      isLeader: () => true,
+      propose: async (data) => {
+        const { results } = await kv.applyBytes([data]);
+        while (!machine.compaction().isSwept) {
+          await kv.done({ type: "sweep" });
+        }
+        return { index: kv.index, term: 1, result: results[0]! };
+      },
+    },
+    machine,
+    formatVersion: () => FORMAT_VERSION_SPACES,
+    bounds: () => bounds,
+    clock,
+    logger: SILENT_LOGGER,
+  });
+  onTestFinished(() => compactor[Symbol.dispose]());
+  return async (seconds) => {
+    for (let tenth = 0; tenth < 10 * seconds; tenth += 1) {
+      clock.advance(100);
+      await yieldToIo();
+    }
+    return machine.compaction().revision;
+  };
+}
+
+/** Returns the revisions that it has written. */
+async function write(kv: KvDriver, count: number): Promise<readonly number[]> {
+  const first = kv.machine.revision() + 1;
+  const revisions = Array.from({ length: count }, (_, at) => first + at);
+  await kv.apply(...revisions.map(() => put("a", "v")));
+  return revisions;
+}
+
+describe("compaction of a history with jumps", () => {
+  it.each([false, true])("counts only written revisions (restarts: %s)", async (restarts) => {
+    let kv = new KvDriver();
+    let pass = lead(kv, THOUSAND);
+    const written: number[] = [];
+    for (let round = 0; round < 24; round += 1) {
+      written.push(...(await write(kv, round % 4 === 0 ? 400 : 30)));
+      await copyAndOpen(kv, { revision: kv.machine.revision() + (round % 2 === 0 ? 1e9 : 7) });
+      if (restarts) {
+        kv = new KvDriver({}, { before: kv });
+        pass = lead(kv, THOUSAND);
+      }
+      const compacted = await pass(4);
+
+      const kept = written.filter((revision) => revision > compacted).length;
+      expect(kept).toBeGreaterThanOrEqual(Math.min(written.length, 1000));
+      expect(kept).toBeLessThan(1300);
+    }
+  });
+
+  it("crosses a jump in one step", async () => {
+    const kv = new KvDriver();
+    await write(kv, 10);
+    await copyAndOpen(kv, { revision: 1e9 });
+    await write(kv, 10);
+
+    expect(await lead(kv, MINUTE)(62)).toBe(1e9 + 10);
+  });
+});
+
+describe("compaction while a key space is closed", () => {
+  /** Closes the store at revision 11, and copies up to `through` one revision at a time. */
+  async function closed(plan: string, through: number): Promise<KvDriver> {
+    const kv = new KvDriver();
+    await write(kv, 10);
+    await kv.done({
+      type: "closeSpace",
+      space: "",
+      attempt: 0,
+      state: "target",
+      copiesUsers: false,
+      plan,
+    });
+    const record = { createRevision: 0, version: 0, lease: 0, value: Buffer.of(1) };
+    const changes = Array.from({ length: through - 11 }, (_, at) => ({
+      revision: 12 + at,
+      key: Buffer.of(1),
+      record,
+    }));
+    const entry = { space: "", attempt: 1, step: 0, note: "" };
+    await kv.done({ ...NO_CONTENTS, ...entry, type: "copyToSpace", changes, through });
+    return kv;
+  }
+
+  it("keeps the state from before a restore for a limited time", async () => {
+    const pass = lead(await closed(RESTORE_PLAN, 50), MINUTE);
+
+    expect(await pass(60 * RESTORE_HOLD_MINUTES - 1)).toBe(11);
+    expect(await pass(3)).toBe(50);
+  });
+
+  it("does not wait for a mirror, nor beyond the number of revisions", async () => {
+    expect(await lead(await closed("{}", 50), MINUTE)(62)).toBe(50);
+    expect(await lead(await closed(RESTORE_PLAN, 1100), THOUSAND)(4)).toBe(100);
+  });
+});
