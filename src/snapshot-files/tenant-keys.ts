@@ -14,6 +14,8 @@ import {
 } from "../state-machine/kv/rows/layout.ts";
 import type { Tenant } from "../model/caller.ts";
 import type { KeyValue } from "../model/key-value.ts";
+import { isBeingRestored } from "../model/restore-gate.ts";
+import { WHOLE_SPACE } from "../model/spaces.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
 import { stageWithAuth } from "./restored-users.ts";
 import { rowsStage } from "./row-stages.ts";
@@ -34,6 +36,7 @@ const NAMES_SHOWN_MAX = 10;
 export interface TenantKey {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
+  readonly modRevision: number;
   /** The key's lease, with its time to live in seconds, or null if the key has none. */
   readonly lease: { readonly id: LeaseId; readonly ttl: number } | null;
 }
@@ -45,6 +48,8 @@ export interface TenantKeys {
    */
   readonly prefix: string | null;
   readonly count: number;
+  /** True if a mirror was copying into the tenant when the snapshot was taken. */
+  readonly isMirrorTarget: boolean;
   /** The time to live of each of the tenant's leases in seconds, including leases without keys. */
   readonly leases: ReadonlyMap<LeaseId, number>;
   readonly keys: () => AsyncIterable<TenantKey>;
@@ -67,7 +72,7 @@ export interface TenantChoice {
  * Passes the keys of one tenant of a snapshot to `use`. The whole snapshot is read first, but only
  * the tenant's keys need space in the scratch folder.
  *
- * @throws ConfigurationError if the snapshot does not have the tenant.
+ * @throws ConfigurationError if the snapshot does not have the tenant, or has half a restore of it.
  */
 export async function withTenantKeys<T>(
   request: ScratchRequest & TenantChoice,
@@ -76,6 +81,13 @@ export async function withTenantKeys<T>(
   const { snapshot, signal } = request;
   const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
   const tenant = chooseTenant(auth, request);
+  const gate = auth.gateOf(tenant?.prefix ?? WHOLE_SPACE);
+  if (isBeingRestored(gate) && snapshot.revision > gate.closedAt) {
+    throw new ConfigurationError(
+      `the backup was taken in the middle of a restore of this tenant: use a later backup, or add --to-revision ${gate.closedAt} for the keys from before that restore`,
+    );
+  }
+  const isMirrorTarget = gate.state === "target" && !isBeingRestored(gate);
   const prefix = fromByteString(tenant?.prefix ?? "");
   const part: Snapshot = {
     ...snapshot,
@@ -101,7 +113,8 @@ export async function withTenantKeys<T>(
       for await (const page of range.pages(0)) {
         for (const record of page) {
           const lease = record.lease === 0 ? null : leaseIn(leaseOf(record));
-          yield { key: record.key.subarray(prefix.length), value: record.value, lease };
+          const { value, modRevision } = record;
+          yield { key: record.key.subarray(prefix.length), value, modRevision, lease };
         }
       }
     }
@@ -110,7 +123,7 @@ export async function withTenantKeys<T>(
       for await (const page of range.heads(0)) {
         count += page.length;
       }
-      return await use({ prefix: tenant?.prefix ?? null, count, leases, keys });
+      return await use({ prefix: tenant?.prefix ?? null, count, isMirrorTarget, leases, keys });
     } finally {
       range.close();
     }

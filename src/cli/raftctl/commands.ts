@@ -249,9 +249,10 @@ export const COMMANDS: readonly CommandRow[] = [
   },
   {
     name: "tenant restore",
-    usage: "TENANT FILE",
-    arguments: { min: 2, max: 2 },
+    usage: "TENANT [FILE]",
+    arguments: { min: 1, max: 2 },
     options: [
+      "cancel",
       "from-tenant",
       ...EARLIER,
       "skip-hash-check",

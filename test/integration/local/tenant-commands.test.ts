@@ -1,10 +1,7 @@
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { readdir, readFile, writeFile } from "node:fs/promises";
-import { type AddressInfo, connect, createServer } from "node:net";
 import { dirname, join } from "node:path";
-import { pipeline } from "node:stream";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { generateIdentity } from "age-encryption";
@@ -13,73 +10,14 @@ import { etcdserverpb as pb } from "../../../src/gen/proto.js";
 import { EtcdProcess, findEtcd, findEtcdutl } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
-import { latin1, textOf, UserClient } from "../../support/user-client.ts";
+import { latin1, UserClient } from "../../support/user-client.ts";
 import { serve } from "../../unit/cli/raftctl/fake-kv-server.ts";
 import { repositoryPath } from "../../unit/manifests/repository.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
-import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
+import type { Finished } from "../../support/raftctl-process.ts";
+import { asRoot, done, droppingAfter, leasedKeys, pausingAfter } from "./tenant-helpers.ts";
 
 const [etcd, etcdutl] = [findEtcd(), findEtcdutl()];
-
-async function done(finished: Promise<Finished>): Promise<string> {
-  const { code, stdout, stderr } = await finished;
-  expect(code, stderr).toBe(0);
-  return stdout;
-}
-
-async function leasedKeys(client: UserClient, ID: number): Promise<readonly string[]> {
-  const codecs = [pb.LeaseTimeToLiveRequest, pb.LeaseTimeToLiveResponse] as const;
-  const answer = await client.call("etcdserverpb.Lease/LeaseTimeToLive", codecs, {
-    ID,
-    keys: true,
-  });
-  expect(answer.grantedTTL).toBe(3600);
-  return answer.keys.map(textOf);
-}
-
-/** Returns an address that leads to the member, until it has sent or got so many bytes. */
-async function droppingAfter(
-  bytes: number,
-  endpoint: string,
-  counter: "bytesRead" | "bytesWritten" = "bytesRead",
-): Promise<string> {
-  const server = createServer((client) => {
-    const member = connect(Number(endpoint.split(":")[1]), "127.0.0.1");
-    for (const socket of [member, client]) {
-      socket.on("data", () => member[counter] > bytes && client.destroy());
-    }
-    // Both sockets end with an error, which is the purpose of this proxy.
-    pipeline(client, member, client, () => member.destroy());
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => void server.close());
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
-
-/** Returns an address that leads to the member, and holds a client's bytes back for `action`. */
-async function pausingAfter(
-  bytes: number,
-  endpoint: string,
-  action: () => Promise<unknown>,
-): Promise<string> {
-  async function* gate(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, void> {
-    let sent = 0;
-    for await (const chunk of chunks) {
-      if (sent < bytes && sent + chunk.length >= bytes) {
-        await action();
-      }
-      sent += chunk.length;
-      yield chunk;
-    }
-  }
-  const server = createServer((client) => {
-    const member = connect(Number(endpoint.split(":")[1]), "127.0.0.1");
-    pipeline(client, gate, member, client, () => member.destroy());
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => void server.close());
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
-}
 
 describe("raftctl tenant", () => {
   let shared: SharedNode;
@@ -89,27 +27,8 @@ describe("raftctl tenant", () => {
   });
   afterAll(() => shared?.close());
 
-  /** The program, with the cluster's token. */
-  async function asRoot({ node }: SharedNode = shared): Promise<{
-    readonly raftctl: RaftctlProcess;
-    readonly environment: Readonly<Record<string, string>>;
-    readonly run: (...args: readonly string[]) => Promise<Finished>;
-  }> {
-    const raftctl = await RaftctlProcess.create("");
-    const tokenFile = join(raftctl.root, "token");
-    await writeFile(tokenFile, node.token);
-    const environment = {
-      RAFT_ADMIN_TOKEN_FILE: tokenFile,
-      ETCDCTL_ENDPOINTS: node.addresses.client,
-      TMPDIR: raftctl.root,
-    };
-    const run = (...args: readonly string[]): Promise<Finished> =>
-      raftctl.start([...args, "--timeout=600"], environment).finished;
-    return { raftctl, environment, run };
-  }
-
   it.each(["save", "export"])("%s starts over if a member drops the stream", async (command) => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const name = `cut-${command}`;
     const tenant = await shared.add({ name });
     for (const key of ["a", "b", "c"]) {
@@ -131,7 +50,7 @@ describe("raftctl tenant", () => {
   });
 
   it("saves and restores one tenant, while its neighbour writes and keeps its keys", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const [ann, bob] = [await shared.add({ name: "ann" }), await shared.add({ name: "bob" })];
     await Promise.all([ann.grant(7), bob.grant(7)]);
     await Promise.all([
@@ -182,7 +101,7 @@ describe("raftctl tenant", () => {
   });
 
   it("restores the largest value that Put accepts, and refuses a larger one first", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const big = await shared.add({ name: "big" });
     const lease = await big.grant(3);
     for (const [key, id] of [
@@ -215,7 +134,7 @@ describe("raftctl tenant", () => {
   });
 
   it("checks the limit first, and lets the tenant write at once without a compaction", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const limits = { storageBytes: 1_000_000 };
     const [source, ida] = [
       await shared.add({ name: "src" }),
@@ -300,14 +219,14 @@ describe("raftctl tenant", () => {
 
     expect(stopped.code).not.toBe(0);
     expect(stopped.stderr).toMatch(/(space|full)[^]*at least \d of 7 changes were made/);
-    expect(await ann.list("s", "t")).toEqual(["surplus="]);
+    await expect(ann.list()).rejects.toThrow("not supported for learner");
     await small.root.compact((await bob.delete("\0", "\0")).header?.revision ?? 0);
     await eventually(() => done(run("tenant", "restore", "ann", file, "--yes")));
     expect((await ann.list()).join() === before.join()).toBe(true);
   });
 
   it("replaces and deletes more large values than one transaction may", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const zoe = await shared.add({ name: "zoe" });
     const keys = "abcdefghi".split("");
     for (const key of keys) {
@@ -324,9 +243,10 @@ describe("raftctl tenant", () => {
     expect(await zoe.list()).toEqual(before);
   });
 
-  it("warns about keys that change during the restore, and restores them again", async () => {
-    const { raftctl, run } = await asRoot();
-    const ned = await shared.add({ name: "ned" });
+  it("restores keys again that change during a restore with the tenant's own login", async () => {
+    const { raftctl, run } = await asRoot(shared);
+    await shared.users.put({ name: "ned" }, { password: "secret" });
+    const ned = await shared.logIn("ned", "secret");
     await ned.put("large", "x".repeat(300_000));
     await ned.put("same", "saved");
     const [before, file] = [await ned.list(), join(raftctl.root, "ned.snapshot")];
@@ -338,7 +258,15 @@ describe("raftctl tenant", () => {
     });
 
     expect(
-      await run("tenant", "restore", "ned", file, "--yes", `--endpoint=${busy}`),
+      await run(
+        "tenant",
+        "restore",
+        "ned",
+        file,
+        "--yes",
+        "--login=ned:secret",
+        `--endpoint=${busy}`,
+      ),
     ).toMatchObject({
       code: 0,
       stderr: expect.stringContaining("warning: 2 keys of ned changed during the restore"),
@@ -347,7 +275,7 @@ describe("raftctl tenant", () => {
   });
 
   it("warns about the file of another tenant, but not about another name for the same", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const [ola, pia] = [await shared.add({ name: "ola" }), await shared.add({ name: "pia" })];
     await ola.put("a", "ola");
     const file = join(raftctl.root, "ola.snapshot");
@@ -366,7 +294,7 @@ describe("raftctl tenant", () => {
   });
 
   it("restores leases without keys, but not those of other tenants", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const [quin, rae] = [await shared.add({ name: "quin" }), await shared.add({ name: "rae" })];
     await Promise.all([quin.grant(1), quin.grant(2), rae.grant(3)]);
     const [own, whole] = [join(raftctl.root, "own"), join(raftctl.root, "whole")];
@@ -386,7 +314,7 @@ describe("raftctl tenant", () => {
   });
 
   it("says what an interrupted restore left, and then writes only the rest", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const jon = await shared.add({ name: "jon" });
     for (const key of "abcdef") {
       await jon.put(key, key.repeat(300_000));
@@ -408,14 +336,15 @@ describe("raftctl tenant", () => {
 
     expect(code).not.toBe(0);
     expect(stderr).toContain("at least 2 of 6 changes were made");
-    expect((await jon.list()).map((line) => line[0]).join("")).toBe("abcs");
+    expect(stderr).toContain("tenant restore jon --cancel");
+    await expect(jon.list()).rejects.toThrow("not supported for learner");
     const again = await done(run("tenant", "restore", "jon", file, "--yes", "--json"));
     expect(JSON.parse(again)).toMatchObject({ keys: 6, written: 3, deleted: 1 });
     expect((await jon.list()).join() === before.join()).toBe(true);
   });
 
   it("warns only while the tenant has clients, and restores a lease's time to live", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const kim = await shared.add({ name: "kim" });
     await kim.put("a", "1", await kim.grant(4));
     const file = join(raftctl.root, "kim.snapshot");
@@ -443,7 +372,7 @@ describe("raftctl tenant", () => {
   });
 
   it("saves, exports and restores with the single-file plugin, which has no RocksDB", async () => {
-    const { raftctl, environment } = await asRoot();
+    const { raftctl, environment } = await asRoot(shared);
     const program = join(raftctl.root, "kubectl-raft.js");
     await promisify(execFile)(process.execPath, [
       repositoryPath("scripts/bundle-plugin.mjs"),
@@ -475,7 +404,7 @@ describe("raftctl tenant", () => {
   });
 
   it("encrypts, and reads compressed files and pipes", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     const max = await shared.add({ name: "max" });
     await max.put("a", "a-secret-value");
     const at = (name: string): string => join(raftctl.root, name);
@@ -506,7 +435,7 @@ describe("raftctl tenant", () => {
   });
 
   it("names the users that a restore brings back, and removes one without its data", async () => {
-    const { raftctl, environment, run } = await asRoot();
+    const { raftctl, environment, run } = await asRoot(shared);
     const command = "kubectl edit raftuser gone --namespace team";
     const gone = await shared.add({ name: "gone", command });
     await gone.put("a", "kept");
@@ -540,7 +469,7 @@ describe("raftctl tenant", () => {
   });
 
   it("takes one tenant out of the cluster's archive, and never the keys of all", async () => {
-    const { raftctl, environment, run } = await asRoot();
+    const { raftctl, environment, run } = await asRoot(shared);
     const folder = join(raftctl.root, "backups/");
     const archive = await RunningArchive.start(raftctl, [folder], environment);
     await archive.until({ reason: "Archiving" });
@@ -571,7 +500,7 @@ describe("raftctl tenant", () => {
   });
 
   it("works with a tenant's own login, but not for another tenant", async () => {
-    const { raftctl, run } = await asRoot();
+    const { raftctl, run } = await asRoot(shared);
     await shared.users.put({ name: "fay" }, { password: "secret" });
     await shared.users.put({ name: "gus" }, { password: "other" });
     await (await shared.logIn("fay", "secret")).put("a", "fay");
@@ -587,7 +516,7 @@ describe("raftctl tenant", () => {
   });
 
   it("deletes nothing at a server that ignores the tenant", async () => {
-    const { run } = await asRoot();
+    const { run } = await asRoot(shared);
     const endpoint = await serve({ Range: (_call, answer) => answer(null, {}) });
 
     expect(await run("tenant", "restore", "ann", "file", `--endpoint=${endpoint}`)).toMatchObject({
@@ -599,7 +528,7 @@ describe("raftctl tenant", () => {
   it.skipIf(etcd === null || etcdutl === null)(
     "moves a tenant to a real etcd, and back",
     async () => {
-      const { raftctl, run } = await asRoot();
+      const { raftctl, run } = await asRoot(shared);
       const hal = await shared.add({ name: "hal" });
       await hal.put("/registry/a", "1");
       await hal.put("/registry/a", "2", await hal.grant(5));

@@ -69,7 +69,7 @@ class Archive extends MapDestination {
     }));
     for (const mark of marks) {
       while (this.#file.last < mark.revision) {
-        this.#file.addRevision(Buffer.of());
+        this.#file.addRevision(this.#file.last + 1, Buffer.of());
       }
       this.#file.addMark(mark);
     }

@@ -28,6 +28,16 @@ describe("the chronicle of a chaos run", () => {
     expect(check(4, { b })).not.toThrow();
   });
 
+  it("lets each restore of a tenant skip two revisions, and no more", () => {
+    const chronicle = history();
+    const changes = [{ key: "b", value: null }];
+    chronicle.expectOpening();
+    chronicle.add({ revision: 7, changes });
+
+    expect(chronicle.firstWrittenFrom(5)).toBe(7);
+    expect(() => chronicle.add({ revision: 10, changes })).toThrow("went from 7 to 10");
+  });
+
   it("refuses states that the cluster never had", () => {
     expect(check(3, { a })).toThrow("b has nothing instead of");
     expect(check(4, { a, b })).toThrow("instead of nothing");

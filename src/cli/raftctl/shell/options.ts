@@ -45,6 +45,7 @@ export type OptionName =
   | "listen"
   | "timeout"
   | "no-wait"
+  | "cancel"
   | "yes"
   | "from"
   | "replicas"
@@ -267,6 +268,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   "no-wait": { type: "boolean", help: "return at once, without waiting until it is done" },
   from: { type: "string", placeholder: "POD", help: "the survivor, whose data the cluster keeps" },
+  cancel: { type: "boolean", help: "undo what an unfinished run of this command has begun" },
   yes: { type: "boolean", help: "do not ask for confirmation" },
   replicas: { type: "string", placeholder: "N", help: "the number of members, from 1 to 9" },
   watch: { type: "boolean", short: "w", help: "keep the output up to date until Ctrl-C" },

@@ -6,7 +6,8 @@ import {
 } from "../../../api/tenants/restore-facts.ts";
 import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { isCallError } from "../../../grpc/unary-client.ts";
+import { type ClientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
 import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -97,6 +98,7 @@ export class TenantClient implements Disposable {
     name: string,
     use: (members: readonly [TenantClient, ...TenantClient[]]) => Promise<Result>,
   ): Promise<Result> {
+    requireTenantName(name);
     const { options } = await clientTarget(context);
     using first = await TenantClient.#connect(new KvClient(options), name);
     const others: TenantClient[] = [];
@@ -126,9 +128,15 @@ export class TenantClient implements Disposable {
     }
   }
 
+  /** Connects for a restore, which must also reach a tenant that is closed. */
   static async #connect(client: KvClient, name: string): Promise<TenantClient> {
     const member = await client.open();
     try {
+      const open = await unless(RPC_CODE.FAILED_PRECONDITION, TenantClient.#on(member, name));
+      if (open !== null) {
+        return open;
+      }
+      member.metadata.set(CLOSED_SPACE_HEADER, "target");
       return await TenantClient.#on(member, name);
     } catch (error) {
       member[Symbol.dispose]();
@@ -161,7 +169,13 @@ export class TenantClient implements Disposable {
     limit: { readonly timeoutMs?: number } = {},
   ): Promise<TenantClient> {
     member.metadata.set(TENANT_HEADER, name);
-    const trailers = await member.trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit);
+    const trailers = await member
+      .trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit)
+      .catch((error: unknown) => {
+        const cause = error instanceof CliError ? error.cause : null;
+        const isClosed = isCallError(cause) && cause.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+        throw isClosed ? closedTenant(name, { cause }) : error;
+      });
     const [prefix] = trailers.get(TENANT_HEADER);
     if (typeof prefix !== "string") {
       // The server has ignored the gRPC header that confines calls to one tenant, so it would
@@ -172,6 +186,24 @@ export class TenantClient implements Disposable {
       );
     }
     return new TenantClient(member, { name, prefix });
+  }
+
+  /** True if the tenant was closed when this client connected, or if this client has closed it. */
+  get isClosed(): boolean {
+    return this.#member.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+  }
+
+  /** Lets this client read the tenant while it is closed. */
+  enterClosed(): void {
+    this.#member.metadata.set(CLOSED_SPACE_HEADER, "target");
+  }
+
+  /** Makes a call with the caller's own rights. No other call may start meanwhile. */
+  async callAsOwner<Request, Response>(
+    method: ClientMethod<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
+    return await this.#outsideTenant(() => this.#member.call(method, request));
   }
 
   async capacity(): Promise<MemberCapacity> {
@@ -214,10 +246,20 @@ export class TenantClient implements Disposable {
     const leases = new Map<Int64, number>();
     await inGroups(await this.#leaseIds(), async (ID) => {
       const { TTL, grantedTTL } = await member.call(TIME_TO_LIVE, { ID });
-      if (TTL >= 0) {
+      // The leases of a closed tenant stay, even if their time has run out.
+      if (TTL >= 0 || (this.isClosed && grantedTTL > 0)) {
         leases.set(ID, grantedTTL);
       }
     });
+    return this.stateAt({ revision, leases }, progress);
+  }
+
+  /** Starts reading the tenant's keys at a revision at which it had the given leases. */
+  stateAt(
+    { revision, leases }: Pick<TenantState, "revision" | "leases">,
+    progress: (keys: number) => void,
+  ): TenantState {
+    const member = this.#member;
     async function* pages(): AsyncGenerator<readonly mvccpb.KeyValue[], void, void> {
       let count = 0;
       for await (const { rangeResponse } of member.stream(RANGE_STREAM, { ...ALL, revision })) {
@@ -315,6 +357,14 @@ export class TenantClient implements Disposable {
   }
 }
 
+export function closedTenant(name: string, options?: ErrorOptions): CliError {
+  return new CliError(
+    `${name} is closed by a mirror or by an unfinished restore: the cluster's owner must finish or cancel that first`,
+    EXIT_CODE.configuration,
+    options,
+  );
+}
+
 function requireTenantName(name: string): void {
   if (!/^[!-~]{1,512}$/.test(name)) {
     throw usage(
@@ -333,7 +383,7 @@ async function inGroups<Item>(
 }
 
 /** Returns the response, or null if the call fails with this gRPC code. */
-async function unless<T>(code: number, call: Promise<T>): Promise<T | null> {
+export async function unless<T>(code: number, call: Promise<T>): Promise<T | null> {
   try {
     return await call;
   } catch (error) {

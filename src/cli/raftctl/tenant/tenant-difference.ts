@@ -45,6 +45,9 @@ export interface Difference {
    * lease id maps to the lease's time to live.
    */
   readonly emptyLeases: ReadonlyMap<Int64, number>;
+  /** The time to live of each lease that the tenant has now, and of each that it shall have. */
+  readonly presentLeases: ReadonlyMap<Int64, number>;
+  readonly wantedLeases: ReadonlyMap<Int64, number>;
   /**
    * Yields the changes to write. Puts come first, so that an interrupted restore has deleted as
    * little as possible.
@@ -59,9 +62,12 @@ export interface Comparison extends SortedRowsOptions {
   /**
    * Whether a lease counts as different from the backup's lease if only its time to live differs.
    * It is false when the tenant is compared again after the restore has written its leases, because
-   * a member may have raised a short time to live when it granted the lease.
+   * a member may have raised a short time to live when it granted the lease. It is also false for a
+   * closed tenant, whose leases can be changed without writing their keys again.
    */
   readonly comparesTtl: boolean;
+  /** Whether an equal key is written again if its revision is lower than in the backup. */
+  readonly comparesRevisions?: boolean;
   /**
    * Called for each key of the backup that the restore would have to write. Throws if the members
    * would refuse that put for its size.
@@ -85,6 +91,7 @@ export async function withDifference<T>(
   const totals = { presentKeys: 0, puts: 0, deletions: 0, savedBytes: 0, addedBytes: 0 };
   const usedLeases = new Set<Int64>();
   const replacedLeases = new Set<Int64>();
+  const wantedLeases = new Map(saved.leases);
   let volumeBytes = 0;
   let index = 0;
   for await (const { old, wanted } of pairs(present, saved)) {
@@ -103,6 +110,7 @@ export async function withDifference<T>(
     const { lease } = wanted;
     if (lease !== null) {
       usedLeases.add(lease.id);
+      wantedLeases.set(lease.id, lease.ttl);
       if (comparison.comparesTtl && (present.leases.get(lease.id) ?? lease.ttl) !== lease.ttl) {
         replacedLeases.add(lease.id);
       }
@@ -113,6 +121,7 @@ export async function withDifference<T>(
       old !== null &&
       old.lease === (lease?.id ?? 0) &&
       !replacedLeases.has(old.lease) &&
+      (comparison.comparesRevisions !== true || old.modRevision >= wanted.modRevision) &&
       Buffer.compare(old.value, wanted.value) === 0;
     if (!isSame) {
       comparison.checkPut(wanted);
@@ -159,7 +168,8 @@ export async function withDifference<T>(
     replaced: [...replacedLeases],
     ended: ids.filter((id) => !usedLeases.has(id)),
   };
-  return await use({ ...totals, volumeBytes, leases, emptyLeases, changes });
+  const times = { presentLeases: present.leases, wantedLeases };
+  return await use({ ...totals, ...times, volumeBytes, leases, emptyLeases, changes });
 }
 
 /** Returns the size of a put or deletion, as the tenant's storage limit counts it. */
@@ -181,7 +191,7 @@ type Pair =
   | { readonly old: PresentKey; readonly wanted: null }
   | { readonly old: PresentKey | null; readonly wanted: TenantKey };
 
-type PresentKey = Pick<mvccpb.KeyValue, "key" | "value" | "lease">;
+type PresentKey = Pick<mvccpb.KeyValue, "key" | "value" | "lease" | "modRevision">;
 
 /** Pairs the current keys with the backup's keys, by merging the two sorted sequences. */
 async function* pairs(present: TenantState, saved: TenantKeys): AsyncGenerator<Pair, void, void> {

@@ -1,50 +1,43 @@
 import { tmpdir } from "node:os";
+import { COPIED_REVISION_MAX } from "../../../model/spaces.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { type TenantKeys, withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
-import { errorText } from "../../../utils/thrown.ts";
-import { MIB } from "../../../utils/byte-units.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
+import { usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { readState } from "../snapshot/snapshot-source.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
+import { cancelRestore } from "./cancel-restore.ts";
+import { copyAndOpen } from "./closed-copy.ts";
+import { RestoreWrites } from "./restore-writes.ts";
 import { TenantCapacity } from "./tenant-capacity.ts";
 import { TenantClient } from "./tenant-client.ts";
-import {
-  type Difference,
-  type PlannedChange,
-  storedBytesOf,
-  type TenantChange,
-  withDifference,
-} from "./tenant-difference.ts";
-
-/**
- * The most keys, and in the next constant the most bytes, that a tenant restore writes in one
- * transaction. The limits are small because the writes of other tenants may have to wait for one
- * such transaction.
- */
-const GROUP_KEYS = 128;
-const GROUP_BYTES = 256 * 1024;
-/**
- * The most bytes of existing values that one transaction of a tenant restore overwrites or deletes.
- * Members refuse a transaction that replaces more than twice this size, however small the new
- * values are.
- */
-const GROUP_REPLACED_BYTES = 4 * MIB;
+import { type Difference, withDifference } from "./tenant-difference.ts";
+import { TenantGate } from "./tenant-gate.ts";
 
 /**
  * Runs `raftctl tenant restore`, which makes one tenant's keys equal to those of a backup by
  * writing only what differs. Nothing is changed before the whole backup has been read and the
- * members are known to have room for it.
+ * members are known to have room for it. If the cluster and the login allow it, the tenant is
+ * closed meanwhile, so that its clients never see half a restore.
  */
 export async function tenantRestore(context: CommandContext): Promise<ExitCode> {
   const { command, signal } = context;
-  const [name = "", path = ""] = command.arguments;
+  const [name = "", path] = command.arguments;
   const from = command.values.get("from-tenant");
   const parent = command.values.get("data-dir") ?? tmpdir();
+  if (command.flags.has("cancel") !== (path === undefined)) {
+    throw usage("tenant restore takes either TENANT FILE, or TENANT --cancel");
+  }
+  if (path === undefined) {
+    return await TenantClient.withAllMembers(context, name, (members) =>
+      cancelRestore(context, { members, parent }),
+    );
+  }
   const prefix = await prefixOf(context, name);
   const snapshot = await readState(context, path);
   context.terminal.note(`restoring ${name} from a backup of ${escapeControls(snapshot.origin)}`);
@@ -56,8 +49,14 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
     return await withTenantKeys({ snapshot, parent, signal, ...choice }, (saved) =>
       // Open new connections to the members for writing the tenant's keys. Reading the backup may
       // have taken so long that the login from the start of the command has expired.
-      TenantClient.withAllMembers(context, name, (members) =>
-        new TenantRestore(context, { members, snapshot, saved, parent }).run(),
+      TenantClient.withAllMembers(context, name, async (members) =>
+        new TenantRestore(context, {
+          gate: await TenantGate.find(members[0]),
+          members,
+          snapshot,
+          saved,
+          parent,
+        }).run(),
       ),
     );
   } catch (error) {
@@ -66,11 +65,12 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
 }
 
 /**
- * Returns the tenant's key prefix. This is called first, so that a wrong name or login is reported
- * before the backup is read.
+ * Returns the tenant's key prefix. This is called first, so that a wrong name or login, or a tenant
+ * that a mirror has closed, is reported before the backup is read.
  */
 async function prefixOf(context: CommandContext, name: string): Promise<string> {
   using tenant = await TenantClient.open(context, name);
+  await TenantGate.find(tenant);
   return tenant.prefix;
 }
 
@@ -80,6 +80,8 @@ interface RestoreParts {
    * connection.
    */
   readonly members: readonly [TenantClient, ...TenantClient[]];
+  /** The gate is null if the tenant cannot be closed, and is restored by ordinary writes. */
+  readonly gate: TenantGate | null;
   readonly snapshot: Snapshot;
   readonly saved: TenantKeys;
   readonly parent: string;
@@ -89,59 +91,71 @@ class TenantRestore {
   readonly #context: CommandContext;
   readonly #parts: RestoreParts;
   readonly #tenant: TenantClient;
-  /**
-   * The numbers of puts and deletions of this tenant's restore that the cluster has confirmed so
-   * far. After a failure they may be too low, because the last, unconfirmed transaction may have
-   * taken effect too.
-   */
-  readonly #done = { written: 0, deleted: 0 };
-  #planned = 0;
+  readonly #writes: RestoreWrites;
   #hasBegun = false;
 
   constructor(context: CommandContext, parts: RestoreParts) {
     this.#context = context;
     this.#parts = parts;
     [this.#tenant] = parts.members;
+    this.#writes = new RestoreWrites(context, this.#tenant.prefix);
   }
 
   /** @throws CliError that says in which state the tenant is left. */
   async run(): Promise<ExitCode> {
-    try {
-      return await this.#restore();
-    } catch (error) {
-      const isStopped = this.#context.signal.aborted;
-      const failure = isStopped ? error : asCliError(error, this.#parts.parent);
-      if (!(failure instanceof CliError || isStopped)) {
-        throw error;
-      }
-      const { written, deleted } = this.#done;
-      const state =
-        this.#planned > 0
-          ? `${this.#tenant.name} may now have a mix of its earlier keys and those of the backup: at least ${written + deleted} of ${this.#planned} changes were made. Run this command again before its clients start; it writes only what is still missing`
-          : "no key was changed";
-      throw new CliError(
-        `${failure instanceof CliError ? errorText(failure) : "stopped"}\n${state}`,
-        failure instanceof CliError ? failure.exitCode : EXIT_CODE.interrupted,
-        { cause: error },
-      );
+    const { parent } = this.#parts;
+    return await this.#writes.explaining(() => this.#restore(), {
+      parent,
+      state: () => this.#state(),
+    });
+  }
+
+  #state(): string {
+    const { name } = this.#tenant;
+    const { hasBegun, summary } = this.#writes;
+    if (this.#parts.gate?.mayBeClosed === true) {
+      return `${name} may still be closed to its clients: ${hasBegun ? summary : "this command has changed no key"}. Run this command again, which writes only what is still missing, or go back with tenant restore ${name} --cancel`;
     }
+    return hasBegun
+      ? `${name} may now have a mix of its earlier keys and those of the backup: ${summary}. Run this command again before its clients start; it writes only what is still missing`
+      : "no key was changed";
   }
 
   async #restore(): Promise<ExitCode> {
-    const { terminal } = this.#context;
-    const { name } = this.#tenant;
+    const { gate, snapshot } = this.#parts;
+    if (gate !== null && snapshot.revision > COPIED_REVISION_MAX) {
+      throw new CliError(
+        `the backup has revision ${snapshot.revision}, but a restore can raise the cluster's revision only to ${COPIED_REVISION_MAX}. Restore it with the tenant's own login, which raises nothing`,
+        EXIT_CODE.configuration,
+      );
+    }
     const isConfirmed = await this.#compare(async (difference, capacity) => {
       this.#warn(capacity);
       if (difference.presentKeys > 0 && !(await this.#confirm(difference))) {
         return false;
       }
-      await this.#write(difference, capacity);
+      await (gate === null ? this.#write(difference, capacity) : gate.close());
       return true;
     });
     if (!isConfirmed) {
-      terminal.note("nothing was changed");
+      this.#context.terminal.note("nothing was changed");
       return EXIT_CODE.failure;
     }
+    this.#report(await (gate === null ? this.#finishOpen() : this.#finishClosed(gate)));
+    return EXIT_CODE.ok;
+  }
+
+  /** Compares again, because clients could write until the tenant was closed, and then copies. */
+  async #finishClosed(gate: TenantGate): Promise<number> {
+    const { revision } = this.#parts.snapshot;
+    return await this.#compare((difference, capacity) =>
+      copyAndOpen({ gate, difference, capacity, writes: this.#writes, revision }),
+    );
+  }
+
+  async #finishOpen(): Promise<number> {
+    const { terminal } = this.#context;
+    const { name } = this.#tenant;
     // Compare the tenant with the backup and write the difference a second time, because keys that
     // matched the backup may have changed since the first comparison.
     await this.#compare(async (difference, capacity) => {
@@ -156,8 +170,7 @@ class TenantRestore {
         await this.#tenant.releaseHistory();
       }
     });
-    this.#report(await this.#tenant.revision());
-    return EXIT_CODE.ok;
+    return await this.#tenant.revision();
   }
 
   /**
@@ -167,7 +180,7 @@ class TenantRestore {
   async #compare<T>(
     use: (difference: Difference, capacity: TenantCapacity) => Promise<T>,
   ): Promise<T> {
-    const { members, saved, parent } = this.#parts;
+    const { members, gate, saved, parent } = this.#parts;
     const progress = progressNotes(this.#context);
     const capacity = await TenantCapacity.ask(this.#context, members);
     return await withDifference(
@@ -177,7 +190,8 @@ class TenantRestore {
         parent,
         prefix: this.#tenant.prefix,
         signal: this.#context.signal,
-        comparesTtl: !this.#hasBegun,
+        comparesTtl: gate === null && !this.#hasBegun,
+        comparesRevisions: gate !== null,
         checkPut: (key) => capacity.checkPut(key),
       },
       async (difference) => {
@@ -196,9 +210,22 @@ class TenantRestore {
         `warning: this is a backup of another tenant, so ${name} gets the data of ${other}, including its secrets`,
       );
     }
-    if (watches > 0) {
+    const { gate, snapshot, saved } = this.#parts;
+    if (saved.isMirrorTarget) {
       terminal.note(
-        `warning: ${name} still has clients (open watches: ${watches}). Stop them first, or they will see a mix of old and restored keys and may overwrite the restored ones`,
+        "warning: this backup was taken while a mirror was copying into the tenant, so it is complete only if that mirror had reached the phase Following",
+      );
+    }
+    if (gate !== null && snapshot.revision > gate.found.revision) {
+      terminal.note(
+        `the revision of the whole cluster will rise from ${gate.found.revision} to above ${snapshot.revision}`,
+      );
+    }
+    if (watches > 0) {
+      const effect =
+        gate === null ? "see a mix of old and restored keys" : "be refused during the restore";
+      terminal.note(
+        `warning: ${name} still has clients (open watches: ${watches}). Stop them first, or they will ${effect} and may overwrite the restored keys`,
       );
     }
     if (own.isOlderRelease) {
@@ -238,22 +265,15 @@ class TenantRestore {
 
   async #write(difference: Difference, capacity: TenantCapacity): Promise<void> {
     const tenant = this.#tenant;
-    const done = this.#done;
-    const progress = progressNotes(this.#context);
-    const sizeOf = (change: TenantChange): number => storedBytesOf(tenant.prefix, change);
-    const bytesMax = Math.min(GROUP_BYTES, capacity.own.commandBytesMax);
+    const bytesMax = capacity.own.commandBytesMax;
+    const prepare = async (): Promise<void> => {
+      await tenant.renew(difference.leases.kept);
+      await tenant.revoke(difference.leases.replaced);
+    };
     this.#hasBegun = true;
-    this.#planned += difference.puts + difference.deletions;
-    await tenant.renew(difference.leases.kept);
-    await tenant.revoke(difference.leases.replaced);
-    for await (const { changes, bytes } of groupsOf(difference.changes(), { sizeOf, bytesMax })) {
-      await capacity.reserve(bytes);
-      await tenant.write(changes);
-      for (const { kind } of changes) {
-        done[kind === "put" ? "written" : "deleted"] += 1;
-      }
-      progress(`made ${done.written + done.deleted} of ${this.#planned} changes`);
-    }
+    await this.#writes.send(difference, { capacity, bytesMax, prepare }, (changes) =>
+      tenant.write(changes),
+    );
     await tenant.revoke(difference.leases.ended);
     await tenant.grant(difference.emptyLeases);
   }
@@ -268,7 +288,7 @@ class TenantRestore {
             keys: saved.count,
             fromRevision: snapshot.revision,
             revision,
-            ...this.#done,
+            ...this.#writes.done,
             ...(other === null ? {} : { otherTenant: other }),
           })
         : `${this.#tenant.name} has the ${saved.count} keys of revision ${snapshot.revision}${other === null ? "" : ` of the tenant ${other}`}: start its clients`,
@@ -278,33 +298,5 @@ class TenantRestore {
         `the cluster's revision ${revision} is lower than that of the backup: also restart clients that remember revisions, such as controllers and kubelets`,
       );
     }
-  }
-}
-
-async function* groupsOf(
-  all: AsyncIterable<PlannedChange>,
-  limit: { readonly sizeOf: (change: TenantChange) => number; readonly bytesMax: number },
-): AsyncGenerator<
-  { readonly changes: readonly TenantChange[]; readonly bytes: number },
-  void,
-  void
-> {
-  let changes: TenantChange[] = [];
-  let bytes = 0;
-  let replacedBytes = 0;
-  for await (const change of all) {
-    const size = limit.sizeOf(change);
-    const isTooLarge =
-      bytes + size > limit.bytesMax || replacedBytes + change.replacedBytes > GROUP_REPLACED_BYTES;
-    if (changes.length >= GROUP_KEYS || (changes.length > 0 && isTooLarge)) {
-      yield { changes, bytes };
-      [changes, bytes, replacedBytes] = [[], 0, 0];
-    }
-    changes.push(change);
-    bytes += size;
-    replacedBytes += change.replacedBytes;
-  }
-  if (changes.length > 0) {
-    yield { changes, bytes };
   }
 }

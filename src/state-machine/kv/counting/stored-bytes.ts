@@ -33,7 +33,7 @@ interface WrittenChange {
 }
 
 interface Account {
-  readonly tenant: Tenant;
+  tenant: Tenant;
   /** The revision at which this member began to track the tenant's changes. */
   readonly openedAt: number;
   /**
@@ -114,6 +114,15 @@ export class StoredBytes {
     if (tenants === this.#tenants) {
       return;
     }
+    for (const account of this.#accounts) {
+      const tenant = tenants.get(account.tenant.prefix);
+      // A tenant whose history has just been hidden keeps the count of its keys. Its limit would
+      // not be enforced while they were counted again.
+      if (tenant?.secret === account.tenant.secret && tenant.since === revision) {
+        account.tenant = tenant;
+        releaseHistory(account, revision);
+      }
+    }
     const known = new Map(this.#accounts.map((account) => [account.tenant, account]));
     this.#tenants = tenants;
     this.#accounts = [...tenants.values()]
@@ -149,9 +158,7 @@ export class StoredBytes {
       }
       const bytes = (isUndoing ? 0 : before) + (record === null ? deletionSize(key) : 0);
       if (record !== null && key === account.tenant.prefix) {
-        account.earlier = new HistoryBytes();
-        account.later = new HistoryBytes();
-        account.chargedAfter = revision;
+        releaseHistory(account, revision);
       } else if (bytes > 0 && revision > account.chargedAfter) {
         account.later.add(bytes, { revision, compacted });
       }
@@ -213,6 +220,12 @@ export class StoredBytes {
     const account = this.#accounts[next - 1];
     return account !== undefined && key.startsWith(account.tenant.prefix) ? account : null;
   }
+}
+
+function releaseHistory(account: Account, revision: number): void {
+  account.earlier = new HistoryBytes();
+  account.later = new HistoryBytes();
+  account.chargedAfter = revision;
 }
 
 function newAccount(tenant: Tenant, openedAt: number): Account {

@@ -15,6 +15,8 @@ export interface State {
 
 /** The revision of an empty store. */
 const FIRST_REVISION = 1;
+/** How far the revision rises without a change when a restore opens its tenant. */
+const OPENING_REVISIONS = 2;
 
 /**
  * Every change that the cluster has made, by revision, so that the state at any revision is known.
@@ -27,6 +29,7 @@ export class Chronicle {
   readonly #values = new Set<string>();
   /** The value that a tenant restore may write again, by key. */
   readonly #restorable = new Map<string, string>();
+  #openingsLeft = 0;
 
   get revision(): number {
     return FIRST_REVISION + this.#changes.length;
@@ -39,6 +42,10 @@ export class Chronicle {
 
   /** @throws ChaosViolation if a revision is skipped, or if a value is wrong or written twice. */
   add({ revision, changes }: AcknowledgedWrite): void {
+    while (revision > this.revision + OPENING_REVISIONS && this.#openingsLeft > 0) {
+      this.#openingsLeft -= 1;
+      this.#changes.push(...Array.from({ length: OPENING_REVISIONS }, () => []));
+    }
     if (revision !== this.revision + 1) {
       throw new ChaosViolation(`a watch of all keys went from ${this.revision} to ${revision}`);
     }
@@ -61,6 +68,25 @@ export class Chronicle {
     for (const [key, value] of entries) {
       this.#restorable.set(key, value);
     }
+  }
+
+  /** Allows the revisions to be skipped that one more attempt at a tenant's restore may skip. */
+  expectOpening(): void {
+    this.#openingsLeft += 1;
+  }
+
+  /** Allows no more skipped revisions, once a restore has been recorded to its end. */
+  endRestore(): void {
+    this.#openingsLeft = 0;
+  }
+
+  /** Returns the first recorded revision from `revision` on that has changes. */
+  firstWrittenFrom(revision: number): number {
+    let found = revision;
+    while (this.#changes[found - FIRST_REVISION - 1]?.length === 0) {
+      found += 1;
+    }
+    return found;
   }
 
   /** Returns the state at a revision that has been recorded. */

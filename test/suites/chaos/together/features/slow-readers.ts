@@ -23,10 +23,11 @@ const READS: Readonly<Record<string, Read>> = {
     let expected = stage.chronicle.revision + 1;
     let last = Infinity;
     for await (const write of watchAll(expected, options)) {
+      await stage.untilRecorded(expected);
+      expected = stage.chronicle.firstWrittenFrom(expected);
       if (write.revision !== expected) {
         throw new ChaosViolation(`a slow watch got revision ${write.revision}, not ${expected}`);
       }
-      await stage.untilRecorded(expected);
       stage.chronicle.checkWrite("a slow watch", write);
       last = slowness.aborted ? Math.min(last, stage.chronicle.revision) : last;
       if (expected >= last) {

@@ -23,9 +23,16 @@ export function tenantRestores(stage: Stage): Feature {
   const restored = stage.tally.required("tenants restored");
 
   /** Repeats the command until it succeeds, and returns the tenant's values at its revision. */
-  const valuesAfter = async (verb: string, ...options: readonly string[]): Promise<Values> => {
+  const valuesAfter = async (
+    client: OwnerClient,
+    verb: string,
+    ...options: readonly string[]
+  ): Promise<Values> => {
     const { revision } = await stage.until(`tenant ${verb} succeeds`, async () => {
       const args = ["tenant", verb, NAME, file, stage.endpoints(random), "--json", ...options];
+      if (verb === "restore") {
+        stage.chronicle.expectOpening();
+      }
       const { code, stdout, stderr } = await startRaftctl(args, stage.raftctl).ended;
       if (code !== 0) {
         stage.tally.optional(`tenant ${verb} failed with exit code ${code}`).add();
@@ -33,7 +40,11 @@ export function tenantRestores(stage: Stage): Feature {
       }
       return code === 0 && (JSON.parse(stdout) as { readonly revision: number });
     });
+    // A restore ends with a revision without an event, so a watch passes it only at the next write.
+    // This write also shows that the tenant is open.
+    await client.mustPut(`${PREFIX}0`, random.pick(SIZES));
     await stage.untilRecorded(revision);
+    stage.chronicle.endRestore();
     const rows = [...stage.chronicle.rowsAt(revision)].filter(([key]) => key.startsWith(PREFIX));
     return Object.fromEntries(rows.map(([key, { value }]) => [key, value]));
   };
@@ -42,12 +53,11 @@ export function tenantRestores(stage: Stage): Feature {
     for (const [number, bytes] of SIZES.entries()) {
       await client.mustPut(`${PREFIX}${number}`, bytes);
     }
-    const saved = await valuesAfter("save");
+    const saved = await valuesAfter(client, "save");
     await client.mustDelete(`${PREFIX}2`, `${PREFIX}9`);
-    await client.mustPut(`${PREFIX}0`, random.pick(SIZES));
     await client.mustPut(`${PREFIX}surplus`, random.pick(SIZES));
     stage.chronicle.expectRestore(Object.entries(saved));
-    const found = await valuesAfter("restore", "--yes");
+    const found = await valuesAfter(client, "restore", "--yes");
     if (Object.keys(saved).length !== SIZES.length || !isDeepStrictEqual(found, saved)) {
       throw new ChaosViolation(
         `a tenant was saved with ${JSON.stringify(saved)}, and restored with ${JSON.stringify(found)}`,
@@ -58,7 +68,7 @@ export function tenantRestores(stage: Stage): Feature {
   };
 
   return {
-    // With a storage limit, a restore would also write a key whose value is not a label.
+    // With a storage limit, a restore that cannot close the tenant writes a key without a label.
     prepare: async () => await declareTenant(stage, { name: NAME, storageBytes: 0 }),
     run: async (signal) => {
       using client = new OwnerClient(stage, random);

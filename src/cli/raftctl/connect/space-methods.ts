@@ -1,0 +1,31 @@
+import { raft } from "../../../gen/proto.js";
+import { type ClientMethod, clientMethod } from "../../../grpc/unary-client.ts";
+
+export const DESCRIBE_SPACE: ClientMethod<
+  raft.v1.DescribeSpaceRequest.$Properties,
+  raft.v1.DescribeSpaceResponse
+> = clientMethod("raft.v1.Spaces", "Describe", {
+  request: raft.v1.DescribeSpaceRequest,
+  response: raft.v1.DescribeSpaceResponse,
+});
+export const CLOSE_SPACE: ClientMethod<
+  raft.v1.CloseSpaceRequest.$Properties,
+  raft.v1.SpaceChangeResponse
+> = clientMethod("raft.v1.Spaces", "Close", {
+  request: raft.v1.CloseSpaceRequest,
+  response: raft.v1.SpaceChangeResponse,
+});
+export const COPY_TO_SPACE: ClientMethod<
+  raft.v1.CopyToSpaceRequest.$Properties,
+  raft.v1.SpaceChangeResponse
+> = clientMethod("raft.v1.Spaces", "Copy", {
+  request: raft.v1.CopyToSpaceRequest,
+  response: raft.v1.SpaceChangeResponse,
+});
+export const OPEN_SPACE: ClientMethod<
+  raft.v1.OpenSpaceRequest.$Properties,
+  raft.v1.SpaceChangeResponse
+> = clientMethod("raft.v1.Spaces", "Open", {
+  request: raft.v1.OpenSpaceRequest,
+  response: raft.v1.SpaceChangeResponse,
+});

@@ -1,0 +1,128 @@
+import { MIB } from "../../../utils/byte-units.ts";
+import { errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { progressNotes } from "../shell/progress-notes.ts";
+import { asCliError } from "../snapshot/snapshot-status.ts";
+import type { TenantCapacity } from "./tenant-capacity.ts";
+import {
+  type Difference,
+  type PlannedChange,
+  storedBytesOf,
+  type TenantChange,
+} from "./tenant-difference.ts";
+
+/**
+ * The most keys, and in the next constant the most bytes, that a tenant restore writes in one
+ * transaction. The limits are small because the writes of other tenants may have to wait for one
+ * such transaction.
+ */
+const GROUP_KEYS = 128;
+const GROUP_BYTES = 256 * 1024;
+/**
+ * The most bytes of existing values that one transaction of a tenant restore overwrites or deletes.
+ * Members refuse a transaction that replaces more than twice this size, however small the new
+ * values are.
+ */
+const GROUP_REPLACED_BYTES = 4 * MIB;
+
+/** Sends the changes of a tenant's restore in small groups, and reports how far they have come. */
+export class RestoreWrites {
+  /**
+   * The numbers of puts and deletions that the cluster has confirmed so far. After a failure they
+   * may be too low, because the last, unconfirmed request may have taken effect too.
+   */
+  readonly done: { written: number; deleted: number } = { written: 0, deleted: 0 };
+  readonly #context: CommandContext;
+  readonly #prefix: string;
+  #planned = 0;
+
+  constructor(context: CommandContext, prefix: string) {
+    this.#context = context;
+    this.#prefix = prefix;
+  }
+
+  get hasBegun(): boolean {
+    return this.#planned > 0;
+  }
+
+  get summary(): string {
+    return `at least ${this.done.written + this.done.deleted} of ${this.#planned} changes were made`;
+  }
+
+  /** Calls `prepare` once, and then `write` for each group of at most `bytesMax`. */
+  async send(
+    difference: Difference,
+    options: {
+      readonly capacity: TenantCapacity;
+      readonly bytesMax: number;
+      readonly prepare?: () => Promise<void>;
+    },
+    write: (changes: readonly TenantChange[]) => Promise<void>,
+  ): Promise<void> {
+    const { done } = this;
+    const progress = progressNotes(this.#context);
+    const sizeOf = (change: TenantChange): number => storedBytesOf(this.#prefix, change);
+    const bytesMax = Math.min(GROUP_BYTES, options.bytesMax);
+    this.#planned += difference.puts + difference.deletions;
+    await options.prepare?.();
+    for await (const { changes, bytes } of groupsOf(difference.changes(), { sizeOf, bytesMax })) {
+      await options.capacity.reserve(bytes);
+      await write(changes);
+      for (const { kind } of changes) {
+        done[kind === "put" ? "written" : "deleted"] += 1;
+      }
+      progress(`made ${done.written + done.deleted} of ${this.#planned} changes`);
+    }
+  }
+
+  /** Runs `work`. @throws CliError that ends with the `state` in which the tenant is left. */
+  async explaining<Result>(
+    work: () => Promise<Result>,
+    { parent, state }: { readonly parent: string; readonly state: () => string },
+  ): Promise<Result> {
+    try {
+      return await work();
+    } catch (error) {
+      const isStopped = this.#context.signal.aborted;
+      const failure = isStopped ? error : asCliError(error, parent);
+      if (!(failure instanceof CliError || isStopped)) {
+        throw error;
+      }
+      throw new CliError(
+        `${failure instanceof CliError ? errorText(failure) : "stopped"}\n${state()}`,
+        failure instanceof CliError ? failure.exitCode : EXIT_CODE.interrupted,
+        { cause: error },
+      );
+    }
+  }
+}
+
+async function* groupsOf(
+  all: AsyncIterable<PlannedChange>,
+  limit: { readonly sizeOf: (change: TenantChange) => number; readonly bytesMax: number },
+): AsyncGenerator<
+  { readonly changes: readonly TenantChange[]; readonly bytes: number },
+  void,
+  void
+> {
+  let changes: TenantChange[] = [];
+  let bytes = 0;
+  let replacedBytes = 0;
+  for await (const change of all) {
+    const size = limit.sizeOf(change);
+    const isTooLarge =
+      bytes + size > limit.bytesMax || replacedBytes + change.replacedBytes > GROUP_REPLACED_BYTES;
+    if (changes.length >= GROUP_KEYS || (changes.length > 0 && isTooLarge)) {
+      yield { changes, bytes };
+      [changes, bytes, replacedBytes] = [[], 0, 0];
+    }
+    changes.push(change);
+    bytes += size;
+    replacedBytes += change.replacedBytes;
+  }
+  if (changes.length > 0) {
+    yield { changes, bytes };
+  }
+}

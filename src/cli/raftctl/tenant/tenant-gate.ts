@@ -1,0 +1,112 @@
+import { toCopyRequest, toSpaceFacts } from "../../../api/spaces/space-messages.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
+import {
+  type CopyContents,
+  NO_CONTENTS,
+  type SpaceFacts,
+  WHOLE_SPACE,
+} from "../../../model/spaces.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import {
+  CLOSE_SPACE,
+  COPY_TO_SPACE,
+  DESCRIBE_SPACE,
+  OPEN_SPACE,
+} from "../connect/space-methods.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { closedTenant, type TenantClient, unless } from "./tenant-client.ts";
+
+/**
+ * Closes a tenant for a restore, copies into it, and opens it. Each request names the step that
+ * this command has seen last, so of two commands that run at once, only one can continue.
+ */
+export class TenantGate {
+  /** The state of the tenant before this command changed it. */
+  readonly found: SpaceFacts;
+  readonly #tenant: TenantClient;
+  readonly #position: { readonly space: string; attempt: number; step: number };
+  #mayBeClosed: boolean;
+
+  private constructor(tenant: TenantClient, found: SpaceFacts) {
+    this.found = found;
+    this.#tenant = tenant;
+    this.#position = { space: found.space, attempt: found.gate.attempt, step: found.progress.step };
+    this.#mayBeClosed = isBeingRestored(found.gate);
+  }
+
+  /**
+   * Returns null if the tenant cannot be closed, because a member runs an older release or the
+   * caller is not the cluster's owner.
+   *
+   * @throws CliError if a mirror has closed the tenant or its cluster.
+   */
+  static async find(tenant: TenantClient): Promise<TenantGate | null> {
+    const describe = async (space: string): Promise<SpaceFacts> =>
+      toSpaceFacts(await tenant.callAsOwner(DESCRIBE_SPACE, { tenant: space }));
+    const whole = await unless(
+      RPC_CODE.UNIMPLEMENTED,
+      unless(RPC_CODE.PERMISSION_DENIED, describe(WHOLE_SPACE)),
+    );
+    if (whole?.isSupported !== true) {
+      if (tenant.isClosed) {
+        throw closedTenant(tenant.name);
+      }
+      return null;
+    }
+    const found = await describe(tenant.prefix);
+    const { state } = whole.gate.state === "open" ? found.gate : whole.gate;
+    if (whole.gate.state !== "open" || (state !== "open" && !isBeingRestored(found.gate))) {
+      const advice =
+        state === "fenced"
+          ? "restore it in the cluster to which it has moved"
+          : "restore it at the mirror's source, or promote the mirror first";
+      throw new CliError(`a mirror has closed ${tenant.name}: ${advice}`, EXIT_CODE.configuration);
+    }
+    return new TenantGate(tenant, found);
+  }
+
+  /** True once a request to close the tenant has been sent, by this or by an earlier command. */
+  get mayBeClosed(): boolean {
+    return this.#mayBeClosed;
+  }
+
+  /** Closes the tenant, unless an interrupted restore has left it closed. */
+  async close(): Promise<void> {
+    if (!this.#mayBeClosed) {
+      this.#mayBeClosed = true;
+      const plan = `${RESTORE_PLAN}${this.found.gate.plan}`;
+      const request = { ...this.#position, state: "target", plan };
+      await this.#alone(this.#tenant.callAsOwner(CLOSE_SPACE, request));
+      this.#position.attempt += 1;
+    }
+    this.#tenant.enterClosed();
+  }
+
+  async copy(contents: Partial<CopyContents>, note: string): Promise<void> {
+    const entry = { ...NO_CONTENTS, ...contents, ...this.#position, note };
+    const request = toCopyRequest({ type: "copyToSpace", ...entry });
+    await this.#alone(this.#tenant.callAsOwner(COPY_TO_SPACE, request));
+    this.#position.step += 1;
+  }
+
+  /** Opens the tenant, hides the steps of the copy from it, and returns the cluster's revision. */
+  async open(): Promise<number> {
+    // The mirror that once moved this tenant here may still run, and must find its plan again.
+    const { gate } = this.found;
+    const plan = gate.plan.slice(isBeingRestored(gate) ? RESTORE_PLAN.length : 0);
+    const request = { ...this.#position, hidesHistory: true, plan };
+    return (await this.#alone(this.#tenant.callAsOwner(OPEN_SPACE, request))).revision;
+  }
+
+  async #alone<Response>(call: Promise<Response>): Promise<Response> {
+    const response = await unless(RPC_CODE.ABORTED, call);
+    if (response === null) {
+      throw new CliError(
+        `another command has changed ${this.#tenant.name} meanwhile: wait until it has ended`,
+        EXIT_CODE.temporary,
+      );
+    }
+    return response;
+  }
+}
