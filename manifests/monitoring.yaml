@@ -1223,6 +1223,35 @@ spec:
         - sourceLabels: [__meta_kubernetes_pod_label_raft_crabmq_io_archive_of]
           targetLabel: raftcluster
 ---
+# The pods of RaftMirrors.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: "raft-operator-mirrors"
+  namespace: "raft-operator"
+  labels:
+    app.kubernetes.io/instance: raft-operator
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: raft-operator
+    app.kubernetes.io/version: 0.4.0
+spec:
+  namespaceSelector:
+    any: true
+  selector:
+    matchExpressions:
+      - key: raft.crabmq.io/mirror
+        operator: Exists
+  podMetricsEndpoints:
+    - port: http
+      path: /metrics
+      relabelings:
+        - targetLabel: job
+          replacement: raft-mirror
+        - sourceLabels: [__meta_kubernetes_pod_label_raft_crabmq_io_client_of]
+          targetLabel: raftcluster
+        - sourceLabels: [__meta_kubernetes_pod_label_raft_crabmq_io_mirror]
+          targetLabel: raftmirror
+---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -1640,6 +1669,37 @@ spec:
               {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` shows its last scrub.
               Look for restarts of the pod, and for a scrub rate that is too low for its data.
             runbook_url: docs/operating/monitoring.md#raftscruboverdue
+    - name: raft-mirrors
+      rules:
+        - alert: RaftMirrorBehind
+          # A mirror that reports a problem falls behind too, but has RaftMirrorStopped.
+          expr: min by (namespace, raftmirror, raftcluster) (raft_mirror_lag_seconds and raft_mirror_healthy == 1) > 60
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A mirror is behind its source
+            description: RaftMirror {{ $labels.namespace }}/{{ $labels.raftmirror }} is {{ $value | humanizeDuration }} behind, so the writes of that time would be lost with the source. `kubectl get raftmirror {{ $labels.raftmirror }} --namespace {{ $labels.namespace }} --output=wide` shows its progress. Check the network to the source, the CPU of the mirror's pod and the disks of the target.
+            runbook_url: docs/operating/troubleshooting.md#mirrors
+        - alert: RaftMirrorStopped
+          # The operator exports this metric, so that a missing pod counts too.
+          expr: max by (namespace, raftmirror, raftcluster) (raft_operator_mirror_healthy) == 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: A mirror has stopped
+            description: RaftMirror {{ $labels.namespace }}/{{ $labels.raftmirror }} has a problem or no running pod. `kubectl get raftmirror {{ $labels.raftmirror }} --namespace {{ $labels.namespace }} --output=wide` says why, and what to do.
+            runbook_url: docs/operating/troubleshooting.md#mirrors
+        - alert: RaftMirrorSourceWritten
+          expr: max by (namespace, raftmirror, raftcluster) (raft_mirror_source_written) == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: The old source of a promoted mirror has accepted writes
+            description: The source of RaftMirror {{ $labels.namespace }}/{{ $labels.raftmirror }} has writes that the promoted target lacks. Point all clients at the target, and keep the source's data until you have checked those writes. `kubectl get raftmirror {{ $labels.raftmirror }} --namespace {{ $labels.namespace }} --output=wide` has the details.
+            runbook_url: docs/operating/troubleshooting.md#mirrors
     - name: raft-users
       rules:
         - alert: RaftUserNearStorageLimit

@@ -1,7 +1,7 @@
 // Generates everything that follows from src/operator/crd/raftcluster.yaml: the CRD to install and the
 // policy beside it, the schema and the types that the operator and `raftctl local` use, and the
-// reference page. The CRD of users gives all of these but the policy, and that of backups also no
-// schema. With `--check` it fails if a committed file is out of date.
+// reference page. The CRD of users gives all of these but the policy, and those of backups and
+// mirrors also no schema. With `--check` it fails if a committed file is out of date.
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { codeOf, specCodeOf, typesOf } from "./definition/code.mjs";
@@ -14,6 +14,7 @@ import { root } from "./tools.mjs";
 const SOURCE = "src/operator/crd/raftcluster.yaml";
 const BACKUP_SOURCE = "src/operator/crd/raftbackup.yaml";
 const USER_SOURCE = "src/operator/crd/raftuser.yaml";
+const MIRROR_SOURCE = "src/operator/crd/raftmirror.yaml";
 const headerOf = (source) =>
   `# Generated from ${source} by scripts/gen-definition.mjs: change that and run npm run gen.\n`;
 const HEADER = headerOf(SOURCE);
@@ -21,6 +22,7 @@ const HEADER = headerOf(SOURCE);
 const read = readDefinition(join(root, SOURCE));
 const backup = readDefinition(join(root, BACKUP_SOURCE));
 const user = readDefinition(join(root, USER_SOURCE));
+const mirror = readDefinition(join(root, MIRROR_SOURCE));
 const { js, dts } = codeOf(read);
 const userCode = specCodeOf(user.definition, USER_SOURCE);
 const policyText = policyOf(read.definition)
@@ -50,5 +52,13 @@ const outputs = {
     source: USER_SOURCE,
     notes: "[Examples](../using/tenants.md).",
   }),
+  "crds/raftmirrors.raft.crabmq.io.yaml": `${headerOf(MIRROR_SOURCE)}${mirror.text}`,
+  "src/gen/raftmirror.d.ts": typesOf(mirror.definition, MIRROR_SOURCE),
+  "docs/reference/raftmirror.md": referenceOf(mirror.definition, {
+    source: MIRROR_SOURCE,
+    notes:
+      "[A sample](../../manifests/samples/raftmirror.yaml) shows every field, and " +
+      "[troubleshooting](../operating/troubleshooting.md#mirrors) explains the conditions.",
+  }),
 };
-settleFiles(outputs, `${SOURCE}, ${BACKUP_SOURCE} and ${USER_SOURCE}`);
+settleFiles(outputs, `${SOURCE}, ${BACKUP_SOURCE}, ${USER_SOURCE} and ${MIRROR_SOURCE}`);

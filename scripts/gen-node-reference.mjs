@@ -26,6 +26,7 @@ const { SessionMetrics } = await import("../src/state-machine/sessions/session-m
 const { registerMeters, registerRetained } = await import("../src/api/tenants/user-metrics.ts");
 const { RuntimeMetrics } = await import("../src/operator/kube-runtime/runtime-metrics.ts");
 const { registerUserMetrics } = await import("../src/operator/users/user-metrics.ts");
+const { registerMirrorMetrics } = await import("../src/operator/mirrors/mirror-metrics.ts");
 const { registerClusterMetrics } = await import(
   "../src/operator/kubernetes-host/cluster-metrics.ts"
 );
@@ -152,6 +153,7 @@ async function metricsPage() {
   register(RuntimeMetrics, { registry: operatorRegistry });
   registerClusterMetrics({ registry: operatorRegistry, clusters: () => [] });
   registerUserMetrics({ registry: operatorRegistry, users: () => [] });
+  registerMirrorMetrics({ registry: operatorRegistry, mirrors: () => [] });
   const operator = await metricsList(operatorRegistry, { isListed: isOurs });
   const usual = (await operatorRegistry.getMetricsAsJSON())
     .filter(({ name }) => !isOurs(name))

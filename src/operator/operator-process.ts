@@ -27,6 +27,10 @@ import { EndingNamespaces } from "./kubernetes-host/ending-namespaces.ts";
 import { KubernetesHost } from "./kubernetes-host/kubernetes-host.ts";
 import type { AdminDial } from "./kubernetes-host/observation.ts";
 import { WATCHED_KINDS } from "./kubernetes-host/watched-kinds.ts";
+import { registerMirrorMetrics } from "./mirrors/mirror-metrics.ts";
+import { MirrorReconciler } from "./mirrors/mirror-reconciler.ts";
+import { WATCHED_FOR_MIRRORS } from "./mirrors/watched-mirrors.ts";
+import { askStatus } from "./raftctl-pods/ask-status.ts";
 import { UserAdminClient } from "./facts/user-admin.ts";
 import { SharedClusters } from "./users/shared-clusters.ts";
 import { findUndeclaredUsers } from "./users/undeclared-users.ts";
@@ -86,6 +90,7 @@ export class OperatorProcess {
   readonly #loop: MainLoop;
   readonly #backups: readonly MainLoop[];
   readonly #users: MainLoop;
+  readonly #mirrors: MainLoop;
   readonly #ending: EndingNamespaces;
   readonly #admin: AdminClient = new AdminClient();
   readonly #leaders: LeaderWatch;
@@ -136,6 +141,7 @@ export class OperatorProcess {
     metrics.followReadiness(() => this.#notReadyCauses().length === 0);
     registerClusterMetrics({ registry, clusters: () => this.#loop.objects });
     registerUserMetrics({ registry, users: () => this.#users.objects });
+    registerMirrorMetrics({ registry, mirrors: () => this.#mirrors.objects });
     const users = new UserReconciler({
       client,
       clusters: new SharedClusters({ client, host, admin: this.#admin, nowMs: Date.now }),
@@ -154,8 +160,9 @@ export class OperatorProcess {
       ...shared,
       releaseUsers: (namespace, signal) => users.releaseAll(namespace, signal),
       namespaces: () =>
-        [...this.#loop.resources, ...this.#users.resources].flatMap(({ namespace }) =>
-          options.namespaces.length > 0 || namespace === own ? [namespace] : [],
+        [...this.#loop.resources, ...this.#users.resources, ...this.#mirrors.resources].flatMap(
+          ({ namespace }) =>
+            options.namespaces.length > 0 || namespace === own ? [namespace] : [],
         ),
     });
     const loop = {
@@ -181,6 +188,16 @@ export class OperatorProcess {
           return this.#loop.hasSeen({ kind: RAFT_CLUSTERS, ...cluster }) ? cluster : null;
         },
       },
+    );
+    const mirrors = new MirrorReconciler({
+      client,
+      events: this.#events,
+      nowMs: Date.now,
+      ask: askStatus,
+    });
+    this.#mirrors = new MainLoop(
+      { ...loop, controller: "raftmirror", workers: options.workers, watched: WATCHED_FOR_MIRRORS },
+      { ...shared, reconciler: this.#ending.spare(mirrors) },
     );
     this.#loop = new MainLoop(
       {
@@ -223,7 +240,9 @@ export class OperatorProcess {
     const background = new AbortController();
     const drain = new AbortController();
     const watching = Promise.all(
-      [this.#loop, this.#users, ...this.#backups].map((loop) => loop.watch(background.signal)),
+      [this.#loop, this.#users, this.#mirrors, ...this.#backups].map((loop) =>
+        loop.watch(background.signal),
+      ),
     );
     const releasing = this.#ending.run(background.signal);
     const recording = this.#events.run(background.signal, drain.signal);
@@ -273,7 +292,7 @@ export class OperatorProcess {
     const failed = new AbortController();
     const ending = AbortSignal.any([stop, failed.signal]);
     const results = await Promise.allSettled(
-      [this.#loop, this.#users, ...this.#backups].map((loop) =>
+      [this.#loop, this.#users, this.#mirrors, ...this.#backups].map((loop) =>
         loop.reconcile({ stop: ending, fence }).catch((error: unknown) => {
           failed.abort();
           throw error;

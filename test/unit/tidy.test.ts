@@ -115,7 +115,9 @@ const allowedInOperator: Readonly<Record<string, readonly string[]>> = {
   reconcile: ["plan", "verdicts", "members", "cluster-certificates", "facts", "crd"],
   "kubernetes-host": ["kube-runtime", "cluster-certificates", "facts", "crd"],
   "local-host": ["cluster-certificates", "facts", "crd"],
-  backup: ["kubernetes-host", "kube-runtime", "crd"],
+  "raftctl-pods": ["kubernetes-host", "kube-runtime", "crd"],
+  mirrors: ["raftctl-pods", "kubernetes-host", "kube-runtime", "crd"],
+  backup: ["raftctl-pods", "kubernetes-host", "kube-runtime", "crd"],
   users: ["kubernetes-host", "kube-runtime", "members", "facts", "cluster-certificates", "crd"],
 };
 

@@ -137,16 +137,16 @@ The release's own namespace may be created after this, by --create-namespace.
   verbs: [update]
 # patch: only for the finalizer.
 - apiGroups: [raft.crabmq.io]
-  resources: [raftusers]
+  resources: [raftusers, raftmirrors]
   verbs: [get, list, watch, patch]
 - apiGroups: [raft.crabmq.io]
-  resources: [raftusers/status]
+  resources: [raftusers/status, raftmirrors/status]
   verbs: [update]
 # delete: a Job that is done, but whose pod an injected container keeps running.
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, watch, create, delete]
-# The pod of a continuous backup.
+# The pods of continuous backups and of mirrors.
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [get, create, patch, delete]

@@ -2,6 +2,7 @@
 {{- $name := include "raft-operator.fullname" . }}
 {{- $labels := merge (include "raft-operator.labels" . | fromYaml) ($monitoring.labels | default dict) | toYaml }}
 {{- if $monitoring.podMonitor }}
+{{- $namespaces := ternary (dict "any" true) (dict "matchNames" .Values.watchNamespaces) (empty .Values.watchNamespaces) | toYaml }}
 ---
 # The members of all clusters. Port 2381 has no TLS, whatever a cluster requires of its clients.
 apiVersion: monitoring.coreos.com/v1
@@ -13,12 +14,7 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   namespaceSelector:
-    {{- if .Values.watchNamespaces }}
-    matchNames:
-      {{- toYaml .Values.watchNamespaces | nindent 6 }}
-    {{- else }}
-    any: true
-    {{- end }}
+    {{- $namespaces | nindent 4 }}
   selector:
     matchExpressions:
       - key: raft.crabmq.io/cluster
@@ -62,12 +58,7 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   namespaceSelector:
-    {{- if .Values.watchNamespaces }}
-    matchNames:
-      {{- toYaml .Values.watchNamespaces | nindent 6 }}
-    {{- else }}
-    any: true
-    {{- end }}
+    {{- $namespaces | nindent 4 }}
   selector:
     matchExpressions:
       - key: raft.crabmq.io/archive-of
@@ -80,6 +71,32 @@ spec:
           replacement: raft-archive
         - sourceLabels: [__meta_kubernetes_pod_label_raft_crabmq_io_archive_of]
           targetLabel: raftcluster
+---
+# The pods of RaftMirrors.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: "{{ $name }}-mirrors"
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  namespaceSelector:
+    {{- $namespaces | nindent 4 }}
+  selector:
+    matchExpressions:
+      - key: raft.crabmq.io/mirror
+        operator: Exists
+  podMetricsEndpoints:
+    - port: http
+      path: /metrics
+      relabelings:
+        - targetLabel: job
+          replacement: raft-mirror
+        - sourceLabels: [__meta_kubernetes_pod_label_raft_crabmq_io_client_of]
+          targetLabel: raftcluster
+        - sourceLabels: [__meta_kubernetes_pod_label_raft_crabmq_io_mirror]
+          targetLabel: raftmirror
 {{- end }}
 {{- if $monitoring.serviceMonitor }}
 ---

@@ -1,4 +1,4 @@
-import { listAt, textAt } from "../../utils/json.ts";
+import { listAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import {
   ARCHIVE_LABEL,
@@ -10,11 +10,16 @@ import {
 } from "../crd/names.ts";
 import { hashOf } from "../crd/template-hash.ts";
 import { type Manifest, ownedMeta } from "../kubernetes-host/manifests/manifest.ts";
-import { clusterAccess } from "./cluster-access.ts";
+import { clusterAccess } from "../raftctl-pods/cluster-access.ts";
+import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import {
+  type DeploymentManifest,
+  keptRunning,
+  servingContainer,
+} from "../raftctl-pods/deployment.ts";
 import {
   buildDestinationPod,
   ENCRYPTION_OPTION,
-  jobLabels,
   serverSideEncryptionOptions,
 } from "./destination-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
@@ -34,23 +39,6 @@ const BUFFER_SIZE = "3Gi";
  * backups fail.
  */
 const SNAPSHOT_HOURS = 8 * 24;
-/**
- * Tolerations that move the continuous backup's pod off a dead Kubernetes node after 20 seconds
- * instead of the default five minutes. A cluster with tenants compacts its history after five
- * minutes, so a replacement pod that started that late could no longer read the changes made
- * meanwhile.
- */
-const LEAVES_DEAD_NODE = ["unreachable", "not-ready"].map((taint) => ({
-  key: `node.kubernetes.io/${taint}`,
-  operator: "Exists",
-  effect: "NoExecute",
-  tolerationSeconds: 20,
-}));
-
-export interface ArchiveDeployment extends Manifest {
-  readonly spec: { readonly replicas: number; readonly [field: string]: unknown };
-}
-
 /**
  * Builds the Deployment of the continuous backup's pod, which copies every change of the cluster to
  * the backup bucket. It is harmless if two such pods run at once.
@@ -75,10 +63,9 @@ export function buildArchiveDeployment(
     /** The existing Deployment that the new manifest replaces, or null if there is none. */
     readonly found: unknown;
   },
-): ArchiveDeployment {
+): DeploymentManifest {
   const { name, namespace } = cluster.metadata;
   const { endpoint, env, mounts, volumes } = clusterAccess(cluster);
-  const alive = { httpGet: { path: "/healthz", port: "http" }, timeoutSeconds: 5 };
   const pod = buildDestinationPod(facts.destination, cluster, {
     image: facts.image,
     args: [
@@ -101,29 +88,19 @@ export function buildArchiveDeployment(
     mounts: [...mounts, { name: "buffer", mountPath: BUFFER_PATH }],
     volumes: [...volumes, { name: "buffer", emptyDir: { sizeLimit: BUFFER_SIZE } }],
     container: {
-      command: ["raftctl"],
+      // When the continuous backup's pod is replaced, the new pod responds only after it has copied
+      // the changes that the old pod has buffered but not yet uploaded.
+      ...servingContainer({ startSecondsMax: 30 * 60 }),
       resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "512Mi" } },
-      ports: [{ name: "http", containerPort: HTTP_PORT, protocol: "TCP" }],
-      // The startup probe allows 30 minutes. When the continuous backup's pod is replaced, the new
-      // pod responds only after it has copied the changes that the old pod has buffered but not yet
-      // uploaded.
-      startupProbe: { ...alive, periodSeconds: 2, failureThreshold: 900 },
-      readinessProbe: { ...alive, periodSeconds: 5 },
-      livenessProbe: { ...alive, periodSeconds: 20, failureThreshold: 6 },
     },
   });
-  const given = listAt(pod, "tolerations");
-  const tolerations = [
-    ...given,
-    ...LEAVES_DEAD_NODE.filter(({ key }) => !given.some((one) => textAt(one, "key") === key)),
-  ];
   const selector = { [ARCHIVE_LABEL]: name };
   const template = {
     metadata: {
       labels: { ...jobLabels(name, "archive"), [CLIENT_OF_LABEL]: name, ...selector },
       annotations: { [START_SETTINGS_ANNOTATION]: present.startSettings },
     },
-    spec: { ...pod, restartPolicy: "Always", tolerations },
+    spec: keptRunning(pod),
   };
   // When the continuous backup's pod is replaced, the old pod normally keeps working until the new
   // one is ready. But if backup encryption has just been turned on, the old pod would keep writing

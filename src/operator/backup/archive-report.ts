@@ -1,10 +1,7 @@
-import { get } from "node:http";
 import { integerAt, listAt, textAt } from "../../utils/json.ts";
 import type { ArchivePeriod, ArchiveStatus } from "../crd/api-types.ts";
-import { rfc3339 } from "../crd/rfc3339.ts";
+import { askStatus, timeAt } from "../raftctl-pods/ask-status.ts";
 
-const ANSWER_MAX_MS = 5000;
-const ANSWER_BYTES_MAX = 64 * 1024;
 /** The CRD allows this many entries in each list of `status.archive`. */
 const PERIODS_MAX = 20;
 
@@ -39,33 +36,7 @@ export async function askArchive(
   address: string,
   signal: AbortSignal,
 ): Promise<ArchiveReport | null> {
-  const text = await new Promise<string | null>((resolve) => {
-    const options = {
-      agent: false,
-      signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MAX_MS)]),
-    };
-    const request = get(`http://${address}/status`, options, (response) => {
-      let body = "";
-      response.setEncoding("utf8").on("data", (piece: string) => {
-        body += piece;
-        if (body.length > ANSWER_BYTES_MAX) {
-          request.destroy();
-        }
-      });
-      response.once("error", () => resolve(null));
-      response.once("end", () => resolve(response.statusCode === 200 ? body : null));
-    });
-    request.on("error", () => resolve(null));
-  });
-  signal.throwIfAborted();
-  try {
-    return text === null ? null : reportOf(JSON.parse(text));
-  } catch (error) {
-    if (error instanceof SyntaxError) {
-      return null;
-    }
-    throw error;
-  }
+  return reportOf(await askStatus(address, signal));
 }
 
 /**
@@ -123,9 +94,4 @@ function progressIn(answer: unknown): Pick<ArchiveReport, "progress"> {
   const revision = integerAt(answer, "revision") ?? 0;
   const bufferedBytes = integerAt(answer, "bufferedBytes") ?? 0;
   return clusterRevision === null ? {} : { progress: { revision, clusterRevision, bufferedBytes } };
-}
-
-function timeAt(value: unknown, field: string): string | null {
-  const ms = Date.parse(textAt(value, field) ?? "");
-  return Number.isNaN(ms) ? null : rfc3339(ms);
 }

@@ -2,11 +2,11 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { BACKUP_LABEL, backupJobName, CLIENT_OF_LABEL } from "../crd/names.ts";
 import { apiVersionOf, type WritableObject } from "../kube-runtime/kube-object.ts";
 import { JOBS, RAFT_BACKUPS } from "../kube-runtime/kube-kinds.ts";
-import { clusterAccess, voterEndpoints } from "./cluster-access.ts";
+import { clusterAccess, voterEndpoints } from "../raftctl-pods/cluster-access.ts";
+import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
 import {
   ATTEMPTS,
   buildDestinationPod,
-  jobLabels,
   locationIn,
   serverSideEncryptionOptions,
 } from "./destination-pod.ts";

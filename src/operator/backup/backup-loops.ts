@@ -1,43 +1,17 @@
-import { BACKUP_LABEL, type ClusterKey, SCHEDULED_LABEL } from "../crd/names.ts";
+import { BACKUP_LABEL, SCHEDULED_LABEL } from "../crd/names.ts";
 import { integerAt, valueAt } from "../../utils/json.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import {
   MainLoop,
   type MainLoopDependencies,
   type MainLoopOptions,
-  type WatchedKind,
 } from "../kube-runtime/main-loop.ts";
+import { keyOf, optionalWatch, watchByLabel } from "../kube-runtime/optional-watches.ts";
 import { ArchiveReconciler } from "./archive-reconciler.ts";
 import { askArchive } from "./archive-report.ts";
 import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-reconciler.ts";
 import { ScheduleReconciler } from "./schedule-reconciler.ts";
-
-/**
- * Describes a kind that the backup controllers watch. The watch is optional, so that the operator
- * still manages clusters if the RaftBackup CRD, or the permissions for it, are missing.
- */
-function watched(
-  kind: ResourceKind,
-  rest: Pick<WatchedKind, "primary"> & Partial<WatchedKind>,
-): WatchedKind {
-  return { kind, optional: true, toKey: keyOf, ...rest };
-}
-
-function keyOf({ metadata }: KubeObject): ClusterKey {
-  return { namespace: metadata.namespace ?? "", name: metadata.name };
-}
-
-function named(kind: ResourceKind, label: string): WatchedKind {
-  return watched(kind, {
-    primary: false,
-    labelSelector: label,
-    toKey: ({ metadata }) => {
-      const name = metadata.labels?.[label];
-      return name === undefined ? null : { namespace: metadata.namespace ?? "", name };
-    },
-  });
-}
 
 /**
  * Whether the cluster has backups in its spec, or still has a backup status that must be cleared.
@@ -54,7 +28,7 @@ function hasBackups(cluster: KubeObject): boolean {
  * The watch that triggers the backup controllers when a RaftCluster's spec changes. Clusters
  * without backups trigger nothing, because each reconcile costs a request to the API server.
  */
-const CLUSTER_SPECS = watched(RAFT_CLUSTERS, {
+const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
   primary: true,
   keeps: (cluster) => ({ hasBackups: hasBackups(cluster) }),
   toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
@@ -79,7 +53,7 @@ export function createBackupLoops(
       {
         ...shared,
         controller: "raftbackup",
-        watched: [watched(RAFT_BACKUPS, { primary: true }), named(JOBS, BACKUP_LABEL)],
+        watched: [optionalWatch(RAFT_BACKUPS, { primary: true }), watchByLabel(JOBS, BACKUP_LABEL)],
       },
       { ...dependencies, reconciler: new BackupReconciler({ client, events, nowMs }) },
     ),
@@ -87,7 +61,7 @@ export function createBackupLoops(
       {
         ...shared,
         controller: "raftbackupschedule",
-        watched: [CLUSTER_SPECS, named(RAFT_BACKUPS, SCHEDULED_LABEL)],
+        watched: [CLUSTER_SPECS, watchByLabel(RAFT_BACKUPS, SCHEDULED_LABEL)],
       },
       { ...dependencies, reconciler: new ScheduleReconciler({ client, nowMs }) },
     ),

@@ -1,8 +1,7 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { literalText } from "../kubernetes-host/manifests/literal-text.ts";
-import { CLUSTER_LABEL, CONTAINER_NAME, objectLabels } from "../crd/names.ts";
-import { buildPodTemplate } from "../kubernetes-host/manifests/pod-template.ts";
-import { valueAt } from "../../utils/json.ts";
+import { CONTAINER_NAME } from "../crd/names.ts";
+import { buildRaftctlPod, type Program } from "../raftctl-pods/raftctl-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
 
@@ -68,86 +67,27 @@ export function locationIn({ s3 }: Destination, path: string): string {
   return s3 === undefined ? `${VOLUME_PATH}/${path}` : `s3://${s3.bucket}/${path}`;
 }
 
-/**
- * Returns the labels of a pod that backs up or restores a cluster. The label with the cluster's
- * name (`CLUSTER_LABEL`) is left out, because it would make the pod count as a Raft member.
- */
-export function jobLabels(
-  clusterName: string,
-  component: string,
-): Readonly<Record<string, string>> {
-  const { [CLUSTER_LABEL]: _ofMembers, ...labels } = objectLabels(clusterName);
-  return { ...labels, "app.kubernetes.io/component": component };
-}
-
-interface Program {
-  readonly image: string;
-  /** The pod's container runs `raftctl` with these command-line arguments. */
-  readonly args: readonly string[];
-  readonly encryption?: Encryption;
-  readonly env?: readonly unknown[];
-  readonly mounts: readonly unknown[];
-  readonly volumes: readonly unknown[];
-  /** Fields that are added to the container's spec, or that replace its defaults. */
-  readonly container?: Readonly<Record<string, unknown>>;
-}
-
-/**
- * Runs raftctl so that its standard output, the result in JSON, becomes the pod's termination
- * message. The operator may read that message, but not the logs. After a failure the output is
- * empty, and Kubernetes uses the end of the log instead.
- */
-const SHELL_LINE = 'exec raftctl "$@" > /dev/termination-log';
-
-/**
- * Builds the spec of a pod that runs raftctl with access to a backup destination. The pod may be
- * scheduled on the same Kubernetes nodes as the cluster's members.
- */
+/** Builds the spec of a pod that runs raftctl with access to a backup destination. */
 export function buildDestinationPod(
   { s3, volume }: Destination,
   cluster: RaftCluster,
-  { image, args, encryption, env = [], mounts, volumes, container }: Program,
+  { encryption, ...program }: Program & { readonly encryption?: Encryption },
 ): Readonly<Record<string, unknown>> {
-  const members = buildPodTemplate(cluster, image).spec;
-  // A backup or restore pod copies only the node affinity from the Raft members' pods. Copying
-  // their pod anti-affinity too would keep it off all Kubernetes nodes that run a member.
-  const nodeAffinity = valueAt(members, "affinity", "nodeAffinity");
+  const { args, env = [], mounts, volumes } = program;
   const secrets = mountedSecrets(s3, encryption);
-  return {
-    ...Object.fromEntries(
-      SAME_AS_MEMBERS.flatMap((field) =>
-        members[field] === undefined ? [] : [[field, members[field]]],
-      ),
-    ),
-    ...(nodeAffinity === undefined ? {} : { affinity: { nodeAffinity } }),
-    restartPolicy: "Never",
-    containers: [
-      {
-        name: CONTAINER_NAME,
-        image,
-        imagePullPolicy: cluster.spec.imagePullPolicy,
-        command: ["sh", "-c", SHELL_LINE, "raftctl"],
-        args: [
-          ...args,
-          ...(encryption === undefined ? [] : [ENCRYPTION_OPTION]),
-          ...(s3?.endpoint === undefined ? [] : [`--s3-endpoint=${s3.endpoint}`]),
-          ...(s3?.forcePathStyle === false ? ["--s3-virtual-host"] : []),
-        ].map(literalText),
-        env: [...env, ...s3Environment(s3)],
-        resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "512Mi" } },
-        terminationMessagePolicy: "FallbackToLogsOnError",
-        securityContext: {
-          allowPrivilegeEscalation: false,
-          readOnlyRootFilesystem: true,
-          capabilities: { drop: ["ALL"] },
-        },
-        volumeMounts: [
-          ...mounts,
-          ...(volume === undefined ? [] : [{ name: "backup", mountPath: VOLUME_PATH }]),
-          ...secrets.map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
-        ],
-        ...container,
-      },
+  return buildRaftctlPod(cluster, {
+    ...program,
+    args: [
+      ...args,
+      ...(encryption === undefined ? [] : [ENCRYPTION_OPTION]),
+      ...(s3?.endpoint === undefined ? [] : [`--s3-endpoint=${s3.endpoint}`]),
+      ...(s3?.forcePathStyle === false ? ["--s3-virtual-host"] : []),
+    ],
+    env: [...env, ...s3Environment(s3)],
+    mounts: [
+      ...mounts,
+      ...(volume === undefined ? [] : [{ name: "backup", mountPath: VOLUME_PATH }]),
+      ...secrets.map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
     ],
     volumes: [
       ...volumes,
@@ -156,7 +96,7 @@ export function buildDestinationPod(
         : [{ name: "backup", persistentVolumeClaim: { claimName: volume.claimName } }]),
       ...secrets.map(({ name, secret }) => ({ name, secret })),
     ],
-  };
+  });
 }
 
 /**
@@ -193,21 +133,6 @@ function mountedSecrets(
     },
   ].filter(({ secret }) => secret.secretName !== undefined);
 }
-
-const SAME_AS_MEMBERS = [
-  "serviceAccountName",
-  "automountServiceAccountToken",
-  "enableServiceLinks",
-  // Backup and restore pods share their process namespace, like the members' pods, so that raftctl
-  // is not PID 1. Otherwise a pod that is stopped just after its start would miss SIGTERM and run
-  // until its grace period ends.
-  "shareProcessNamespace",
-  "securityContext",
-  "imagePullSecrets",
-  "nodeSelector",
-  "tolerations",
-  "priorityClassName",
-] as const;
 
 function s3Environment(s3: Destination["s3"]): readonly unknown[] {
   if (s3 === undefined) {

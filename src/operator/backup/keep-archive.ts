@@ -1,13 +1,13 @@
-import { formatHostPort } from "../../utils/host-port.ts";
-import { integerAt, listAt, textAt } from "../../utils/json.ts";
 import type { ClusterEvent, RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import { ARCHIVE_LABEL, archiveName, HTTP_PORT, TEMPLATE_HASH_ANNOTATION } from "../crd/names.ts";
+import { ARCHIVE_LABEL, archiveName } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
-import { DEPLOYMENTS, PODS, SERVICES } from "../kube-runtime/kube-kinds.ts";
+import { DEPLOYMENTS, SERVICES } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject, ObjectRef } from "../kube-runtime/kube-object.ts";
 import { isOwned, isOurs, type OwnedObjects } from "../kubernetes-host/owned-objects.ts";
-import { isRunning, podProblem } from "../kubernetes-host/pod-problem.ts";
+import { podProblem } from "../kubernetes-host/pod-problem.ts";
+import { newestPods, statusAddress, whySilent } from "../raftctl-pods/deployed-pod.ts";
+import { isApplied } from "../raftctl-pods/deployment.ts";
 import { buildArchiveDeployment, buildArchiveService } from "./archive-deployment.ts";
 import type { ArchiveReport } from "./archive-report.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
@@ -76,14 +76,10 @@ async function askPods(
   const { client } = dependencies;
   const { namespace, name } = cluster.metadata;
   const labelSelector = `${ARCHIVE_LABEL}=${name}`;
-  const { items } = await client.list(PODS, { namespace, labelSelector }, signal);
-  const pods = items
-    .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-    .sort((left, right) => createdAt(right).localeCompare(createdAt(left)));
-  for (const pod of pods.filter(isRunning)) {
-    const host = textAt(pod, "status", "podIP");
-    const report =
-      host && (await dependencies.ask(formatHostPort({ host, port: HTTP_PORT }), signal));
+  const pods = await newestPods(client, { namespace, labelSelector }, signal);
+  for (const pod of pods) {
+    const address = statusAddress(pod);
+    const report = address && (await dependencies.ask(address, signal));
     if (report && report.folder === wanted.folder) {
       const { oldestKept } = report;
       if (oldestKept !== undefined && oldestKept !== before.oldestKept) {
@@ -92,7 +88,8 @@ async function askPods(
       return { ...before, ...report, ...(pod === pods[0] ? {} : whyNotReplaced(pods[0], report)) };
     }
   }
-  return { ...before, ...whySilent(pods[0], deployment) };
+  const { reason, message } = whySilent(pods[0], deployment);
+  return { ...before, reason, message: withImageAdvice(message) };
 }
 
 /**
@@ -108,12 +105,7 @@ async function writeDeployment(
   const found = await client.get(refOf(cluster), signal);
   const startSettings = await startSettingsHash(client, { cluster, ...wanted }, signal);
   const manifest = buildArchiveDeployment(cluster, wanted, { startSettings, found });
-  const isCurrent =
-    found !== null &&
-    isOwned(cluster, found) &&
-    integerAt(found, "spec", "replicas") === manifest.spec.replicas &&
-    found.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION] ===
-      manifest.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION];
+  const isCurrent = found !== null && isOwned(cluster, found) && isApplied(manifest, found);
   if (isCurrent || cluster.spec.paused) {
     return found;
   }
@@ -163,33 +155,6 @@ function whyNotReplaced(
   return { message: message === "" ? why : `${message}; ${why}` };
 }
 
-function whySilent(
-  newest: KubeObject | undefined,
-  deployment: KubeObject | null,
-): Pick<ArchiveReport, "reason" | "message"> {
-  const failure = listAt(deployment, "status", "conditions").find(
-    (condition) => textAt(condition, "type") === "ReplicaFailure",
-  );
-  if (failure !== undefined) {
-    return {
-      reason: "Refused",
-      message: textAt(failure, "message") ?? "the API server refuses to create its pod",
-    };
-  }
-  const problem = newest === undefined ? null : podProblem(newest);
-  const isNew = deployment === null || newest === undefined;
-  if (isNew || problem === "Pending" || problem === "ContainerCreating") {
-    return { reason: "Starting", message: "its pod is starting" };
-  }
-  const { name } = newest.metadata;
-  return problem === null
-    ? { reason: "NoAnswer", message: `the pod ${name} does not answer at port ${HTTP_PORT}` }
-    : {
-        reason: "PodNotRunning",
-        message: `the pod ${name} does not run: ${withImageAdvice(problem)}`,
-      };
-}
-
 /**
  * Returns warning events for the continuous backup's problems and gaps (periods that cannot be
  * restored) that are in `now` but not in `before`. Has no side effects.
@@ -225,8 +190,4 @@ export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readon
 
 function refOf({ metadata: { namespace, name } }: RaftCluster): ObjectRef {
   return { kind: DEPLOYMENTS, namespace, name: archiveName(name) };
-}
-
-function createdAt({ metadata }: KubeObject): string {
-  return metadata.creationTimestamp ?? "";
 }

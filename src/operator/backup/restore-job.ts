@@ -3,7 +3,8 @@ import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
 import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
 import { DATA_PATH } from "../kubernetes-host/manifests/pod-template.ts";
 import { hashOf } from "../crd/template-hash.ts";
-import { ATTEMPTS, buildDestinationPod, jobLabels, locationIn } from "./destination-pod.ts";
+import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import { ATTEMPTS, buildDestinationPod, locationIn } from "./destination-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
 

@@ -7,7 +7,8 @@ import { JOBS } from "../kube-runtime/kube-kinds.ts";
 import { type Manifest, ownedMeta } from "../kubernetes-host/manifests/manifest.ts";
 import { dataClaim } from "../kubernetes-host/manifests/stateful-set.ts";
 import type { OwnedObjects } from "../kubernetes-host/owned-objects.ts";
-import { ATTEMPTS, buildDestinationPod, jobLabels } from "./destination-pod.ts";
+import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import { ATTEMPTS, buildDestinationPod } from "./destination-pod.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 

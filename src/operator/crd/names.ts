@@ -54,12 +54,14 @@ export const ABANDONED_AT_ANNOTATION = "raft.crabmq.io/abandoned-at-version";
 /** A label on the Job of a RaftBackup and on its pods. It holds the backup's name. */
 export const BACKUP_LABEL = "raft.crabmq.io/backup";
 /**
- * A label on the pods of a RaftBackup that names the cluster they connect to. These pods do not
- * have `CLUSTER_LABEL`, because it would make them count as members.
+ * A label on the pods of backups and mirrors that names the cluster they connect to. These pods do
+ * not have `CLUSTER_LABEL`, because it would make them count as members.
  */
 export const CLIENT_OF_LABEL = "raft.crabmq.io/client-of";
 /** A label on the pod of a continuous backup. It holds the cluster's name. */
 export const ARCHIVE_LABEL = "raft.crabmq.io/archive-of";
+/** A label on the Deployment and the pod of a RaftMirror. It holds the mirror's name. */
+export const MIRROR_LABEL = "raft.crabmq.io/mirror";
 /** A label on each RaftBackup that a schedule has created. It holds the cluster's name. */
 export const SCHEDULED_LABEL = "raft.crabmq.io/scheduled-for";
 
@@ -138,6 +140,10 @@ export function backupJobName(backupName: string): string {
 /** The Deployment of a continuous backup. */
 export function archiveName(clusterName: string): string {
   return `${clusterName}-archive`;
+}
+
+export function mirrorDeploymentName(mirrorName: string): string {
+  return `${mirrorName}-mirror`;
 }
 
 /** The Secret in which cert-manager keeps the certificate that it issues for the cluster. */

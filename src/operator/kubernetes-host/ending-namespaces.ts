@@ -1,12 +1,12 @@
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
-import { FINALIZER } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { pause } from "../../utils/call-deadline.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
-import { NAMESPACES, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { NAMESPACES, RAFT_CLUSTERS, RAFT_MIRRORS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
+import { setFinalizer } from "../kube-runtime/finalizer.ts";
 
 /**
  * How often to check whether a namespace is being deleted. Kubernetes waits 5 s before it deletes
@@ -35,7 +35,7 @@ export interface EndingNamespacesDependencies {
 }
 
 /**
- * Removes the operator's finalizer from every cluster of a namespace that is being deleted.
+ * Removes the operator's finalizer from the resources of a namespace that is being deleted.
  *
  * Kubernetes deletes the contents of a namespace in no useful order. The operator's Role, its
  * ServiceAccount and its pods may go before the clusters, which would then wait for their finalizer
@@ -105,9 +105,17 @@ export class EndingNamespaces {
           namespace: name,
         });
       }
-      const clusters = await this.#client.list(RAFT_CLUSTERS, { namespace: name }, signal);
-      await Promise.all(clusters.items.map((cluster) => this.#release(cluster, signal)));
-      await this.#releaseUsers(name, signal);
+      await this.#releaseAll(RAFT_CLUSTERS, name, signal);
+      // Users may wait for their cluster, and the CRD of either kind may be missing. Neither must
+      // hold up the other kind.
+      const results = await Promise.allSettled([
+        this.#releaseUsers(name, signal),
+        this.#releaseAll(RAFT_MIRRORS, name, signal),
+      ]);
+      const failure = results.find((result) => result.status === "rejected");
+      if (failure !== undefined) {
+        throw failure.reason;
+      }
     } catch (error) {
       if (!signal.aborted) {
         this.#report(name, error);
@@ -115,20 +123,16 @@ export class EndingNamespaces {
     }
   }
 
-  async #release({ metadata }: KubeObject, signal: AbortSignal): Promise<void> {
-    const { name, namespace = "", uid, resourceVersion, finalizers = [] } = metadata;
-    const others = finalizers.filter((finalizer) => finalizer !== FINALIZER);
-    if (others.length === finalizers.length) {
-      return;
-    }
+  async #releaseAll(kind: ResourceKind, namespace: string, signal: AbortSignal): Promise<void> {
+    const { items } = await this.#client.list(kind, { namespace }, signal);
+    await Promise.all(items.map((object) => this.#release(kind, object, signal)));
+  }
+
+  async #release(kind: ResourceKind, object: KubeObject, signal: AbortSignal): Promise<void> {
     try {
-      await this.#client.mergePatch(
-        { kind: RAFT_CLUSTERS, namespace, name },
-        { metadata: { uid, resourceVersion, finalizers: others } },
-        signal,
-      );
+      await setFinalizer(this.#client, { kind, object, isHeld: false }, signal);
     } catch (error) {
-      // Removing the RaftCluster's finalizer may fail because the resource has changed or is gone.
+      // Removing the finalizer may fail because the resource has changed or is gone.
       // Both are harmless, because its namespace is checked again a second later.
       if (!(error instanceof HostError && ["CONFLICT", "NOT_FOUND"].includes(error.code))) {
         throw error;

@@ -12,6 +12,7 @@ import type { EventSubject } from "../kube-runtime/event-recorder.ts";
 import { RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { ObjectRef } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
+import { setFinalizer } from "../kube-runtime/finalizer.ts";
 import { certificateLifeMs, issueCertificate } from "./credentials.ts";
 import type { UserVerdict } from "./judge-user.ts";
 import {
@@ -182,10 +183,9 @@ export class UserReconciler implements Reconciler {
 
   async #act(facts: UserFacts, step: Change, signal: AbortSignal): Promise<void> {
     const { user } = facts;
-    const { finalizers = [] } = user.metadata;
     switch (step.kind) {
       case "addFinalizer":
-        return await this.#writeFinalizers(user, [...finalizers, FINALIZER], signal);
+        return await this.#setFinalizer(user, true, signal);
       case "record":
         return await this.#writeStatus(user, { ...user.status, ...step.fields }, signal);
       case "putUser":
@@ -207,8 +207,7 @@ export class UserReconciler implements Reconciler {
           const about = { user: keyText(user.metadata), problem: step.problem };
           this.#dependencies.logger.warn("a deleted RaftUser may still be in its cluster", about);
         }
-        const others = finalizers.filter((finalizer) => finalizer !== FINALIZER);
-        return await this.#writeFinalizers(user, others, signal);
+        return await this.#setFinalizer(user, false, signal);
       }
       default:
         return assertNever(step);
@@ -314,14 +313,8 @@ export class UserReconciler implements Reconciler {
     await this.#dependencies.client.replaceStatus(refOf(user), { metadata, status }, signal);
   }
 
-  async #writeFinalizers(
-    user: RaftUser,
-    finalizers: readonly string[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { resourceVersion, uid } = user.metadata;
-    const patch = { metadata: { resourceVersion, uid, finalizers } };
-    await this.#dependencies.client.mergePatch(refOf(user), patch, signal);
+  async #setFinalizer(object: RaftUser, isHeld: boolean, signal: AbortSignal): Promise<void> {
+    await setFinalizer(this.#dependencies.client, { kind: RAFT_USERS, object, isHeld }, signal);
   }
 
   #tell(user: RaftUser, reason: string, message: string): void {

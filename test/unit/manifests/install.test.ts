@@ -78,6 +78,8 @@ describe("manifests/install.yaml", () => {
       "raft.crabmq.io/raftclusters/finalizers": ["update"],
       "raft.crabmq.io/raftbackups": ["create", "delete", "get", "list", "watch"],
       "raft.crabmq.io/raftbackups/status": ["update"],
+      "raft.crabmq.io/raftmirrors": ["get", "list", "patch", "watch"],
+      "raft.crabmq.io/raftmirrors/status": ["update"],
       "raft.crabmq.io/raftusers": ["get", "list", "patch", "watch"],
       "raft.crabmq.io/raftusers/status": ["update"],
       "/namespaces": ["get"],

@@ -155,28 +155,28 @@ export class KubernetesClusters {
   }
 
   /**
-   * Removes the operator's finalizer from the namespace's RaftUsers that are being deleted, and
-   * returns their names. The list is empty if the CRD is not installed, or if the user may not list
-   * RaftUsers.
+   * Removes the operator's finalizer from the namespace's resources of one kind that are being
+   * deleted, and returns their names. The list is empty if the CRD is not installed, or if the user
+   * may not list that kind.
    *
    * @throws HostError
    */
-  async releaseUsers(signal: AbortSignal): Promise<readonly string[]> {
-    let users: readonly KubeObject[];
+  async releaseDeleted(kind: ResourceKind, signal: AbortSignal): Promise<readonly string[]> {
+    let found: readonly KubeObject[];
     try {
-      users = (await this.#client.list(RAFT_USERS, { namespace: this.#namespace }, signal)).items;
+      found = (await this.#client.list(kind, { namespace: this.#namespace }, signal)).items;
     } catch (error) {
       if (error instanceof HostError && ["NOT_FOUND", "FORBIDDEN"].includes(error.code)) {
         return [];
       }
       throw error;
     }
-    const held = users.filter(
+    const held = found.filter(
       ({ metadata }) =>
         metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(FINALIZER),
     );
-    for (const user of held) {
-      await this.removeFinalizer(user, signal, RAFT_USERS);
+    for (const resource of held) {
+      await this.removeFinalizer(resource, signal, kind);
     }
     return held.map(({ metadata }) => metadata.name);
   }

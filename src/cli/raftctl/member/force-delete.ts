@@ -1,4 +1,5 @@
 import { selectorText } from "../../../operator/crd/names.ts";
+import { RAFT_MIRRORS, RAFT_USERS } from "../../../operator/kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../../../operator/kube-runtime/kube-object.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -7,7 +8,7 @@ import { type CommandContext, kubectlLine } from "../shell/context.ts";
 /**
  * Runs `raftctl force-delete`, which finishes the deletion of RaftClusters when no operator is left
  * to do it. Otherwise their namespace could not be deleted either. Without a name, it does the same
- * for RaftUsers. It only affects resources that are already being deleted.
+ * for RaftUsers and RaftMirrors. It only affects resources that are already being deleted.
  */
 export async function forceDelete(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
@@ -16,8 +17,13 @@ export async function forceDelete(context: CommandContext): Promise<ExitCode> {
   const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const clusters = new KubernetesClusters(command, { clock: context.clock });
   const found = await clusters.find(name, signal);
-  for (const user of name === null ? await clusters.releaseUsers(signal) : []) {
+  for (const user of name === null ? await clusters.releaseDeleted(RAFT_USERS, signal) : []) {
     terminal.out(`RaftUser ${user} is released; if its cluster stays, its credentials still work`);
+  }
+  for (const mirror of name === null ? await clusters.releaseDeleted(RAFT_MIRRORS, signal) : []) {
+    terminal.out(
+      `RaftMirror ${mirror} is released; wait until its pod is gone before you lift a fence`,
+    );
   }
   const deleted = found.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
   if (deleted.length === 0) {

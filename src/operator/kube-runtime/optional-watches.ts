@@ -1,0 +1,35 @@
+import type { ClusterKey } from "../crd/names.ts";
+import type { KubeObject, ResourceKind } from "./kube-object.ts";
+import type { WatchedKind } from "./main-loop.ts";
+
+/**
+ * Describes a kind that a controller watches. The watch is optional, so that the operator still
+ * manages clusters if the kind's CRD, or the permissions for it, are missing.
+ */
+export function optionalWatch(
+  kind: ResourceKind,
+  rest: Pick<WatchedKind, "primary"> & Partial<WatchedKind>,
+): WatchedKind {
+  return { kind, optional: true, toKey: keyOf, ...rest };
+}
+
+export function keyOf({ metadata }: KubeObject): ClusterKey {
+  return { namespace: metadata.namespace ?? "", name: metadata.name };
+}
+
+/** Watches the objects whose `label` holds the name of the resource that they belong to. */
+export function watchByLabel(kind: ResourceKind, label: string): WatchedKind {
+  return optionalWatch(kind, {
+    primary: false,
+    labelSelector: label,
+    toKey: ({ metadata }) => {
+      const name = metadata.labels?.[label];
+      return name === undefined ? null : { namespace: metadata.namespace ?? "", name };
+    },
+  });
+}
+
+/** A `versionOf` that ignores the status, for resources whose status only the operator writes. */
+export function versionWithoutStatus({ metadata }: KubeObject): string {
+  return JSON.stringify([metadata.generation, metadata.deletionTimestamp, metadata.finalizers]);
+}

@@ -1,0 +1,93 @@
+import type { RaftCluster } from "../crd/api-types.ts";
+import { literalText } from "../kubernetes-host/manifests/literal-text.ts";
+import { CLUSTER_LABEL, CONTAINER_NAME, objectLabels } from "../crd/names.ts";
+import { buildPodTemplate } from "../kubernetes-host/manifests/pod-template.ts";
+import { valueAt } from "../../utils/json.ts";
+
+const SAME_AS_MEMBERS = [
+  "serviceAccountName",
+  "automountServiceAccountToken",
+  "enableServiceLinks",
+  // The pods of raftctl share their process namespace, like the members' pods, so that raftctl
+  // is not PID 1. Otherwise a pod that is stopped just after its start would miss SIGTERM and run
+  // until its grace period ends.
+  "shareProcessNamespace",
+  "securityContext",
+  "imagePullSecrets",
+  "nodeSelector",
+  "tolerations",
+  "priorityClassName",
+] as const;
+
+/**
+ * Returns the labels of a pod that backs up, restores or fills a cluster. The label with the cluster's
+ * name (`CLUSTER_LABEL`) is left out, because it would make the pod count as a Raft member.
+ */
+export function jobLabels(
+  clusterName: string,
+  component: string,
+): Readonly<Record<string, string>> {
+  const { [CLUSTER_LABEL]: _ofMembers, ...labels } = objectLabels(clusterName);
+  return { ...labels, "app.kubernetes.io/component": component };
+}
+
+export interface Program {
+  readonly image: string;
+  /** The pod's container runs `raftctl` with these command-line arguments. */
+  readonly args: readonly string[];
+  readonly env?: readonly unknown[];
+  readonly mounts: readonly unknown[];
+  readonly volumes: readonly unknown[];
+  /** Fields that are added to the container's spec, or that replace its defaults. */
+  readonly container?: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Runs raftctl so that its standard output, the result in JSON, becomes the pod's termination
+ * message. The operator may read that message, but not the logs. After a failure the output is
+ * empty, and Kubernetes uses the end of the log instead.
+ */
+const SHELL_LINE = 'exec raftctl "$@" > /dev/termination-log';
+
+/**
+ * Builds the spec of a pod that runs raftctl for a cluster. The pod may be scheduled on the same
+ * Kubernetes nodes as the cluster's members.
+ */
+export function buildRaftctlPod(
+  cluster: RaftCluster,
+  { image, args, env = [], mounts, volumes, container }: Program,
+): Readonly<Record<string, unknown>> {
+  const members = buildPodTemplate(cluster, image).spec;
+  // The pod copies only the node affinity from the Raft members' pods. Copying their pod
+  // anti-affinity too would keep it off all Kubernetes nodes that run a member.
+  const nodeAffinity = valueAt(members, "affinity", "nodeAffinity");
+  return {
+    ...Object.fromEntries(
+      SAME_AS_MEMBERS.flatMap((field) =>
+        members[field] === undefined ? [] : [[field, members[field]]],
+      ),
+    ),
+    ...(nodeAffinity === undefined ? {} : { affinity: { nodeAffinity } }),
+    restartPolicy: "Never",
+    containers: [
+      {
+        name: CONTAINER_NAME,
+        image,
+        imagePullPolicy: cluster.spec.imagePullPolicy,
+        command: ["sh", "-c", SHELL_LINE, "raftctl"],
+        args: args.map(literalText),
+        env,
+        resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "512Mi" } },
+        terminationMessagePolicy: "FallbackToLogsOnError",
+        securityContext: {
+          allowPrivilegeEscalation: false,
+          readOnlyRootFilesystem: true,
+          capabilities: { drop: ["ALL"] },
+        },
+        volumeMounts: mounts,
+        ...container,
+      },
+    ],
+    volumes,
+  };
+}
