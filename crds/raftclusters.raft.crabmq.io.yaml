@@ -30,7 +30,7 @@ spec:
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
-          description: Whether the cluster runs as specified and accepts writes.
+          description: Whether the cluster runs as specified and accepts writes, unless a mirror has closed it.
         - name: Desired
           type: integer
           jsonPath: .spec.replicas
@@ -1277,7 +1277,7 @@ spec:
                   type: integer
                   format: int64
                 phase:
-                  description: "A summary for people: Pending, Bootstrapping, Running, Scaling, Degraded, Suspending (until the last pod is gone), Suspended or Deleting. Programs should read the conditions."
+                  description: "A summary for people: Pending, Bootstrapping, Running, Closed (by a mirror), Scaling, Degraded, Suspending (until the last pod is gone), Suspended or Deleting. Programs should read the conditions."
                   type: string
                 replicas:
                   description: Pods that exist.
@@ -1756,7 +1756,7 @@ spec:
                             type: integer
                             format: int32
                 conditions:
-                  description: The state of the cluster, by type. `kubectl wait --for=condition=Ready` waits until the cluster runs as specified and accepts writes.
+                  description: The state of the cluster, by type. `kubectl wait --for=condition=Ready` waits until the cluster runs as specified and accepts writes. A cluster that a mirror has closed stays Ready, and has the condition Closed.
                   type: array
                   maxItems: 32
                   x-kubernetes-list-type: map

@@ -73,7 +73,7 @@ spec:
               type: object
               required: [clusterName, source]
               x-kubernetes-validations:
-                - rule: self.clusterName == oldSelf.clusterName && self.?tenant.orValue('') == oldSelf.?tenant.orValue('')
+                - rule: "self.clusterName == oldSelf.clusterName && (has(self.tenant) ? has(oldSelf.tenant) && self.tenant == oldSelf.tenant : !has(oldSelf.tenant))"
                   message: "spec.clusterName and spec.tenant cannot be changed: create another RaftMirror"
               properties:
                 clusterName:
@@ -111,7 +111,7 @@ spec:
                         type: string
                         maxLength: 300
                         x-kubernetes-validations:
-                          - rule: self.matches('^https?://(\\[[0-9A-Fa-f:.]+\\]|[-A-Za-z0-9_.]+):[1-9][0-9]{0,4}/?$') && int(url(self).getPort()) <= 65535
+                          - rule: self.matches('^https?://(\\[[0-9A-Fa-f:.]+\\]|[-A-Za-z0-9_.]+):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])/?$')
                             message: "must be one URL with a port and without a path, such as https://10.0.0.1:2379"
                     secretName:
                       description: A Secret in this namespace with root's credentials for the source. It may have `ca.crt`, `tls.crt` and `tls.key`, `username` and `password`, and a RaftCluster's admin token as `token`. Changes of its contents need no restart.

@@ -50,7 +50,7 @@ spec:
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
-          description: Whether the cluster runs as specified and accepts writes.
+          description: Whether the cluster runs as specified and accepts writes, unless a mirror has closed it.
         - name: Desired
           type: integer
           jsonPath: .spec.replicas
@@ -1297,7 +1297,7 @@ spec:
                   type: integer
                   format: int64
                 phase:
-                  description: "A summary for people: Pending, Bootstrapping, Running, Scaling, Degraded, Suspending (until the last pod is gone), Suspended or Deleting. Programs should read the conditions."
+                  description: "A summary for people: Pending, Bootstrapping, Running, Closed (by a mirror), Scaling, Degraded, Suspending (until the last pod is gone), Suspended or Deleting. Programs should read the conditions."
                   type: string
                 replicas:
                   description: Pods that exist.
@@ -1776,7 +1776,7 @@ spec:
                             type: integer
                             format: int32
                 conditions:
-                  description: The state of the cluster, by type. `kubectl wait --for=condition=Ready` waits until the cluster runs as specified and accepts writes.
+                  description: The state of the cluster, by type. `kubectl wait --for=condition=Ready` waits until the cluster runs as specified and accepts writes. A cluster that a mirror has closed stays Ready, and has the condition Closed.
                   type: array
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -2461,7 +2461,7 @@ spec:
               type: object
               required: [clusterName, source]
               x-kubernetes-validations:
-                - rule: self.clusterName == oldSelf.clusterName && self.?tenant.orValue('') == oldSelf.?tenant.orValue('')
+                - rule: "self.clusterName == oldSelf.clusterName && (has(self.tenant) ? has(oldSelf.tenant) && self.tenant == oldSelf.tenant : !has(oldSelf.tenant))"
                   message: "spec.clusterName and spec.tenant cannot be changed: create another RaftMirror"
               properties:
                 clusterName:
@@ -2499,7 +2499,7 @@ spec:
                         type: string
                         maxLength: 300
                         x-kubernetes-validations:
-                          - rule: self.matches('^https?://(\\[[0-9A-Fa-f:.]+\\]|[-A-Za-z0-9_.]+):[1-9][0-9]{0,4}/?$') && int(url(self).getPort()) <= 65535
+                          - rule: self.matches('^https?://(\\[[0-9A-Fa-f:.]+\\]|[-A-Za-z0-9_.]+):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])/?$')
                             message: "must be one URL with a port and without a path, such as https://10.0.0.1:2379"
                     secretName:
                       description: A Secret in this namespace with root's credentials for the source. It may have `ca.crt`, `tls.crt` and `tls.key`, `username` and `password`, and a RaftCluster's admin token as `token`. Changes of its contents need no restart.

@@ -9,7 +9,8 @@ import { AdminClient } from "./facts/admin-client.ts";
 import { API_GROUP } from "./crd/api-types.ts";
 import { createBackupLoops } from "./backup/backup-loops.ts";
 import { ClusterReconciler } from "./reconcile/cluster-reconciler.ts";
-import { OPERATOR_NAME } from "./crd/names.ts";
+import { closureVersion } from "./crd/closed-cluster.ts";
+import { type ClusterKey, keyText, OPERATOR_NAME } from "./crd/names.ts";
 import { EVENT_RECORDER_DEFAULTS, EventRecorder } from "./kube-runtime/event-recorder.ts";
 import { HealthServer } from "./kube-runtime/http.ts";
 import { INFORMER_DEFAULTS } from "./kube-runtime/informer.ts";
@@ -21,6 +22,7 @@ import { LEASE_DEFAULTS, LeaseElection } from "./kube-runtime/lease-election.ts"
 import { LEADER_WATCH_DEFAULTS, LeaderWatch } from "./reconcile/leader-watch.ts";
 import { MainLoop } from "./kube-runtime/main-loop.ts";
 import { METRICS_ACCESS_DEFAULTS, MetricsAccess } from "./kube-runtime/metrics-access.ts";
+import { keyOf } from "./kube-runtime/optional-watches.ts";
 import { RuntimeMetrics } from "./kube-runtime/runtime-metrics.ts";
 import { registerClusterMetrics } from "./kubernetes-host/cluster-metrics.ts";
 import { EndingNamespaces } from "./kubernetes-host/ending-namespaces.ts";
@@ -209,8 +211,12 @@ export class OperatorProcess {
       {
         ...shared,
         reconciler: this.#ending.spare(this.#reconciler),
-        onChange: (key, { hidden }) =>
-          this.#reconciler.noticeChange(key, { isHidden: hidden === true }),
+        onChange: (key, { hidden, primary }, object) => {
+          this.#reconciler.noticeChange(key, { isHidden: hidden === true });
+          if (primary && closureVersion(object) !== null) {
+            this.#lookAtDependents(key);
+          }
+        },
       },
     );
     this.#election =
@@ -302,6 +308,17 @@ export class OperatorProcess {
     for (const result of results) {
       if (result.status === "rejected") {
         throw result.reason;
+      }
+    }
+  }
+
+  /** Queues the RaftUsers and RaftMirrors of a cluster that may have been closed or opened. */
+  #lookAtDependents(cluster: ClusterKey): void {
+    for (const loop of [this.#users, this.#mirrors]) {
+      for (const object of loop.objects) {
+        if (keyText(clusterOfWatched(object)) === keyText(cluster)) {
+          loop.look(keyOf(object));
+        }
       }
     }
   }

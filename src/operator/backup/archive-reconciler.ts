@@ -6,7 +6,7 @@ import {
   isSuspended,
   type RaftCluster,
 } from "../crd/api-types.ts";
-import { suspensionStage } from "../crd/archive-suspension.ts";
+import { isArchiveStopped, suspensionStage } from "../crd/archive-suspension.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { EventSubject } from "../kube-runtime/event-recorder.ts";
@@ -14,6 +14,7 @@ import { JOBS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { OwnedObjects } from "../kubernetes-host/owned-objects.ts";
 import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
+import { closedAs } from "../crd/closed-cluster.ts";
 import type { ArchiveReport } from "./archive-report.ts";
 import { locationIn } from "./destination-pod.ts";
 import {
@@ -21,6 +22,7 @@ import {
   archiveEvents,
   deleteArchive,
   keepArchive,
+  whyStopped,
 } from "./keep-archive.ts";
 import { judgeLastUploads } from "./last-uploads.ts";
 import { folderOf } from "./raft-backup.ts";
@@ -121,7 +123,7 @@ export class ArchiveReconciler implements Reconciler {
       const last = judgeLastUploads(cluster, { stage, seen, nowMs: this.#dependencies.nowMs() });
       // While the members are being stopped, the backup pod is expected to lose its connection to
       // them. So only a new gap (a period that cannot be restored) causes a warning.
-      const gaps = archiveEvents(before, { ...seen, reason: "Archiving" });
+      const gaps = archiveEvents(cluster, before, { ...seen, reason: "Archiving" });
       return { report: last.report, events: [...gaps, ...last.events] };
     }
     const { progress: _notInStatus, ...report } = seen;
@@ -130,7 +132,7 @@ export class ArchiveReconciler implements Reconciler {
     // changes before the suspension were uploaded.
     const stays = before.reason === "Suspended" && report.reason === "Suspended";
     const isSame = stays && before.folder === report.folder;
-    return { report: isSame ? before : report, events: archiveEvents(before, report) };
+    return { report: isSame ? before : report, events: archiveEvents(cluster, before, report) };
   }
 
   async #keepArchive(
@@ -151,7 +153,7 @@ export class ArchiveReconciler implements Reconciler {
     // that a Deployment may exist and may have to be deleted, so it must be written first.
     if (before.folder !== target.folder) {
       const state = target.isSuspended
-        ? { reason: "Suspended", message: "the cluster or its backups are suspended" }
+        ? whyStopped(cluster)
         : { reason: "Starting", message: "its pod is starting" };
       return cluster.spec.paused ? before : { folder: target.folder, ...state };
     }
@@ -256,7 +258,7 @@ function targetOf(
     schedule,
     folder: locationIn(destination, folderOf(destination, { ...metadata, clusterID })),
     image,
-    isSuspended: schedule.suspend || isSuspended(spec),
+    isSuspended: schedule.suspend || isSuspended(spec) || closedAs({ status }) === "target",
   };
 }
 
@@ -264,5 +266,5 @@ function nextLookMs({ reason = "Archiving", trialRestore }: ArchiveStatus): numb
   if (["Starting", "SavingSnapshot"].includes(reason) || trialRestore?.jobName !== undefined) {
     return CHANGING_MS;
   }
-  return ["Archiving", "Suspended"].includes(reason) ? STEADY_MS : TROUBLED_MS;
+  return reason === "Archiving" || isArchiveStopped(reason) ? STEADY_MS : TROUBLED_MS;
 }

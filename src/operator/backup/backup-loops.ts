@@ -1,5 +1,5 @@
 import { BACKUP_LABEL, SCHEDULED_LABEL } from "../crd/names.ts";
-import { integerAt, valueAt } from "../../utils/json.ts";
+import { valueAt } from "../../utils/json.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import {
@@ -8,6 +8,7 @@ import {
   type MainLoopOptions,
 } from "../kube-runtime/main-loop.ts";
 import { keyOf, optionalWatch, watchByLabel } from "../kube-runtime/optional-watches.ts";
+import { closureVersion } from "../crd/closed-cluster.ts";
 import { ArchiveReconciler } from "./archive-reconciler.ts";
 import { askArchive } from "./archive-report.ts";
 import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-reconciler.ts";
@@ -25,14 +26,15 @@ function hasBackups(cluster: KubeObject): boolean {
 }
 
 /**
- * The watch that triggers the backup controllers when a RaftCluster's spec changes. Clusters
- * without backups trigger nothing, because each reconcile costs a request to the API server.
+ * The watch that triggers the backup controllers when a RaftCluster's spec changes, or when a
+ * mirror closes or opens it. Clusters without backups trigger nothing, because each reconcile costs
+ * a request to the API server.
  */
 const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
   primary: true,
   keeps: (cluster) => ({ hasBackups: hasBackups(cluster) }),
   toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
-  versionOf: ({ metadata }) => String(integerAt(metadata, "generation")),
+  versionOf: (cluster) => `${cluster.metadata.generation} ${closureVersion(cluster)}`,
 });
 
 /**

@@ -12,6 +12,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
+import { BACKUPS_WAIT, closedAs } from "../crd/closed-cluster.ts";
 import { buildBackupJob } from "./backup-job.ts";
 import { isStuck, messageOf, pendingStatus, statusOf, type StuckReason } from "./backup-status.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
@@ -150,6 +151,14 @@ export class BackupReconciler implements Reconciler {
     if (ready === null) {
       const message = `RaftCluster ${clusterName} does not exist, was never ready, or is suspended`;
       return this.#statusWithoutJob(backup, { reason: "NoCluster", message });
+    }
+    // A standby stays closed for months, so this wait has no timeout.
+    if (closedAs(ready.cluster) === "target") {
+      return pendingStatus(
+        backup,
+        { reason: "ClusterClosed", message: BACKUPS_WAIT },
+        this.#nowMs(),
+      );
     }
     const keys = { ...backup.metadata, encryption: backup.spec.encryption, use: "write" } as const;
     const problem = await whyNotUsableKeySecret(this.#client, keys, signal);

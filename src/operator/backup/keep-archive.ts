@@ -8,6 +8,7 @@ import { isOwned, isOurs, type OwnedObjects } from "../kubernetes-host/owned-obj
 import { podProblem } from "../kubernetes-host/pod-problem.ts";
 import { newestPods, statusAddress, whySilent } from "../raftctl-pods/deployed-pod.ts";
 import { isApplied } from "../raftctl-pods/deployment.ts";
+import { BACKUPS_WAIT, closedAs, isGapOfMirror } from "../crd/closed-cluster.ts";
 import { buildArchiveDeployment, buildArchiveService } from "./archive-deployment.ts";
 import type { ArchiveReport } from "./archive-report.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
@@ -19,7 +20,7 @@ import { startSettingsHash } from "./start-settings.ts";
  * The values of `status.archive.reason` (the state of the continuous backup) that need no human
  * action, and so cause no Warning event.
  */
-const HARMLESS = new Set(["Archiving", "Starting", "SavingSnapshot", "Suspended"]);
+const HARMLESS = new Set(["Archiving", "Starting", "SavingSnapshot", "Suspended", "ClusterClosed", "WaitingForPromotion"]);
 
 const NO_KEY = "EncryptionKeyMissing";
 
@@ -53,13 +54,22 @@ export async function keepArchive(
     throw error;
   }
   if (wanted.isSuspended) {
-    const message = "the cluster or its backups are suspended: no change is archived";
-    return { ...before, reason: "Suspended", message };
+    return { ...before, ...whyStopped(cluster) };
   }
   const report = await askPods(cluster, { wanted, before, deployment }, dependencies, signal);
   const keys = { ...cluster.metadata, encryption: wanted.encryption, use: "write" } as const;
   const problem = await whyNotUsableKeySecret(client, keys, signal);
   return problem === null ? report : { ...report, reason: NO_KEY, message: problem };
+}
+
+/** Returns the status of a continuous backup that has no pod on purpose. */
+export function whyStopped(cluster: RaftCluster): Pick<ArchiveReport, "reason" | "message"> {
+  return closedAs(cluster) === "target"
+    ? { reason: "ClusterClosed", message: BACKUPS_WAIT }
+    : {
+        reason: "Suspended",
+        message: "the cluster or its backups are suspended: no change is archived",
+      };
 }
 
 async function askPods(
@@ -159,7 +169,11 @@ function whyNotReplaced(
  * Returns warning events for the continuous backup's problems and gaps (periods that cannot be
  * restored) that are in `now` but not in `before`. Has no side effects.
  */
-export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readonly ClusterEvent[] {
+export function archiveEvents(
+  cluster: RaftCluster,
+  before: ArchiveReport,
+  now: ArchiveReport,
+): readonly ClusterEvent[] {
   const { reason = "Archiving", message = "", gaps = [] } = now;
   const warn = (why: string, text: string): ClusterEvent => ({
     type: "Warning",
@@ -181,7 +195,7 @@ export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readon
         ]
       : []),
     ...gaps
-      .filter(({ from }) => !known.has(from))
+      .filter((gap) => !known.has(gap.from) && !isGapOfMirror(cluster, gap))
       .map(({ from, until = "the next snapshot" }) =>
         warn("ArchiveGap", `the time from ${from} until ${until} cannot be restored`),
       ),

@@ -9,6 +9,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import { apiVersionOf } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
+import { closedAs } from "../crd/closed-cluster.ts";
 import { toRaftBackup } from "./raft-backup.ts";
 import { planSchedule } from "./schedule.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
@@ -61,6 +62,7 @@ export class ScheduleReconciler implements Reconciler {
       before: cluster.status.backup,
       backups: items.map(toRaftBackup),
       isSuspended: isSuspended(cluster.spec),
+      isMirrorTarget: closedAs(cluster) === "target",
       nowMs,
     });
     if (dueMs !== null) {
@@ -73,8 +75,8 @@ export class ScheduleReconciler implements Reconciler {
     await this.#write(cluster, status, signal);
     const nextMs = Date.parse(status.nextTime ?? "") - nowMs;
     // Reconcile again when the next scheduled backup is due. If that time has already passed, no
-    // timer is needed: the backup is waiting for an earlier RaftBackup to end, and the watch on
-    // RaftBackups triggers a reconcile when it does.
+    // timer is needed: the backup is waiting for an earlier RaftBackup to end or for a mirror to be
+    // promoted, and a watch triggers a reconcile when that happens.
     return { requeueAfterMs: nextMs > 0 ? Math.min(nextMs, SLEEP_MAX_MS) : null };
   }
 

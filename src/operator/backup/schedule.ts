@@ -1,6 +1,7 @@
 import { nextTime, type Schedule } from "../crd/backup-schedule.ts";
 import type { BackupScheduleStatus } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import { BACKUPS_WAIT } from "../crd/closed-cluster.ts";
 import { messageOf } from "./backup-status.ts";
 import { hasEnded, type RaftBackup } from "./raft-backup.ts";
 
@@ -27,10 +28,12 @@ export function planSchedule(
     readonly backups: readonly RaftBackup[];
     /** Whether the cluster is suspended, so that no member is running that could be backed up. */
     readonly isSuspended: boolean;
+    /** Whether a mirror fills the cluster. A backup that is due then waits for the promotion. */
+    readonly isMirrorTarget: boolean;
     readonly nowMs: number;
   },
 ): SchedulePlan {
-  const { before, backups, isSuspended, nowMs } = facts;
+  const { before, backups, isSuspended, isMirrorTarget, nowMs } = facts;
   const last = lastEnds(before, backups);
   const failed = backups
     .filter(({ status }) => status?.phase === "Failed")
@@ -44,7 +47,7 @@ export function planSchedule(
     return { dueMs: null, outdated, status: { schedule: text, ...last, message } };
   }
   const known = before?.schedule === text ? Date.parse(before.nextTime ?? "") : Number.NaN;
-  const isDue = known <= nowMs && backups.every(hasEnded);
+  const isDue = known <= nowMs && !isMirrorTarget && backups.every(hasEnded);
   const next =
     isDue || Number.isNaN(known) ? nextTime(schedule, nowMs, isDue ? known : nowMs) : { ms: known };
   if ("problem" in next) {
@@ -60,6 +63,7 @@ export function planSchedule(
       nextTime: rfc3339(next.ms),
       ...last,
       ...(hasFailed && newest !== undefined ? { message: messageOf(newest) } : {}),
+      ...(isMirrorTarget ? { message: BACKUPS_WAIT } : {}),
     },
   };
 }

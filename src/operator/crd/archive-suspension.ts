@@ -25,7 +25,7 @@ export const STAGE_LIMITS_MS: Readonly<Record<SuspensionStage, number>> = {
 export function suspensionStage({ spec, status }: RaftCluster): SuspensionStage | null {
   const { folder, reason } = status?.archive ?? {};
   const isArchived = spec.backup?.continuous !== undefined && !spec.backup.suspend;
-  const isOver = folder === undefined || reason === "Suspended";
+  const isOver = folder === undefined || isArchiveStopped(reason);
   if (!isSuspended(spec) || spec.paused || !isArchived || isOver) {
     return null;
   }
@@ -61,4 +61,9 @@ export function isStageOverdue(
 export function awaitedStage(cluster: RaftCluster, nowMs: number): SuspensionStage | null {
   const stage = suspensionStage(cluster);
   return stage === null || isStageOverdue(cluster, { stage, nowMs }) ? null : stage;
+}
+
+/** Whether `status.archive.reason` says that the continuous backup has no pod on purpose. */
+export function isArchiveStopped(reason: string | undefined): boolean {
+  return reason === "Suspended" || reason === "ClusterClosed";
 }

@@ -12,6 +12,7 @@ import {
 import { decodePolicy, encodePolicy, UnknownPolicyError } from "../../tls/policy-messages.ts";
 import type { TlsPolicy } from "../../tls/policy.ts";
 import type { AuthMode } from "../crd/api-types.ts";
+import type { ClosedAs } from "../crd/closed-cluster.ts";
 import type { HistoryBounds } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 import { decodeAuth, encodeAuthMode, type NodeAuth } from "./node-auth.ts";
@@ -129,6 +130,8 @@ export type NodeStatus =
        * older releases and custom state machines.
        */
       readonly auth?: NodeAuth;
+      /** Why a mirror has closed the whole cluster. It is absent if the cluster is open. */
+      readonly closedAs?: ClosedAs;
     };
 
 /** The TLS state that a node reports. Nodes of releases without TLS do not report it. */
@@ -705,7 +708,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
   const leaderId = number("leader_id", answer.leaderId);
   const leadTransfereeId = number("lead_transferee_id", answer.leadTransfereeId);
   const configurationIndex = number("configuration_index", answer.configurationIndex);
-  const { divergence, historyBounds } = answer;
+  const { divergence, historyBounds, closedAs } = answer;
   const auth = decodeAuth(answer, (mode) => invalid(address, "auth.mode", String(mode)));
   return {
     state: "Assigned",
@@ -744,6 +747,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
         }),
     version: answer.version,
     ...tlsFrom(answer, address),
+    ...(closedAs === "target" || closedAs === "fenced" ? { closedAs } : {}),
     ...(auth === null ? {} : { auth }),
     ...(answer.integrity ? { integrity: decodeIntegrity(answer.integrity) } : {}),
     ...(divergence === null || divergence === undefined

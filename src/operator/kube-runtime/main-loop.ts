@@ -86,7 +86,7 @@ export interface MainLoopDependencies {
    * Called for every change of a watched object, even in an operator replica that is not the
    * leader.
    */
-  readonly onChange?: (key: ClusterKey, watched: WatchedKind) => void;
+  readonly onChange?: (key: ClusterKey, watched: WatchedKind, object: KubeObject) => void;
   /**
    * Returns the cluster that the reconcile of a cached resource has to ask, or null. The resources
    * of one cluster get only some of the workers, because that cluster may not respond.
@@ -324,7 +324,7 @@ export class MainLoop {
         onChange: ({ object }: InformerChange) => {
           const key = watched.toKey(object);
           if (key !== null) {
-            dependencies.onChange?.(key, watched);
+            dependencies.onChange?.(key, watched, object);
             this.#enqueue(key);
           }
         },

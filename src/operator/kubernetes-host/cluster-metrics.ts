@@ -1,6 +1,8 @@
 import { Gauge, type Registry } from "prom-client";
 import { listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { isArchiveStopped } from "../crd/archive-suspension.ts";
+import { closedAs, isGapOfMirror } from "../crd/closed-cluster.ts";
 
 const CLUSTER_LABELS = ["namespace", "raftcluster"] as const;
 /**
@@ -24,14 +26,15 @@ const GAUGES: readonly {
   },
   {
     name: "raft_operator_backup_next_timestamp_seconds",
-    help: "When a cluster's next scheduled backup is due, in seconds since 1970",
-    read: (status) => secondsAt(status, "backup", "nextTime"),
+    help: "When a cluster's next scheduled backup is due, in seconds since 1970; missing while a mirror fills the cluster",
+    read: (status) =>
+      closedAs({ status }) === "target" ? null : secondsAt(status, "backup", "nextTime"),
   },
   {
     name: "raft_operator_archive_recoverable_until_timestamp_seconds",
-    help: "The latest time that a continuous backup can restore, in seconds since 1970; 0 if none, missing while it is suspended",
+    help: "The latest time that a continuous backup can restore, in seconds since 1970; 0 if none, missing while it is suspended or a mirror fills the cluster",
     read: (status) =>
-      (textAt(status, "archive", "reason") ?? "Suspended") === "Suspended"
+      isArchiveStopped(textAt(status, "archive", "reason") ?? "Suspended")
         ? null
         : (secondsAt(status, "archive", "recoverableUntil") ?? 0),
   },
@@ -40,7 +43,9 @@ const GAUGES: readonly {
     help: "When the last gap of a continuous backup ended, in seconds since 1970; now while it lasts, missing without one",
     read: (status) => {
       const gap = listAt(status, "archive", "gaps").at(-1);
-      return gap === undefined ? null : (secondsAt(gap, "until") ?? Date.now() / 1000);
+      return gap === undefined || isGapOfMirror({ status }, gap)
+        ? null
+        : (secondsAt(gap, "until") ?? Date.now() / 1000);
     },
   },
   {
@@ -64,6 +69,7 @@ export function shownStatus(object: KubeObject): Readonly<Record<string, unknown
     type: textAt(condition, "type"),
     status: textAt(condition, "status"),
     reason: textAt(condition, "reason"),
+    lastTransitionTime: textAt(condition, "lastTransitionTime"),
   }));
   const [backup, archive] = ["backup", "archive"].map((part) => valueAt(object, "status", part));
   return { status: { conditions, backup, archive } };

@@ -12,6 +12,8 @@ import {
 import { integerAt, listAt } from "../../utils/json.ts";
 import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
+import { closureVersion } from "../crd/closed-cluster.ts";
+import { versionWithoutStatus } from "../kube-runtime/optional-watches.ts";
 import { shownStatus } from "./cluster-metrics.ts";
 
 /**
@@ -22,13 +24,9 @@ export const WATCHED_KINDS: readonly WatchedKind[] = [
   {
     kind: RAFT_CLUSTERS,
     primary: true,
-    // Status changes trigger no reconcile, because only the operator writes the status.
-    versionOf: ({ metadata }) =>
-      JSON.stringify([
-        integerAt(metadata, "generation"),
-        metadata.deletionTimestamp,
-        metadata.finalizers,
-      ]),
+    // Only the operator writes the status, so its changes are ignored. The exception is that the
+    // cluster is closed or opened, because its RaftUsers wait for that.
+    versionOf: (cluster) => `${versionWithoutStatus(cluster)} ${closureVersion(cluster)}`,
     keeps: shownStatus,
     toKey: ({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name }),
   },

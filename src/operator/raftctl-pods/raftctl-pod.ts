@@ -20,8 +20,8 @@ const SAME_AS_MEMBERS = [
 ] as const;
 
 /**
- * Returns the labels of a pod that backs up, restores or fills a cluster. The label with the cluster's
- * name (`CLUSTER_LABEL`) is left out, because it would make the pod count as a Raft member.
+ * Returns the labels of a pod that runs raftctl for a cluster. The label with the cluster's name
+ * (`CLUSTER_LABEL`) is left out, because it would make the pod count as a Raft member.
  */
 export function jobLabels(
   clusterName: string,

@@ -180,6 +180,7 @@ function digestOf(status: AssignedNodeStatus): string {
   const { clusterId, nodeId, leading, term, stopping, ready, spaceShortage, divergence } = status;
   return JSON.stringify([
     [clusterId, nodeId, leading, term, stopping, ready, spaceShortage, divergence],
+    status.closedAs,
     status.configurationIndex,
     status.members.map((member) => [member.nodeId, member.recentlyActive]),
   ]);

@@ -5,6 +5,9 @@ import { keyText } from "../crd/names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { matchesLabels } from "../kubernetes-host/selectors.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { CLOSED_TEXTS } from "../crd/closed-cluster.ts";
+import { AdminError } from "../facts/admin-client.ts";
 import { PASSWORD_BYTES_MAX, passwordIn } from "./credentials.ts";
 import type { LeaderAnswer, UserFacts } from "./look-at-user.ts";
 import { clusterKeyOf, isGuest, keyPrefixOf, type RaftUser, secretNameOf } from "./raft-user.ts";
@@ -23,6 +26,7 @@ export interface UserVerdict {
     | "ClusterUnavailable"
     | "ClusterNotFound"
     | "ClusterPaused"
+    | "ClusterClosed"
     | "NotAllowed"
     | "TooManyRetained"
     | "NotSupported"
@@ -59,6 +63,7 @@ export type SignerResult = { readonly kind: "found"; readonly ca: CertificateFil
 
 /** The default of `spec.auth.maxRetained`. */
 const RETAINED_MAX = 10;
+const FAILED_PRECONDITION: number = RPC_CODE.FAILED_PRECONDITION;
 
 function blocked(reason: UserVerdict["reason"], message: string): Blocked {
   return { kind: "blocked", verdict: { reason, message } };
@@ -148,6 +153,31 @@ export function whyTooManyRetained({ user, cluster, leader }: ReachedFacts): Use
     reason: "TooManyRetained",
     message: `${clusterText(user)} still has the data of deleted tenants of this namespace (${names}), and creates no new tenant while their number is ${max} or more (spec.auth.maxRetained): create a RaftUser with one of these names to take its data over, or ask the cluster's owner to run kubectl raft tenant list and kubectl raft tenant delete`,
   };
+}
+
+/**
+ * Returns a reason to wait if a change of the user has failed because a mirror has closed the
+ * cluster. The change is tried first, because a cluster that copies an etcd accepts it.
+ */
+export function whyClosed(
+  error: Error,
+  { user, cluster }: Pick<UserFacts, "user" | "cluster">,
+): UserVerdict | null {
+  const detail = error instanceof AdminError ? error.detail : null;
+  if (
+    cluster.kind !== "found" ||
+    detail?.code !== "REFUSED" ||
+    detail.grpcCode !== FAILED_PRECONDITION
+  ) {
+    return null;
+  }
+  const closedAs = leaderOf(assignedPods(cluster.observation))?.node.closedAs;
+  return closedAs === undefined
+    ? null
+    : {
+        reason: "ClusterClosed",
+        message: `${clusterText(user)} is ${CLOSED_TEXTS[closedAs]}: its users are created, changed or deleted when it opens`,
+      };
 }
 
 export function whyNoPassword({ user, passwordSecret }: UserFacts): UserVerdict | null {

@@ -2,6 +2,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { capLimits, type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
+import { closureVersion } from "../crd/closed-cluster.ts";
 import {
   type CredentialsRecord,
   isGuest,
@@ -79,4 +80,12 @@ function rangeOf({
 export function declaringResource({ command }: Pick<ManagedUser, "command">): ClusterKey | null {
   const [, name, namespace] = /^kubectl edit raftuser (\S+) --namespace (\S+)$/.exec(command) ?? [];
   return name === undefined || namespace === undefined ? null : { namespace, name };
+}
+
+/**
+ * Returns a text that changes whenever the cluster's users may have been replaced, so that they
+ * have to be sent again. That happens in a restore or a recovery, and while a mirror copies them.
+ */
+export function usersEpoch(cluster: RaftCluster): string {
+  return `${cluster.status?.clusterID} ${closureVersion(cluster)}`;
 }

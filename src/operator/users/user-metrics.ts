@@ -24,12 +24,15 @@ export function registerUserMetrics(dependencies: {
 }): void {
   const ready: Gauge = new Gauge({
     name: "raft_operator_user_ready",
-    help: "1 for each RaftUser that is ready, and 0 for the others",
+    help: "1 for each RaftUser that is ready, and 0 for the others; missing while it waits for a cluster that a mirror has closed",
     labelNames: ["namespace", "raftuser", "raftcluster"],
     registers: [dependencies.registry],
     collect: () => {
       ready.reset();
-      for (const user of dependencies.users()) {
+      const users = dependencies
+        .users()
+        .filter((user) => textAt(user, "reason") !== "ClusterClosed");
+      for (const user of users) {
         const { namespace = "", name: raftuser } = user.metadata;
         const raftcluster = textAt(user, "clusterName") ?? "";
         ready.set({ namespace, raftuser, raftcluster }, textAt(user, "reason") === "Ready" ? 1 : 0);

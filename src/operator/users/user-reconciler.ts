@@ -13,8 +13,9 @@ import { RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { ObjectRef } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { setFinalizer } from "../kube-runtime/finalizer.ts";
+import { usersEpoch } from "./managed-user.ts";
 import { certificateLifeMs, issueCertificate } from "./credentials.ts";
-import type { UserVerdict } from "./judge-user.ts";
+import { type UserVerdict, whyClosed } from "./judge-user.ts";
 import {
   CALL_DEADLINE_MS,
   lookAtUser,
@@ -172,7 +173,7 @@ export class UserReconciler implements Reconciler {
       signal.throwIfAborted();
       if (error instanceof AdminError) {
         this.#dependencies.clusters.forget(clusterKeyOf(facts.user));
-        return { kind: "report", verdict: verdictOf(error, facts.user) };
+        return { kind: "report", verdict: whyClosed(error, facts) ?? verdictOf(error, facts.user) };
       }
       if (error instanceof HostError && ["FORBIDDEN", "INVALID"].includes(error.code)) {
         return { kind: "report", verdict: { reason: "Refused", message: error.message } };
@@ -301,7 +302,8 @@ export class UserReconciler implements Reconciler {
         this.#dependencies.events.record(user, event);
       }
     }
-    if (report.verdict.reason === "Ready") {
+    // When a closed cluster is opened, the watch on RaftClusters queues its users at once.
+    if (["Ready", "ClusterClosed"].includes(report.verdict.reason)) {
       return STEADY_MS;
     }
     const sinceMs = Date.parse(status.conditions?.[0]?.lastTransitionTime ?? "");
@@ -333,11 +335,10 @@ function refOf({ metadata: { namespace, name } }: RaftUser): ObjectRef {
 
 /**
  * Returns a hash by which the operator recognizes that it has already sent this user definition to
- * the cluster. The hash includes the cluster's id, so that the user is sent again to a restored or
- * recovered cluster, which may hold an older version of the user.
+ * the cluster.
  */
 function digestOf({ cluster }: UserFacts, user: ManagedUser): string {
-  const id = cluster.kind === "found" ? cluster.observation.cluster.status?.clusterID : null;
+  const id = cluster.kind === "found" ? usersEpoch(cluster.observation.cluster) : null;
   return createHash("sha256")
     .update(JSON.stringify([id, user]))
     .digest("hex");

@@ -54,7 +54,8 @@ export function eventOf(
   { reason, message }: UserVerdict,
 ): ClusterEvent | null {
   const isPassing = reason === "Waiting" || reason === "ClusterUnavailable";
+  const isExpected = reason === "Ready" || reason === "ClusterClosed";
   return isPassing || status?.conditions?.[0]?.reason === reason
     ? null
-    : { type: reason === "Ready" ? "Normal" : "Warning", reason, action: "Reconcile", message };
+    : { type: isExpected ? "Normal" : "Warning", reason, action: "Reconcile", message };
 }

@@ -16,7 +16,7 @@ export const WATCHED_USERS: WatchedKind = optionalWatch(RAFT_USERS, {
   keeps: shownUser,
 });
 
-/** Returns the cluster of a RaftUser that the watch has cached. */
+/** Returns the cluster of a RaftUser or RaftMirror that its watch has cached. */
 export function clusterOfWatched(user: KubeObject): ClusterKey {
   return {
     namespace: textAt(user, "clusterNamespace") ?? user.metadata.namespace ?? "",

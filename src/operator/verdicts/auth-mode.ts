@@ -6,6 +6,7 @@ import { toUserLimits, type UserLimits } from "../crd/user-limits.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { AnonymousCall, NodeAuth } from "../facts/node-auth.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
+import { closedNow } from "./closed.ts";
 import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
@@ -142,7 +143,7 @@ export function authenticatedVerdict(observation: ClusterObservation): Verdict |
   const step = planAuthMode(observation);
   if (authRefusal !== undefined) {
     const what = step.kind === "set" ? wanted : "spec.auth.defaultLimits";
-    return no("AuthModeRefused", `${what} is not in force: ${authRefusal}`);
+    return refusedVerdict(observation, `${what} is not in force: ${authRefusal}`);
   }
   if (step.kind !== "done") {
     const why =
@@ -171,6 +172,11 @@ export function authenticatedVerdict(observation: ClusterObservation): Verdict |
   }
   const record = authRecord(observation);
   return record === undefined ? no("Starting", "no node has answered yet") : inForce(record);
+}
+
+/** A closed cluster may refuse changes of its users until it is opened, which needs no warning. */
+function refusedVerdict(observation: ClusterObservation, message: string): Verdict {
+  return no(closedNow(observation) === null ? "AuthModeRefused" : "ClusterClosed", message);
 }
 
 function inForce({ mode, lastAnonymousCall: last }: AuthStatus): Verdict {

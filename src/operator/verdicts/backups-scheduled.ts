@@ -1,5 +1,7 @@
 import { nextTrialTime, scheduleProblem } from "../crd/backup-schedule.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
+import { BACKUPS_WAIT } from "../crd/closed-cluster.ts";
+import { closedNow } from "./closed.ts";
 import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
@@ -7,10 +9,8 @@ import { no, yes } from "./verdict.ts";
  * Computes the status condition BackupsScheduled, which says whether the backups that the spec asks
  * for will be made. Returns null if the spec asks for none.
  */
-export function backupsVerdict(
-  { cluster, makesBackups }: ClusterObservation,
-  nowMs: number,
-): Verdict | null {
+export function backupsVerdict(observation: ClusterObservation, nowMs: number): Verdict | null {
+  const { cluster, makesBackups } = observation;
   const { backup } = cluster.spec;
   if (backup === undefined) {
     return null;
@@ -27,6 +27,9 @@ export function backupsVerdict(
   const trial = nextTrialTime(backup, nowMs);
   if (trial !== null && "problem" in trial) {
     return no("InvalidSchedule", `backups are made, but no trial restore runs: ${trial.problem}`);
+  }
+  if (!backup.suspend && closedNow(observation) === "target") {
+    return no("ClusterClosed", BACKUPS_WAIT);
   }
   return backup.suspend
     ? no("BackupsSuspended", "spec.backup.suspend is true: no backup is made")

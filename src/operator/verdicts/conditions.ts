@@ -1,5 +1,6 @@
 import { type Condition, type ConditionType, isSuspended } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import { closedVerdict } from "./closed.ts";
 import { authenticatedVerdict } from "./auth-mode.ts";
 import { availableVerdict, initializedVerdict } from "./available.ts";
 import { backupsVerdict } from "./backups-scheduled.ts";
@@ -25,6 +26,7 @@ export type ConditionVerdicts = Readonly<
 >;
 
 type OptionalType =
+  | "Closed"
   | "DataIntact"
   | "Encrypted"
   | "Authenticated"
@@ -50,6 +52,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
       ? yes("PausedBySpec", "spec.paused is true: only the status is updated")
       : no("NotPaused", "spec.paused is false"),
     Stalled: stalledVerdict({ facts, scaleBlocked }),
+    Closed: closedVerdict(observation),
     DataIntact: dataIntactVerdict(facts),
     Encrypted: status?.tls === undefined ? null : encryptedVerdict(observation),
     Authenticated: authenticatedVerdict(observation),
@@ -90,6 +93,7 @@ export function reportConditions(
     ["Paused", verdicts.Paused],
     ["Reconciling", reconcilingVerdict(ready, stalled)],
     ["Stalled", stalled],
+    ["Closed", verdicts.Closed],
     ["DataIntact", verdicts.DataIntact],
     ["Encrypted", verdicts.Encrypted],
     ["Authenticated", verdicts.Authenticated],

@@ -136,7 +136,10 @@ function phaseOf(
     return workload === null ? "Pending" : "Bootstrapping";
   }
   const { kind } = facts.membership;
-  return kind === "act" || kind === "wait" ? "Scaling" : "Running";
+  if (kind === "act" || kind === "wait") {
+    return "Scaling";
+  }
+  return isTrue("Closed") ? "Closed" : "Running";
 }
 
 /**

@@ -14,6 +14,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "ScaleBlocked",
   "EvenSize",
   "Paused",
+  "Closed",
   "Encrypted",
   "Authenticated",
   "UsersDeclared",

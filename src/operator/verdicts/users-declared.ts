@@ -1,5 +1,6 @@
 import { someNames } from "../../utils/some-names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
+import { closedNow } from "./closed.ts";
 import type { Verdict } from "./transients.ts";
 import { conditionOf, no, yes } from "./verdict.ts";
 
@@ -8,12 +9,11 @@ import { conditionOf, no, yes } from "./verdict.ts";
  * RaftUser resource, for example after a restore. A cluster has this condition only once such a
  * user was found.
  */
-export function usersDeclaredVerdict({
-  cluster,
-  undeclaredUsers = null,
-}: Pick<ClusterObservation, "cluster" | "undeclaredUsers">): Verdict | null {
+export function usersDeclaredVerdict(observation: ClusterObservation): Verdict | null {
+  const { cluster, undeclaredUsers = null } = observation;
   const before = conditionOf(cluster, "UsersDeclared");
-  if (undeclaredUsers === null) {
+  // A mirror copies its source's users, who cannot log in or be removed before the promotion.
+  if (undeclaredUsers === null || closedNow(observation) !== null) {
     return before === undefined
       ? null
       : { status: before.status, reason: before.reason, message: before.message };

@@ -5,6 +5,7 @@ import { clientMethod } from "../../../src/grpc/unary-client.ts";
 import { issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
 import { SIGNAL } from "../../unit/operator/kubernetes-host/kubernetes-world.ts";
+import { closeAsStandby, openStandby } from "../../support/whole-gate.ts";
 import { DAY_MS, encode, type SharedNode, startSharedNode, UserWorld } from "./user-world.ts";
 
 const PASSWORD = { authentication: { type: "Password" } };
@@ -52,6 +53,19 @@ describe("a managed user without a RaftUser", () => {
 });
 
 describe("a RaftUser", () => {
+  it("waits without a warning while a mirror copies the users of its cluster", async () => {
+    await using own = await startSharedNode();
+    const world = await UserWorld.start(own);
+    await world.create("default/owner", { access: "Root" });
+    await closeAsStandby(world.client("default/owner"));
+
+    expect(await world.create("default/early")).toBe("ClusterClosed");
+    expect(await world.usersDeclared([])).toBeNull();
+    await openStandby(world.client("default/owner"));
+    expect(await world.reconcile("default/early")).toBe("Ready");
+    expect(world.events.filter(({ type }) => type === "Warning")).toEqual([]);
+  });
+
   it("is a tenant with a Secret in the layout that its platform expects", async () => {
     const world = await UserWorld.start(node);
     const secret = { name: "vc1-etcd", copies: { "etcd-client.crt": "tls.crt" } };

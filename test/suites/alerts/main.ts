@@ -19,6 +19,7 @@ import { DAMAGE_FAULTS, ONLY_IN_RULE_TESTS } from "./damage-faults.ts";
 import { wellCluster } from "./well-cluster.ts";
 import { loadEtcdMixin, NEVER_HERE } from "./etcd-mixin.ts";
 import { type Fault, faultsOf, OTHER_FAULTS, startCluster } from "./member-faults.ts";
+import { MIRROR_POD_ALERTS, mirrorWithoutPod } from "./mirror-faults.ts";
 import { faultsOfOperator } from "./operator-faults.ts";
 import { Prometheus } from "./prometheus.ts";
 import { Scene } from "./scene.ts";
@@ -98,6 +99,7 @@ async function main(only: string): Promise<void> {
       wellCluster(operator, { prometheus, mixin }),
       ...faultsOfClusters(operator),
       userWithoutCluster(operator),
+      mirrorWithoutPod(operator),
       ...(s3Program === null ? [] : [faultsOfArchive(operator, s3Program)]),
     ].map((fault) => [fault]);
     await Promise.all([
@@ -114,6 +116,7 @@ async function main(only: string): Promise<void> {
         scene.expectAllSeen([
           ...Object.keys(NEVER_HERE),
           ...ONLY_IN_RULE_TESTS,
+          ...MIRROR_POD_ALERTS,
           ...(s3Program === null ? ARCHIVE_ALERTS : []),
         ]),
       );

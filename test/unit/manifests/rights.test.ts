@@ -10,6 +10,7 @@ import { eventually } from "../../support/eventually.ts";
 import { FakeApiServer, type FakeInput } from "../../support/fake-api-server.ts";
 import { freePort } from "../../support/free-port.ts";
 import { raftCluster } from "../operator/kube-runtime/api-harness.ts";
+import { raftMirror } from "../../support/raft-mirror.ts";
 import { repositoryPath } from "./repository.ts";
 
 const ADOPTED = [
@@ -172,20 +173,43 @@ describe("the operator's rights", () => {
     expect(transport.refused).toEqual([]);
   });
 
-  it("may be those of a release without RaftUser, and so may the CRDs", async () => {
-    const older = rules.filter(({ resources }) => !resources.join().includes("raftusers"));
-    for (const granted of [older, rules]) {
-      await using operator = await startOperator(granted, (server) =>
-        server.serve("raftusers", false),
-      );
-      operator.server.create("raftclusters", raftCluster("demo"));
+  it("are enough to run and to delete a mirror", async () => {
+    await using operator = await startOperator(rules);
+    const { server, transport } = operator;
+    server.create("raftclusters", {
+      ...raftCluster("demo"),
+      status: { clusterID: "id-1", image: "node:1" },
+    });
+    // A mirror that already has the finalizer does not wait until its cluster is ready.
+    server.create("raftmirrors", {
+      ...raftMirror("move"),
+      metadata: { name: "move", finalizers: ["raft.crabmq.io/cleanup"] },
+    });
+    await eventually(() => expect(server.get("raftmirrors", "move")).toHaveProperty("status"));
+    expect(server.get("deployments", "move-mirror")).not.toBeNull();
 
-      await eventually(async () => {
-        expect(operator.server.get("statefulsets", "demo")).not.toBeNull();
-        expect((await fetch(`http://${operator.address}/readyz`)).status).toBe(200);
-      });
-    }
+    server.remove("raftmirrors", "move");
+    await eventually(() => expect(server.get("raftmirrors", "move")).toBeNull());
+    expect(transport.refused).toEqual([]);
   });
+
+  it.each(["raftusers", "raftmirrors"])(
+    "may be those of a release without %s, and so may the CRDs",
+    async (plural) => {
+      const older = rules.filter(({ resources }) => !resources.join().includes(plural));
+      for (const granted of [older, rules]) {
+        await using operator = await startOperator(granted, (server) =>
+          server.serve(plural, false),
+        );
+        operator.server.create("raftclusters", raftCluster("demo"));
+
+        await eventually(async () => {
+          expect(operator.server.get("statefulsets", "demo")).not.toBeNull();
+          expect((await fetch(`http://${operator.address}/readyz`)).status).toBe(200);
+        });
+      }
+    },
+  );
 
   it("may be those of a release without network policies, for clusters that want none", async () => {
     const older = rules.filter(({ resources }) => !resources.includes("networkpolicies"));

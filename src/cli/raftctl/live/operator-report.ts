@@ -18,6 +18,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   Paused: "False",
   Reconciling: "False",
   Stalled: "False",
+  Closed: "False",
   DataIntact: "True",
   Encrypted: null,
   Authenticated: null,

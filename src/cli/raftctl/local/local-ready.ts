@@ -16,8 +16,15 @@ import { readToken } from "../../../operator/local-host/local-host.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { KvClient } from "../connect/kv-client.ts";
-import { clientEndpoints, clientUrls, readCluster } from "../clusters/local-clusters.ts";
+import {
+  adminEndpoints,
+  clientEndpoints,
+  clientUrls,
+  readCluster,
+} from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
+import { closedAs } from "../../../operator/crd/closed-cluster.ts";
+import { askNodes } from "../status/node-answers.ts";
 import { conditionStatus } from "./local-get.ts";
 
 const LOOK_EVERY_MS = 200;
@@ -39,8 +46,9 @@ export interface ReadyRequest {
 }
 
 /**
- * Waits until every member has accepted a write or the cluster is suspended, and returns the
- * cluster. Returns null if the cluster is deleted meanwhile. Rejects with the signal's reason.
+ * Waits until every member has accepted a write, or is ready but closed by a mirror, or until the
+ * cluster is suspended. Returns the cluster, or null if it is deleted meanwhile. Rejects with the
+ * signal's reason.
  */
 export async function untilReady(request: ReadyRequest): Promise<LocalCluster | null> {
   const { root, key, signal, partly } = request;
@@ -51,7 +59,7 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
     if (cluster === null) {
       return null;
     }
-    if (isAsleep(cluster)) {
+    if (isAsleep(cluster) || (await isReadyButClosed(cluster, signal))) {
       return cluster;
     }
     const sentence = servingSentence(cluster.resource);
@@ -80,6 +88,22 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
 export function isAsleep({ resource: { metadata, spec, status }, state }: LocalCluster): boolean {
   const isObserved = status?.observedGeneration === metadata.generation;
   return isSuspended(spec) && isObserved && state.pods.length === 0;
+}
+
+/** A closed cluster accepts no trial write, so its members are asked whether they are ready. */
+async function isReadyButClosed(cluster: LocalCluster, signal: AbortSignal): Promise<boolean> {
+  const { resource, tls } = cluster;
+  if (closedAs(resource) === null || servingSentence(resource) !== READY || !areAllThere(cluster)) {
+    return false;
+  }
+  const endpoints = (await adminEndpoints(cluster)).map((one) => ({
+    ...one,
+    security: tls?.admin ?? null,
+  }));
+  const answers = await askNodes(endpoints, { deadlineMs: WRITE_MAX_MS, signal });
+  return answers.every(
+    ({ status }) => status?.state === "Assigned" && status.ready && status.closedAs !== undefined,
+  );
 }
 
 function isFull({ status }: RaftCluster): boolean {

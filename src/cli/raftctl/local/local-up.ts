@@ -18,6 +18,7 @@ import {
   rootFolder,
 } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
+import { CLOSED_TEXTS, closedAs } from "../../../operator/crd/closed-cluster.ts";
 import { prepareCluster } from "./local-prepare.ts";
 import { isAsleep, type ReadyRequest, untilReady } from "./local-ready.ts";
 import { startSupervisor } from "./local-supervisor.ts";
@@ -159,6 +160,10 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
   if (isAsleep(cluster)) {
     terminal.out(`${cluster.key.name} is suspended by its manifest: no member runs`);
     return;
+  }
+  const closed = closedAs(cluster.resource);
+  if (closed !== null) {
+    terminal.note(`${cluster.key.name} is ${CLOSED_TEXTS[closed]}`);
   }
   const count = cluster.state.pods.length;
   const members = count === 1 ? "1 member accepts" : `${count} members accept`;

@@ -7,6 +7,7 @@ import { isJsonObject } from "../../../operator/crd/schema.ts";
 import type { JsonObject } from "../../../operator/crd/schema.ts";
 import { parseManifest } from "../../../operator/crd/spec.ts";
 import type { RaftClusterManifest } from "../../../operator/crd/spec.ts";
+import { RAFT_MIRRORS } from "../../../operator/kube-runtime/kube-kinds.ts";
 import { closestWord } from "../../../utils/closest-word.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { readDocuments } from "../../yaml/documents.ts";
@@ -69,6 +70,11 @@ export async function readManifest(path: string, input: ManifestInput): Promise<
       throw new CliError(`${place}: ${error.message}`, EXIT_CODE.configuration, { cause: error });
     }
     throw error;
+  }
+  for (const { title, line } of resources.filter(({ kind }) => kind === RAFT_MIRRORS.kind)) {
+    input.terminal.note(
+      `${name}:${line}: ${title} runs only on Kubernetes; to copy into a local cluster, start the cluster and run raftctl mirror --from ENDPOINTS`,
+    );
   }
   const resource = chooseCluster(resources, { name, input });
   const result = parseManifest(resource.value);
@@ -138,7 +144,7 @@ function chooseCluster(
   if (chosen === undefined) {
     // No RaftCluster was found in the manifest file. If the file has a single resource, assume that
     // it was meant to be one, so that its validation says what is wrong.
-    if (resources.length === 1 && clusters.length === 0) {
+    if (resources.length === 1 && clusters.length === 0 && first.kind !== RAFT_MIRRORS.kind) {
       return first;
     }
     const which = input.cluster === undefined ? KIND : `${KIND} ${JSON.stringify(input.cluster)}`;
@@ -147,7 +153,9 @@ function chooseCluster(
       EXIT_CODE.configuration,
     );
   }
-  const others = resources.filter(({ kind }) => kind !== KIND && kind !== USER_KIND);
+  const others = resources.filter(
+    ({ kind }) => ![KIND, USER_KIND, RAFT_MIRRORS.kind].includes(kind),
+  );
   // Skipping a misspelled RaftUser would delete the user that it declares.
   const misspelled = others.find(
     ({ kind }) => /^r/i.test(kind) && closestWord(kind, [USER_KIND]) !== null,

@@ -13,8 +13,12 @@ const LOOK_EVERY_MS = 100;
 const SILENT_LOOKS = 100;
 /** The reasons of a RaftUser's `Ready` condition that end without human action. */
 export const PASSING_REASONS: ReadonlySet<string> = new Set(["Waiting", "ClusterUnavailable"]);
-/** The reasons that follow from what the manifest asks for, and so are not failures. */
-const CHOSEN_REASONS: ReadonlySet<string> = new Set(["ClusterPaused", "UsersNotRequired"]);
+/** The reasons that follow from what the owner has asked for, and so are not failures. */
+const CHOSEN_REASONS: ReadonlySet<string> = new Set([
+  "ClusterPaused",
+  "ClusterClosed",
+  "UsersNotRequired",
+]);
 
 /** Returns the reason and message of a user's `Ready` condition, unless that is outdated. */
 export function readinessOf({ metadata, status }: LocalUser): {

@@ -14,13 +14,14 @@ import type { LocalHost } from "../../../operator/local-host/local-host.ts";
 import { LocalStore, type LocalUser } from "../../../operator/local-host/local-store.ts";
 import { replaceFolder } from "../../../operator/local-host/replace-folder.ts";
 import { certificateLifeMs, issueCertificate } from "../../../operator/users/credentials.ts";
-import type { UserVerdict } from "../../../operator/users/judge-user.ts";
+import { type UserVerdict, whyClosed } from "../../../operator/users/judge-user.ts";
 import {
   CALL_DEADLINE_MS,
   type LeaderAnswer,
   type UserFacts,
   usersLeader,
 } from "../../../operator/users/look-at-user.ts";
+import { usersEpoch } from "../../../operator/users/managed-user.ts";
 import { planUser, type UserStep } from "../../../operator/users/plan-user.ts";
 import { type RaftUser, secretNameOf, userNameOf } from "../../../operator/users/raft-user.ts";
 import type { FoundCluster } from "../../../operator/users/shared-clusters.ts";
@@ -71,8 +72,8 @@ export class LocalUsers {
   readonly #store: LocalStore;
   readonly #admin = new AdminClient();
   readonly #users = new UserAdminClient();
-  /** The cluster id and the definition that were last sent for each user, by the user's uid. */
-  readonly #sent = new Map<string, readonly [string | undefined, ManagedUser]>();
+  /** The definition that was last sent for each user and its `usersEpoch`, by the user's uid. */
+  readonly #sent = new Map<string, readonly [string, ManagedUser]>();
 
   constructor(dependencies: LocalUsersDependencies) {
     this.#dependencies = dependencies;
@@ -120,7 +121,7 @@ export class LocalUsers {
           throw error;
         }
         const isAway = error instanceof AdminError && error.code === "UNREACHABLE";
-        const verdict: UserVerdict = {
+        const verdict: UserVerdict = whyClosed(error, { user, cluster }) ?? {
           reason: isAway ? "ClusterUnavailable" : "Refused",
           message: error.message,
         };
@@ -169,7 +170,7 @@ export class LocalUsers {
     };
     const wasPut = (managed: ManagedUser): boolean =>
       isDeepStrictEqual(this.#sent.get(user.metadata.uid), [
-        cluster.observation.cluster.status?.clusterID,
+        usersEpoch(cluster.observation.cluster),
         managed,
       ]);
     for (let steps = 0; facts !== null && steps < STEPS_MAX; steps += 1) {
@@ -221,10 +222,7 @@ export class LocalUsers {
         // A call that gets no response may still take effect.
         this.#sent.delete(user.metadata.uid);
         await this.#users.putUser(step.target, put, options);
-        this.#sent.set(user.metadata.uid, [
-          cluster.observation.cluster.status?.clusterID,
-          step.user,
-        ]);
+        this.#sent.set(user.metadata.uid, [usersEpoch(cluster.observation.cluster), step.user]);
         return { ...facts, leader: await this.#askLeader(user, cluster, signal) };
       }
       case "issue": {

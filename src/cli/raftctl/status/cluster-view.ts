@@ -1,6 +1,7 @@
 import type { AssignedNodeStatus, NodeStatus } from "../../../operator/facts/admin-client.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { isGone } from "../../../operator/reconcile/other-operator.ts";
+import { CLOSED_TEXTS, type ClosedAs, closedAs } from "../../../operator/crd/closed-cluster.ts";
 import { damageSummary, integrityView, type IntegrityView } from "./integrity-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
@@ -73,6 +74,8 @@ export interface ClusterView {
    * neither.
    */
   readonly doing: string;
+  /** Why a mirror has closed the whole cluster. Absent if the cluster is open. */
+  readonly closedAs?: ClosedAs | undefined;
   /** How clients connect to the cluster. Absent if that is unknown. */
   readonly clients?: ClientAccess;
 }
@@ -134,6 +137,7 @@ export function viewOfAnswers(
     source: "nodes",
     members: [...asked, ...notAsked],
     doing: resource === null ? "" : doingOf(resource),
+    closedAs: known.book?.closedAs,
   };
 }
 
@@ -195,6 +199,7 @@ export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterVie
     source: "resource",
     members: [...members, ...joiningOf(resource)],
     doing: outdatedSince(resource, nowMs) ?? doingOf(resource),
+    closedAs: closedAs(resource) ?? undefined,
   };
 }
 
@@ -241,7 +246,7 @@ function joiningOf({ metadata, status }: RaftCluster): readonly MemberView[] {
  * Returns the summary above the table of members, such as "demo: 3 of 3 voters ready, demo-0 leads
  * in term 2".
  */
-export function headline({ name, members, doing }: ClusterView): string {
+export function headline({ name, members, doing, closedAs: closed }: ClusterView): string {
   const voters = members.filter(({ role }) => role === "Leader" || role === "Voter");
   const ready = voters.filter((member) => member.ready).length;
   const leader = members.find(({ role }) => role === "Leader");
@@ -254,7 +259,12 @@ export function headline({ name, members, doing }: ClusterView): string {
     return `${name}: no voter known${doing === "" ? "" : `; ${doing}`}`;
   }
   const count = `${ready} of ${voters.length} voter${voters.length === 1 ? "" : "s"} ready`;
-  return `${name}: ${count}, ${led}${doing === "" ? "" : `; ${doing}`}`;
+  const parts = [
+    `${name}: ${count}, ${led}`,
+    closed === undefined ? "" : CLOSED_TEXTS[closed],
+    doing,
+  ];
+  return parts.filter((part) => part !== "").join("; ");
 }
 
 /**
@@ -269,6 +279,7 @@ export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>>
     leader: leader?.pod ?? null,
     term: leader?.term ?? null,
     doing: view.doing,
+    ...(view.closedAs === undefined ? {} : { closedAs: view.closedAs }),
     ...(view.clients === undefined ? {} : { clientEndpoints: view.clients.endpoints }),
     members: view.members.map((member) => ({
       nodeID: member.nodeId,

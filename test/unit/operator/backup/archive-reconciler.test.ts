@@ -135,6 +135,27 @@ describe("a continuous backup", () => {
     expect(await look()).toEqual(REPORT);
   });
 
+  it("stops while a mirror fills the cluster, and warns only of later gaps", async () => {
+    const { world, server, look, runPod, says, reasons } = await start(CONTINUOUS);
+    const replicas = (): unknown =>
+      valueAt(server.get("deployments", "demo-archive"), "spec", "replicas");
+    runPod();
+    await look();
+    world.setClosed("MirrorTarget");
+    expect([(await look())?.reason, replicas()]).toEqual(["ClusterClosed", 0]);
+    expect(await world.metrics()).not.toContain("recoverable_until_timestamp_seconds{");
+
+    world.nowMs += 60_000;
+    world.setClosed("TargetOpened");
+    says({ gaps: [{ from: FROM }] });
+    expect([(await look())?.reason, replicas(), reasons()]).toEqual(["Archiving", 1, []]);
+    expect(await world.metrics()).not.toContain("last_gap_timestamp_seconds{");
+    says({ gaps: [{ from: UNTIL }] });
+    await look();
+    expect(reasons()).toEqual(["ArchiveGap"]);
+    expect(await world.metrics()).toContain("last_gap_timestamp_seconds{");
+  });
+
   it("says why its pod does not run", async () => {
     const { look, runPod } = await start(CONTINUOUS);
     await look();

@@ -1,10 +1,16 @@
 import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
+import { Registry } from "prom-client";
 import { onTestFinished } from "vitest";
 import { BackupReconciler } from "../../../../src/operator/backup/backup-reconciler.ts";
 import { ScheduleReconciler } from "../../../../src/operator/backup/schedule-reconciler.ts";
 import type { KubeClient } from "../../../../src/operator/kube-runtime/kube-client.ts";
 import type { FakeApiServer, FakeObject } from "../../../support/fake-api-server.ts";
 import { raftCluster, startApi } from "../kube-runtime/api-harness.ts";
+import { RAFT_CLUSTERS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
+import {
+  registerClusterMetrics,
+  shownStatus,
+} from "../../../../src/operator/kubernetes-host/cluster-metrics.ts";
 
 const SIGNAL = new AbortController().signal;
 export const S3 = { bucket: "b", credentialsSecretName: "keys" } as const;
@@ -93,6 +99,25 @@ export class BackupWorld {
       backup?: Readonly<Record<string, unknown>>;
     };
     return { status: status.backup, requeueAfterMs };
+  }
+
+  /** Sets the cluster's condition Closed, as the cluster's own reconcile would. */
+  setClosed(reason: "MirrorTarget" | "Fenced" | "TargetOpened"): void {
+    const status = reason === "TargetOpened" ? "False" : "True";
+    const lastTransitionTime = new Date(this.nowMs).toISOString();
+    const conditions = [{ type: "Closed", status, reason, lastTransitionTime }];
+    this.server.change("raftclusters", "demo", { status: { conditions } }, "status");
+  }
+
+  /** Returns the operator's metrics about the cluster, from which alerts are computed. */
+  async metrics(): Promise<string> {
+    const { items } = await this.client.list(RAFT_CLUSTERS, { namespace: "default" }, SIGNAL);
+    const registry = new Registry();
+    registerClusterMetrics({
+      registry,
+      clusters: () => items.map((one) => ({ ...one, ...shownStatus(one) })),
+    });
+    return await registry.metrics();
   }
 
   get backupNames(): readonly string[] {

@@ -123,3 +123,37 @@ describe("spec.backup", () => {
     expect(world.backupNames).toEqual(["demo-3", "demo-4", "demo-5"]);
   });
 });
+
+describe("a cluster that a mirror has closed", () => {
+  it("makes a backup that was due when it is promoted, and is not overdue before", async () => {
+    const world = await startAt("2026-03-10T02:00:00Z");
+    world.setClosed("MirrorTarget");
+    await world.schedule();
+    world.nowMs += 100 * HOUR_MS;
+
+    expect((await world.schedule()).status?.["message"]).toContain("until its mirror is promoted");
+    expect(world.backupNames).toEqual([]);
+    expect(await world.metrics()).not.toContain("backup_next_timestamp_seconds{");
+    world.setClosed("TargetOpened");
+    await world.schedule();
+    expect(world.backupNames).toHaveLength(1);
+    expect(await world.metrics()).toContain("backup_next_timestamp_seconds{");
+  });
+
+  it.each(["TargetOpened", "Fenced"] as const)(
+    "lets a RaftBackup wait beyond its timeout, and runs it as %s",
+    async (reason) => {
+      const world = await startAt("2026-03-10T02:00:00Z");
+      world.setClosed("MirrorTarget");
+      world.create("early");
+
+      expect((await world.backup("early")).status).toMatchObject({
+        phase: "Pending",
+        conditions: [{ reason: "ClusterClosed" }, {}],
+      });
+      world.setClosed(reason);
+      expect((await world.backup("early")).status).toMatchObject({ phase: "Running" });
+      expect(world.events).toEqual([]);
+    },
+  );
+});

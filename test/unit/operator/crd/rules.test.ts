@@ -10,6 +10,7 @@ import { POD_FIELD_FORMS } from "../../../suites/e2e/pod-fields.ts";
 
 const CLUSTER = "RaftCluster.spec";
 const USER = "RaftUser.spec";
+const MIRROR = "RaftMirror.spec";
 const DESTINATION = "RaftBackup.spec.destination";
 const TENANT = {
   clusterName: "a",
@@ -50,6 +51,14 @@ const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unkno
   [`${DESTINATION}.s3.bucket`, "a", "a/b"],
   [`${DESTINATION}.s3.endpoint`, "https://minio:9000", "minio:9000"],
   [`${DESTINATION}.volume.path`, "a/..b", "a/../b"],
+  [MIRROR, { clusterName: "a" }, { clusterName: "b" }],
+  [MIRROR, { clusterName: "a", tenant: "a/b" }, { clusterName: "a" }],
+  [`${MIRROR}.tenant`, "team-a/vc1", "vc1"],
+  [`${MIRROR}.source`, { prefix: "/a/" }, { prefix: "/a/", tenant: "a/b" }],
+  [`${MIRROR}.source.endpoints`, ["http://a:1", "http://b:1"], ["http://a:1", "https://b:1"]],
+  [`${MIRROR}.source.endpoints`, ["https://[::1]:65535"], ["https://a:65536"]],
+  [`${MIRROR}.source.endpoints`, ["https://a:2379/"], ["https://a:2379,https://b:2379"]],
+  [`${MIRROR}.scratch.size`, "10Gi", "10"],
   ["RaftCluster", withClass("a"), withClass("b")],
   ["RaftCluster.metadata.namespace", "team-a", "Team"],
   ["RaftCluster.metadata.labels", { a: "b" }, { "a b": "c d" }],

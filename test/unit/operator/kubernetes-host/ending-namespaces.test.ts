@@ -14,6 +14,7 @@ import { AuthorizedTransport } from "../../../support/authorized-transport.ts";
 import { eventually } from "../../../support/eventually.ts";
 import { FakeApiServer } from "../../../support/fake-api-server.ts";
 import { raftCluster } from "../kube-runtime/api-harness.ts";
+import { raftMirror } from "../../../support/raft-mirror.ts";
 
 const ALL = [
   {
@@ -22,6 +23,8 @@ const ALL = [
       "raftclusters",
       "raftclusters/status",
       "raftclusters/finalizers",
+      "raftmirrors",
+      "raftmirrors/status",
       "statefulsets",
       "services",
       "serviceaccounts",
@@ -95,25 +98,34 @@ describe("a namespace that is being deleted", () => {
   it.each([
     ["watched by an operator elsewhere", { namespaces: ["default"], leaseNamespace: "system" }],
     ["the operator's own, where it watches all", { namespaces: [], leaseNamespace: "default" }],
-  ])("keeps no cluster, though the operator's rights go first: %s", async (_, options) => {
-    await using world = await startWorld();
-    const { server, transport } = world;
-    transport.rules.set("system", ALL);
-    if (options.namespaces.length === 0) {
-      transport.rules.set("*", ALL);
-    }
-    await using _operator = startOperator(world, options);
-    server.create("raftclusters", raftCluster("demo"));
-    const finalizers = (): unknown => server.get("raftclusters", "demo")?.metadata.finalizers;
-    await eventually(() => expect(finalizers()).toEqual(["raft.crabmq.io/cleanup"]));
+  ])(
+    "keeps no cluster or mirror, though the operator's rights go first: %s",
+    async (_, options) => {
+      await using world = await startWorld();
+      const { server, transport } = world;
+      transport.rules.set("system", ALL);
+      if (options.namespaces.length === 0) {
+        transport.rules.set("*", ALL);
+      }
+      await using _operator = startOperator(world, options);
+      server.create("raftclusters", raftCluster("demo"));
+      const finalizers = (): unknown => server.get("raftclusters", "demo")?.metadata.finalizers;
+      await eventually(() => expect(finalizers()).toEqual(["raft.crabmq.io/cleanup"]));
 
-    transport.ending.add("default");
-    await eventually(() => expect(finalizers()).toEqual([]));
-    transport.rules.clear();
-    server.remove("raftclusters", "demo");
+      const metadata = { name: "move", finalizers: ["raft.crabmq.io/cleanup"] };
+      server.create("raftmirrors", { ...raftMirror("move"), metadata });
 
-    expect(server.get("raftclusters", "demo")).toBeNull();
-  });
+      transport.ending.add("default");
+      await eventually(() =>
+        expect(server.get("raftmirrors", "move")?.metadata.finalizers).toEqual([]),
+      );
+      await eventually(() => expect(finalizers()).toEqual([]));
+      transport.rules.clear();
+      server.remove("raftclusters", "demo");
+
+      expect(server.get("raftclusters", "demo")).toBeNull();
+    },
+  );
 
   it("has its clusters left alone, until a namespace of its name is there again", async () => {
     await using world = await startWorld();

@@ -125,6 +125,18 @@ describe("of several resources", () => {
     ]);
   });
 
+  it("a RaftMirror is not run, and a note names the command that does its work", async () => {
+    const mirror =
+      "apiVersion: raft.crabmq.io/v1alpha1\nkind: RaftMirror\nmetadata: {name: move}\n";
+
+    const { notes } = await read(`${mirror}---\n${CLUSTER}spec: {}\n`);
+
+    expect(notes).toEqual([
+      expect.stringMatching(/RaftMirror move runs only on Kubernetes.*raftctl mirror --from/),
+    ]);
+    expect((await read(mirror)).problem).toContain("holds no RaftCluster, only RaftMirror move");
+  });
+
   it("one RaftCluster must be chosen", async () => {
     expect(await read(two)).toMatchObject({
       exitCode: 64,

@@ -36,16 +36,19 @@ it("ends every deletion of the namespace that hangs, and deletes nothing else", 
   expect(await forceDelete()).toEqual([0, "no RaftCluster in namespace default is being deleted"]);
 });
 
-it("also releases the RaftUsers that are being deleted", async () => {
+it.each([
+  ["RaftUser", "raftusers"],
+  ["RaftMirror", "raftmirrors"],
+])("also releases each %s that is being deleted", async (kind, plural) => {
   const server = await startServer();
   for (const name of ["gone", "kept"]) {
-    server.create("raftusers", { metadata: { name, finalizers: [FINALIZER] } });
+    server.create(plural, { metadata: { name, finalizers: [FINALIZER] } });
   }
-  server.remove("raftusers", "gone");
+  server.remove(plural, "gone");
 
-  expect(await forceDelete()).toEqual([0, expect.stringContaining("RaftUser gone is released")]);
-  expect(server.get("raftusers", "gone")).toBeNull();
-  expect(server.get("raftusers", "kept")?.metadata.finalizers).toEqual([FINALIZER]);
+  expect(await forceDelete()).toEqual([0, expect.stringContaining(`${kind} gone is released`)]);
+  expect(server.get(plural, "gone")).toBeNull();
+  expect(server.get(plural, "kept")?.metadata.finalizers).toEqual([FINALIZER]);
 });
 
 it("leaves the finalizers of others, and says whose it waits for", async () => {

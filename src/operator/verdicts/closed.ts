@@ -1,0 +1,30 @@
+import { CLOSED_REASONS, CLOSED_TEXTS, type ClosedAs, closedAs } from "../crd/closed-cluster.ts";
+import type { ClusterObservation } from "../facts/ask.ts";
+import { assignedPods, leaderOf } from "../members/identity.ts";
+import type { Verdict } from "./transients.ts";
+import { conditionOf, no, yes } from "./verdict.ts";
+
+const ADVICE: Readonly<Record<ClosedAs, string>> = {
+  target: "open it with raftctl promote or, if the mirror was deleted, with raftctl reopen",
+  fenced:
+    "clients must use the mirror's target; to go back, delete the mirror and run raftctl reopen",
+};
+
+/** Returns why the cluster is closed, or null. Without a ready leader, the last status holds. */
+export function closedNow(observation: ClusterObservation): ClosedAs | null {
+  const leader = leaderOf(assignedPods(observation))?.node;
+  return leader?.ready === true ? (leader.closedAs ?? null) : closedAs(observation.cluster);
+}
+
+/** Computes the status condition Closed, which a cluster has only once a mirror has closed it. */
+export function closedVerdict(observation: ClusterObservation): Verdict | null {
+  const now = closedNow(observation);
+  if (now !== null) {
+    return yes(CLOSED_REASONS[now].closed, `the cluster is ${CLOSED_TEXTS[now]}: ${ADVICE[now]}`);
+  }
+  const { cluster } = observation;
+  const before = closedAs(cluster);
+  const reason =
+    before === null ? conditionOf(cluster, "Closed")?.reason : CLOSED_REASONS[before].opened;
+  return reason === undefined ? null : no(reason, "the cluster is open to clients");
+}
