@@ -20,7 +20,14 @@ import { startSettingsHash } from "./start-settings.ts";
  * The values of `status.archive.reason` (the state of the continuous backup) that need no human
  * action, and so cause no Warning event.
  */
-const HARMLESS = new Set(["Archiving", "Starting", "SavingSnapshot", "Suspended", "ClusterClosed", "WaitingForPromotion"]);
+const HARMLESS = new Set([
+  "Archiving",
+  "Starting",
+  "SavingSnapshot",
+  "Suspended",
+  "ClusterClosed",
+  "WaitingForPromotion",
+]);
 
 const NO_KEY = "EncryptionKeyMissing";
 

@@ -37,7 +37,9 @@ it("starts a closed cluster, shows it as healthy, and creates its users when it 
   expect(await up()).toMatchObject({ code: 0 });
   await eventually(async () => {
     const { resource, state } = await read();
-    expect(resource.status?.conditions).toContainEqual(expect.objectContaining({ type: "Closed", status: "False", reason: "TargetOpened" }));
+    expect(resource.status?.conditions).toContainEqual(
+      expect.objectContaining({ type: "Closed", status: "False", reason: "TargetOpened" }),
+    );
     expect(state.users?.[0]?.status?.conditions?.[0]?.reason).toBe("Ready");
   });
 });

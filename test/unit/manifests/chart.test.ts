@@ -376,7 +376,11 @@ describe.skipIf(HELM === null)(
         metadata: { labels: { release: "stack" } },
         spec: { namespaceSelector: { matchNames: ["a"] } },
       };
-      expect(all.filter(({ kind }) => kind === "PodMonitor")).toMatchObject([monitor, monitor, monitor]);
+      expect(all.filter(({ kind }) => kind === "PodMonitor")).toMatchObject([
+        monitor,
+        monitor,
+        monitor,
+      ]);
       expect(JSON.stringify(only(all, "PrometheusRule").spec)).toContain(
         '"runbook_url":"https://git.example.com/raft/docs/operating/',
       );
