@@ -18,7 +18,8 @@ import { FolderDestination } from "../../../backup/folder-destination.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { checkedForWriting } from "./archive-encryption.ts";
-import { listenAddress, serveArchivePages } from "./archive-pages.ts";
+import { statusOf } from "./archive-pages.ts";
+import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
 import { takeOverBuffers } from "./buffer-takeover.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { ClusterSource } from "./cluster-source.ts";
@@ -80,10 +81,10 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
       report: (event) => report(context, event),
       failed: (of) => metrics.failuresTotal.inc({ of }),
     });
-    await using pages = await serveArchivePages(address, {
-      archiver,
-      folder,
-      metrics,
+    const startedMs = Date.now();
+    await using pages = await serveStatusPages(address, {
+      status: () => statusOf(archiver.state(), folder),
+      updateMetrics: () => metrics.set(archiver.state(), { nowMs: Date.now(), startedMs }),
       registry,
       terminal,
     });

@@ -8,9 +8,9 @@ import {
   type SourceConnection,
   SourceError,
 } from "../../../backup/archive/change-source.ts";
-import { raft } from "../../../gen/proto.js";
+import type { raft } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { clientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import { isCallError } from "../../../grpc/unary-client.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { ConfigurationError } from "../../../process/process-outcome.ts";
 import { CertificateError } from "../../../tls/pem.ts";
@@ -27,12 +27,8 @@ import { LEASES } from "../connect/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { askHash, saveBackup } from "../snapshot/save-backup.ts";
 import { clusterOfSnapshot } from "../snapshot/snapshot-cluster.ts";
+import { OBSERVE } from "../connect/space-methods.ts";
 
-const OBSERVE = clientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.ObserveResponse>(
-  "raft.v1.Archive",
-  "Observe",
-  { request: raft.v1.ObserveRequest, response: raft.v1.ObserveResponse },
-);
 /** The timeout for listing all leases. It is long enough for millions of leases. */
 const LEASES_MAX_MS = 30_000;
 /**

@@ -11,6 +11,7 @@ import {
   EVENTS,
   RAFT_BACKUPS,
   RAFT_CLUSTERS,
+  RAFT_MIRRORS,
   RAFT_USERS,
   SECRETS,
 } from "../../../operator/kube-runtime/kube-kinds.ts";
@@ -70,14 +71,24 @@ export class KubernetesClusters {
     if (name === null) {
       return (await this.#client.list(RAFT_CLUSTERS, { namespace }, signal)).items;
     }
-    const found = await this.#client.get({ kind: RAFT_CLUSTERS, namespace, name }, signal);
+    return [await this.#read(RAFT_CLUSTERS, name, signal)];
+  }
+
+  /** @throws CliError if there is no such RaftMirror. */
+  async readMirror(name: string, signal: AbortSignal): Promise<KubeObject> {
+    return await this.#read(RAFT_MIRRORS, name, signal);
+  }
+
+  async #read(kind: ResourceKind, name: string, signal: AbortSignal): Promise<KubeObject> {
+    const namespace = this.#namespace;
+    const found = await this.#client.get({ kind, namespace, name }, signal);
     if (found === null) {
       throw new CliError(
-        `no RaftCluster ${name} in namespace ${namespace}; use -n for another namespace`,
+        `no ${kind.kind} ${name} in namespace ${namespace}; use -n for another namespace`,
         EXIT_CODE.failure,
       );
     }
-    return [found];
+    return found;
   }
 
   /**

@@ -4,6 +4,7 @@ import { type CallError, isCallError } from "../../../grpc/unary-client.ts";
 import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
+import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
 
 /**
  * The gRPC status codes after which a write may or may not have taken effect. UNAVAILABLE is
@@ -51,6 +52,12 @@ export function callFailed(facts: {
       EXIT_CODE.failure,
       { cause: error },
     );
+  }
+  const [closedAs] = error.metadata.get(CLOSED_SPACE_HEADER);
+  if (closedAs !== undefined) {
+    const reason = closedAs === "fenced" ? "a mirror has fenced it" : "it is receiving a copy";
+    const message = `${method} at ${endpoint}: the key space is closed, because ${reason}`;
+    return new CliError(message, EXIT_CODE.unavailable, { cause: error });
   }
   const hint = error.details === USER_EMPTY.message ? "; log in with --login NAME:PASSWORD" : "";
   const said = `${method} at ${endpoint}: ${error.details}${hint}`;

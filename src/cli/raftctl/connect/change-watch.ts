@@ -16,9 +16,8 @@ import { WakeUp } from "../../../utils/wake-up.ts";
  */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 /**
- * The most bytes of changes in one revision that the continuous backup stores individually, which
- * corresponds to deleting about half a million keys. For a larger revision, a new snapshot is
- * cheaper.
+ * The most bytes of changes in one revision that are held in memory, which corresponds to deleting
+ * about half a million keys. After a larger revision, it is cheaper to read all keys again.
  */
 const REVISION_BYTES_MAX = 128 * 1024 * 1024;
 /** The estimated memory that one change takes in addition to its key and value. */
@@ -35,7 +34,16 @@ interface Received {
   bytes: number;
 }
 
-/** Watches all keys over gRPC, and returns the changes one complete revision at a time. */
+interface WatchOptions {
+  readonly firstRevision: number;
+  readonly signal: AbortSignal;
+  /** The watched keys. The default is all keys. */
+  readonly range?: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array };
+  /** Whether the server may divide a revision into several responses, which is the default. */
+  readonly isFragmented?: boolean;
+}
+
+/** Watches keys over gRPC, and returns the changes one complete revision at a time. */
 export class GrpcChangeWatch implements ChangeWatch {
   readonly #call: ClientDuplexStream<
     etcdserverpb.WatchRequest.$Properties,
@@ -63,7 +71,7 @@ export class GrpcChangeWatch implements ChangeWatch {
 
   constructor(
     connection: { readonly client: Client; readonly endpoint: string; readonly metadata: Metadata },
-    { firstRevision, signal }: { readonly firstRevision: number; readonly signal: AbortSignal },
+    { firstRevision, signal, range, isFragmented = true }: WatchOptions,
   ) {
     this.#endpoint = connection.endpoint;
     this.#revision = firstRevision - 1;
@@ -83,8 +91,10 @@ export class GrpcChangeWatch implements ChangeWatch {
     );
     this.#call.on("end", () => this.#fail("the member has ended it"));
     this.#listening = onAbort(signal, () => this.#fail("stopped"));
-    const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-    this.#call.write({ createRequest: { ...all, startRevision: firstRevision, fragment: true } });
+    const keys = range ?? { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+    this.#call.write({
+      createRequest: { ...keys, startRevision: firstRevision, fragment: isFragmented },
+    });
   }
 
   async next(): Promise<WatchStep> {
@@ -108,6 +118,11 @@ export class GrpcChangeWatch implements ChangeWatch {
       await this.#woken.wait();
       clearInterval(asking);
     }
+  }
+
+  /** Returns the further revisions that had arrived together with the last one of `next`. */
+  takeReceived(): readonly { readonly revision: number; readonly changes: readonly Change[] }[] {
+    return this.#taken.splice(0).reverse();
   }
 
   check(): void {
@@ -161,7 +176,7 @@ export class GrpcChangeWatch implements ChangeWatch {
     if (!fragment) {
       this.#complete();
     } else if (this.#partial !== null && this.#partial.bytes > REVISION_BYTES_MAX) {
-      this.#lose(`revision ${this.#partial.revision} changes too many keys for one file`);
+      this.#lose(`revision ${this.#partial.revision} changes too many keys at once`);
     }
     if (this.#waitingBytes >= WAITING_BYTES_MAX) {
       this.#call.pause();

@@ -117,3 +117,8 @@ export const AUTHENTICATE: ClientMethod<pb.IAuthenticateRequest, pb.Authenticate
     request: pb.AuthenticateRequest,
     response: pb.AuthenticateResponse,
   });
+export const AUTH_STATUS: ClientMethod<pb.IAuthStatusRequest, pb.AuthStatusResponse> = clientMethod(
+  AUTH,
+  "AuthStatus",
+  { request: pb.AuthStatusRequest, response: pb.AuthStatusResponse },
+);

@@ -40,6 +40,8 @@ export interface KvClientOptions {
   readonly connectMaxMs?: number;
   /** How long a member may be silent during a request before its machine is assumed to be gone. */
   readonly silenceMaxMs?: number;
+  /** The size of the largest response that is accepted. */
+  readonly answerBytesMax?: number;
   /** What the user can do if no endpoint can be reached. */
   readonly hint?: string;
   /**
@@ -290,13 +292,18 @@ export class KvClient {
   ): Promise<{ readonly client: Client; readonly endpoint: string } | null> {
     const { silenceMaxMs = this.#options.silenceMaxMs ?? SILENCE_MAX_MS, isShared = true } =
       channel;
-    const { signal, connectMaxMs = Infinity, security = null } = this.#options;
+    const {
+      signal,
+      connectMaxMs = Infinity,
+      security = null,
+      answerBytesMax = ANSWER_BYTES_MAX,
+    } = this.#options;
     for (const [at, endpoint] of endpoints.entries()) {
       signal.throwIfAborted();
       const left = endpoints.length - at;
       const share = Math.max(CONNECT_SHARE_MIN_MS, (deadline - Date.now()) / left);
       const connectMs = Math.min(connectMaxMs, share);
-      const options = { isShared, answerBytesMax: ANSWER_BYTES_MAX, security, silenceMaxMs };
+      const options = { isShared, answerBytesMax, security, silenceMaxMs };
       const client = openChannel(endpoint, options);
       if (await connected(client, { deadline: Date.now() + connectMs, signal })) {
         return { client, endpoint };

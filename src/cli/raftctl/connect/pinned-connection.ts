@@ -29,6 +29,13 @@ export class PinnedConnection implements Disposable {
     this.#parts = parts;
   }
 
+  /** Returns the same connection, with one more header on each call. */
+  with(header: string, value: string): PinnedConnection {
+    const metadata = this.metadata.clone();
+    metadata.set(header, value);
+    return new PinnedConnection({ ...this.#parts, metadata });
+  }
+
   /** Makes a unary call. @throws CliError, or the signal's reason if it is aborted. */
   async call<Request, Response>(
     method: ClientMethod<Request, Response>,

@@ -29,3 +29,8 @@ export const OPEN_SPACE: ClientMethod<
   request: raft.v1.OpenSpaceRequest,
   response: raft.v1.SpaceChangeResponse,
 });
+export const OBSERVE: ClientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.ObserveResponse> =
+  clientMethod("raft.v1.Archive", "Observe", {
+    request: raft.v1.ObserveRequest,
+    response: raft.v1.ObserveResponse,
+  });

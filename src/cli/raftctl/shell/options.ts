@@ -48,6 +48,18 @@ export type OptionName =
   | "cancel"
   | "yes"
   | "from"
+  | "from-prefix"
+  | "from-secret"
+  | "from-cacert"
+  | "from-cert"
+  | "from-key"
+  | "from-login"
+  | "copy-rate-mib"
+  | "id"
+  | "dry-run"
+  | "clients-stopped"
+  | "source-is-gone"
+  | "discard"
   | "replicas"
   | "watch"
   | "interval"
@@ -78,7 +90,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "data-dir": {
     type: "string",
     placeholder: "DIR",
-    help: "the folder of one node's volume, instead of a local cluster; for verify and tenant, a scratch folder",
+    help: "the folder of one node's volume, instead of a local cluster; for verify, tenant and mirror, a scratch folder",
   },
   "to-revision": {
     type: "string",
@@ -98,7 +110,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "from-tenant": {
     type: "string",
     placeholder: "TENANT",
-    help: "take the keys of this tenant from a cluster's backup (default: TENANT)",
+    help: "take the keys of this tenant from a cluster's backup (default: TENANT) or a mirror's source",
   },
   "bump-revision": {
     type: "string",
@@ -196,7 +208,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   tenant: {
     type: "string",
     placeholder: "NAME",
-    help: "show only the tenant with this name or key prefix",
+    help: "the name or key prefix of one tenant, instead of the whole cluster",
   },
   serializable: {
     type: "boolean",
@@ -267,7 +279,60 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     help: "time limit for the whole command (default 10; local up, stop, scale and delete 120; recover 600); for check, how long to wait for a member without progress (default 120)",
   },
   "no-wait": { type: "boolean", help: "return at once, without waiting until it is done" },
-  from: { type: "string", placeholder: "POD", help: "the survivor, whose data the cluster keeps" },
+  from: {
+    type: "string",
+    placeholder: "SOURCE",
+    help: "for recover, the pod whose data the cluster keeps; for mirror, the source's endpoints",
+  },
+  "from-prefix": {
+    type: "string",
+    placeholder: "PREFIX",
+    help: "mirror only the source's keys with this prefix, which they keep",
+  },
+  "from-secret": {
+    type: "string",
+    placeholder: "DIR",
+    help: "a folder with the source's ca.crt, tls.crt, tls.key, username, password or token",
+  },
+  "from-cacert": {
+    type: "string",
+    placeholder: "FILE",
+    help: "the CA that has signed the source's certificates",
+  },
+  "from-cert": {
+    type: "string",
+    placeholder: "FILE",
+    help: "the client certificate for the source",
+  },
+  "from-key": {
+    type: "string",
+    placeholder: "FILE",
+    help: "the key of the client certificate for the source",
+  },
+  "from-login": { type: "string", placeholder: "NAME:PASSWORD", help: "the user of the source" },
+  "copy-rate-mib": {
+    type: "string",
+    placeholder: "N",
+    help: "read at most N MiB a second from the source while copying or comparing",
+  },
+  id: {
+    type: "string",
+    placeholder: "ID",
+    help: "lets a restarted mirror with the same ID fence the source again after the promotion",
+  },
+  "dry-run": {
+    type: "boolean",
+    help: "make all checks, but neither fence the source nor open the target",
+  },
+  "clients-stopped": {
+    type: "boolean",
+    help: "do not fence the source, because you have stopped its clients",
+  },
+  "source-is-gone": {
+    type: "boolean",
+    help: "open the target without the source, and lose the writes that were not copied",
+  },
+  discard: { type: "boolean", help: "delete all keys first" },
   cancel: { type: "boolean", help: "undo what an unfinished run of this command has begun" },
   yes: { type: "boolean", help: "do not ask for confirmation" },
   replicas: { type: "string", placeholder: "N", help: "the number of members, from 1 to 9" },

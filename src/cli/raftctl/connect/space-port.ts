@@ -1,0 +1,38 @@
+import { toCopyRequest } from "../../../api/spaces/space-messages.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { isCallError } from "../../../grpc/unary-client.ts";
+import type { SpaceCommand } from "../../../model/spaces.ts";
+import { assertNever } from "../../../utils/assert.ts";
+import type { PinnedConnection } from "./pinned-connection.ts";
+import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "./space-methods.ts";
+
+type Connection = Pick<PinnedConnection, "call">;
+
+/** Returns the cluster's revision afterwards, or null if the entry is outdated. @throws CliError */
+export async function applyToSpace(
+  connection: Connection,
+  command: SpaceCommand,
+): Promise<number | null> {
+  try {
+    return (await send(connection, command)).revision;
+  } catch (error) {
+    const cause = error instanceof Error ? error.cause : null;
+    if (isCallError(cause) && cause.code === RPC_CODE.ABORTED) {
+      return null;
+    }
+    throw error;
+  }
+}
+
+function send(connection: Connection, command: SpaceCommand): Promise<{ revision: number }> {
+  switch (command.type) {
+    case "closeSpace":
+      return connection.call(CLOSE_SPACE, command);
+    case "copyToSpace":
+      return connection.call(COPY_TO_SPACE, toCopyRequest(command));
+    case "openSpace":
+      return connection.call(OPEN_SPACE, command);
+    default:
+      return assertNever(command);
+  }
+}

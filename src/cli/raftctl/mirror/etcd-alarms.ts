@@ -1,0 +1,41 @@
+import { etcdserverpb } from "../../../gen/proto.js";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import type { AlarmPort } from "../../../mirror/ports.ts";
+import { ALARM, TXN } from "../connect/etcd-methods.ts";
+import { type MemberLink, unlessCode } from "./member-link.ts";
+
+const { AlarmType, AlarmRequest, Compare } = etcdserverpb;
+const { ACTIVATE, DEACTIVATE } = AlarmRequest.AlarmAction;
+
+/** A transaction that counts as a write but never changes anything: no version is below 0. */
+const EMPTY_WRITE: etcdserverpb.ITxnRequest = {
+  compare: [
+    {
+      key: Uint8Array.of(0),
+      target: Compare.CompareTarget.VERSION,
+      result: Compare.CompareResult.LESS,
+      version: 0,
+    },
+  ],
+  success: [{ requestDeleteRange: { key: Uint8Array.of(0) } }],
+};
+
+export function etcdAlarms(link: MemberLink): AlarmPort {
+  const alarm = AlarmType.CORRUPT;
+  return {
+    list: async () =>
+      (await link.read("root", ALARM, {})).alarms.map((raised) => ({
+        memberId: raised.memberID ?? 0,
+        type: raised.alarm === alarm ? "CORRUPT" : "NOSPACE",
+      })),
+    raise: async (memberID) => {
+      // A repeated request could raise the alarm after the promotion has been given up.
+      await link.once(({ root }) => root.call(ALARM, { action: ACTIVATE, alarm, memberID }));
+    },
+    disarm: async (memberID) => {
+      await link.read("root", ALARM, { action: DEACTIVATE, alarm, memberID });
+    },
+    refusesWrites: async () =>
+      (await unlessCode([RPC_CODE.DATA_LOSS], link.read("root", TXN, EMPTY_WRITE))) === null,
+  };
+}

@@ -1,0 +1,147 @@
+import { TENANT_HEADER } from "../../../api/auth/named-tenant.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { leaseOfRow } from "../../../mirror/lease-rows.ts";
+import type { Source, SourceControl } from "../../../mirror/ports.ts";
+import { MirrorProblem } from "../../../mirror/problems.ts";
+import { type CopiedLease, WHOLE_SPACE } from "../../../model/spaces.ts";
+import type { Int64 } from "../../../utils/bytes.ts";
+import { AUTH_STATUS, RANGE, STATUS, TIME_TO_LIVE } from "../connect/etcd-methods.ts";
+import { etcdAlarms } from "./etcd-alarms.ts";
+import { GrpcStore } from "./grpc-store.ts";
+import { GrpcSourceWatch } from "./grpc-watch.ts";
+import { codeOf, type MemberLink, unlessCode } from "./member-link.ts";
+
+/** Earlier versions of etcd can lose watch events, or report progress before sending them. */
+const ETCD_VERSION_MIN = "3.5.18";
+/** The versions of etcd on which the fence has been tested. */
+const FENCED_VERSIONS = ["3.5", "3.6", "3.7"];
+const LEASE_CALLS_AT_ONCE = 32;
+const LEASE_ROWS_AT_ONCE = 5000;
+
+/** What a mirror can do with a server, given its software and the mirror's permissions. */
+interface Server extends Pick<Source, "control" | "hasUsers" | "authMode"> {
+  readonly isEtcd: boolean;
+  readonly space: string;
+}
+
+/** Connects to a mirror's source, and finds out what it is. It changes nothing there. */
+export async function connectSource(link: MemberLink, prefix: string): Promise<Source> {
+  const store = new GrpcStore(link, prefix);
+  const { tenant } = link.side;
+  const { header, version } = await link.read("root", STATUS, {});
+  const server = await examine(store, version);
+  const { endpoints } = await link.side.options();
+  const text = [
+    ...(prefix === "" ? [] : [`the prefix ${JSON.stringify(prefix)}`]),
+    ...(tenant === "" ? [] : [`the tenant ${tenant}`]),
+    `${server.isEtcd ? `etcd ${version}` : "the RaftCluster"} at ${endpoints[0]}`,
+  ].join(" of ");
+  const hasUsers = server.hasUsers && prefix === "";
+  return {
+    id: { clusterId: header?.clusterId ?? 0, space: server.space, prefix },
+    text,
+    control:
+      prefix === ""
+        ? server.control
+        : unfenced("a fence would also stop the keys outside the prefix"),
+    hasUsers,
+    authMode: server.authMode,
+    isConsecutive: server.isEtcd && prefix === "",
+    revision: () => store.revision(),
+    pages: (revision) => store.pages(revision),
+    count: (revision) => store.count(revision),
+    leaseIds: () => store.leaseIds(),
+    users: () => store.users(),
+    leases: (ids) => (hasUsers ? leasesWithOwners(store, ids) : leasesOneByOne(link, ids)),
+    watch: (firstRevision) =>
+      new GrpcSourceWatch(store, { firstRevision, isFragmented: !server.isEtcd }),
+  };
+}
+
+async function examine(store: GrpcStore, version: string): Promise<Server> {
+  const { link } = store;
+  const { UNIMPLEMENTED, PERMISSION_DENIED } = RPC_CODE;
+  const facts = await unlessCode([UNIMPLEMENTED, PERMISSION_DENIED], store.describe());
+  if (facts !== null) {
+    const { space, authMode } = facts;
+    const control = { kind: "gate", space: store } as const;
+    return { isEtcd: false, space, authMode, control, hasUsers: space === WHOLE_SPACE };
+  }
+  const plain = {
+    isEtcd: false,
+    space: await tenantPrefix(store),
+    authMode: "Off",
+    hasUsers: false,
+  };
+  try {
+    await store.users();
+  } catch (error) {
+    if (codeOf(error) === PERMISSION_DENIED) {
+      return { ...plain, control: unfenced("the mirror is not logged in as root there") };
+    }
+    if (codeOf(error) === UNIMPLEMENTED) {
+      return { ...plain, isEtcd: true, control: controlOfEtcd(link, version) };
+    }
+    throw error;
+  }
+  const { enabled } = await link.read("root", AUTH_STATUS, {});
+  return {
+    ...plain,
+    control: unfenced("it runs a release without mirrors"),
+    hasUsers: plain.space === WHOLE_SPACE,
+    authMode: enabled ? "Require" : "Off",
+  };
+}
+
+/** A server without tenants ignores the header that names one, and would return all its keys. */
+async function tenantPrefix({ link, range }: GrpcStore): Promise<string> {
+  const request = { key: range.key, countOnly: true };
+  const trailers = await link.repeat(({ keys }) => keys.trailersOf(RANGE, request));
+  const [prefix = WHOLE_SPACE] = trailers.get(TENANT_HEADER);
+  if (link.side.tenant !== "" && prefix === WHOLE_SPACE) {
+    throw new MirrorProblem("SourceRefused", "the source has no tenants, so name a prefix instead");
+  }
+  return prefix.toString();
+}
+
+function controlOfEtcd(link: MemberLink, version: string): SourceControl {
+  if (version.localeCompare(ETCD_VERSION_MIN, "en", { numeric: true }) < 0) {
+    throw new MirrorProblem("SourceUnsupported", `the source reports the version ${version}`);
+  }
+  return FENCED_VERSIONS.some((tested) => version.startsWith(`${tested}.`))
+    ? { kind: "alarm", alarms: etcdAlarms(link) }
+    : unfenced(`the fence has not been tested on etcd ${version}`);
+}
+
+function unfenced(why: string): SourceControl {
+  return { kind: "none", why };
+}
+
+async function leasesWithOwners(
+  store: GrpcStore,
+  ids: readonly Int64[],
+): Promise<readonly CopiedLease[]> {
+  const leases: CopiedLease[] = [];
+  for (let at = 0; at < ids.length; at += LEASE_ROWS_AT_ONCE) {
+    leases.push(...(await store.leaseRows(ids.slice(at, at + LEASE_ROWS_AT_ONCE))).map(leaseOfRow));
+  }
+  return leases;
+}
+
+async function leasesOneByOne(
+  link: MemberLink,
+  ids: readonly Int64[],
+): Promise<readonly CopiedLease[]> {
+  const leases: CopiedLease[] = [];
+  const read = async (id: Int64): Promise<void> => {
+    // An expired lease that a fence keeps alive has a negative TTL, but still its granted one.
+    const { grantedTTL: ttl } = await link.read("keys", TIME_TO_LIVE, { ID: id });
+    if (ttl > 0) {
+      leases.push({ id, ttl, owner: 0 });
+    }
+  };
+  for (let at = 0; at < ids.length; at += LEASE_CALLS_AT_ONCE) {
+    await Promise.all(ids.slice(at, at + LEASE_CALLS_AT_ONCE).map(read));
+  }
+  return leases;
+}

@@ -1,0 +1,102 @@
+import { toCopiedChange, toSpaceFacts } from "../../../api/spaces/space-messages.ts";
+import { raft } from "../../../gen/proto.js";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { bytesOf } from "../../../mirror/entries.ts";
+import type { Target } from "../../../mirror/ports.ts";
+import type { KeyValue } from "../../../model/key-value.ts";
+import type { CopiedChange, SpaceCommand, SpaceFacts } from "../../../model/spaces.ts";
+import { MIB } from "../../../utils/byte-units.ts";
+import type { Int64 } from "../../../utils/bytes.ts";
+import { LEASES, RANGE } from "../connect/etcd-methods.ts";
+import { prefixRange } from "../connect/kv-client.ts";
+import { DESCRIBE_SPACE, OBSERVE } from "../connect/space-methods.ts";
+import { applyToSpace } from "../connect/space-port.ts";
+import { type MemberLink, unlessCode } from "./member-link.ts";
+
+/** etcd limits a page only by its keys, so their number is adjusted to reach about this size. */
+const PAGE_BYTES = 4 * MIB;
+const FIRST_PAGE_KEYS = 16;
+const PAGE_KEYS_MAX = 5000;
+
+/** Reads the keys of an etcd, a RaftCluster or a tenant. A RaftCluster can also be a target. */
+export class GrpcStore implements Target {
+  readonly link: MemberLink;
+  readonly range: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array };
+  #users: { readonly version: string; readonly rows: readonly KeyValue[] } = {
+    version: "",
+    rows: [],
+  };
+
+  constructor(link: MemberLink, prefix = "") {
+    this.link = link;
+    this.range = prefixRange(Buffer.from(prefix));
+  }
+
+  async revision(): Promise<number> {
+    const request = { key: this.range.key, countOnly: true };
+    return (await this.link.read("keys", RANGE, request)).header?.revision ?? 0;
+  }
+
+  async count(revision: number): Promise<number> {
+    const request = { ...this.range, revision, countOnly: true };
+    return (await this.link.read("keys", RANGE, request)).count;
+  }
+
+  async *pages(revision: number): AsyncGenerator<readonly CopiedChange[], void, void> {
+    let { key } = this.range;
+    for (let limit = FIRST_PAGE_KEYS; ; ) {
+      const reading = this.link.read("keys", RANGE, { ...this.range, key, revision, limit });
+      const response = await unlessCode(limit > 1 ? [RPC_CODE.RESOURCE_EXHAUSTED] : [], reading);
+      if (response === null) {
+        limit = Math.ceil(limit / 8);
+        continue;
+      }
+      const page = response.kvs.map((kv) => toCopiedChange({ kv }));
+      yield page;
+      const last = page.at(-1);
+      if (!response.more || last === undefined) {
+        return;
+      }
+      key = Buffer.concat([last.key, Uint8Array.of(0)]);
+      const bytes = page.reduce((sum, change) => sum + bytesOf(change), 0);
+      limit = Math.min(PAGE_KEYS_MAX, 4 * limit, Math.ceil((page.length * PAGE_BYTES) / bytes));
+    }
+  }
+
+  async leaseIds(): Promise<readonly Int64[]> {
+    const { leases } = await this.link.repeat(async ({ keys }) => {
+      // etcd lists leases without catching up, so a linearizable read at that member comes first.
+      await keys.call(RANGE, { key: this.range.key, countOnly: true });
+      return await keys.call(LEASES, {});
+    });
+    return leases.map(({ ID }) => ID ?? 0);
+  }
+
+  async users(): Promise<readonly KeyValue[]> {
+    const known = this.#users;
+    const response = await this.link.read("root", OBSERVE, { usersVersion: known.version });
+    if (response.usersVersion !== known.version) {
+      const rows = response.users.map((row) => new raft.v1.StateRow(row));
+      this.#users = { version: response.usersVersion, rows };
+    }
+    return this.#users.rows;
+  }
+
+  /** Returns the stored rows of those leases of a whole RaftCluster that exist. */
+  async leaseRows(ids: readonly Int64[]): Promise<readonly KeyValue[]> {
+    const leases = Buffer.alloc(8 * ids.length);
+    ids.forEach((id, at) => leases.writeBigInt64BE(BigInt(id), 8 * at));
+    const request = { usersVersion: this.#users.version, leases };
+    const response = await this.link.read("root", OBSERVE, request);
+    return response.leases.map((row) => new raft.v1.StateRow(row));
+  }
+
+  async describe(): Promise<SpaceFacts> {
+    const { tenant } = this.link.side;
+    return toSpaceFacts(await this.link.read("root", DESCRIBE_SPACE, { tenant }));
+  }
+
+  async apply(command: SpaceCommand): Promise<number | null> {
+    return await this.link.once(({ root }) => applyToSpace(root, command));
+  }
+}

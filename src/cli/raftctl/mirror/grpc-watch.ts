@@ -1,0 +1,76 @@
+import { SourceError, type WatchStep } from "../../../backup/archive/change-source.ts";
+import type { SourceWatch, WatchNews } from "../../../mirror/ports.ts";
+import { MirrorProblem } from "../../../mirror/problems.ts";
+import { GrpcChangeWatch } from "../connect/change-watch.ts";
+import type { GrpcStore } from "./grpc-store.ts";
+
+/** A watch that brings nothing for this long, although the source is ahead, is given up. */
+const STALLED_MS = 120_000;
+
+/** Watches a mirror's source. */
+export class GrpcSourceWatch implements SourceWatch {
+  readonly #store: GrpcStore;
+  #firstRevision: number;
+  #isFragmented: boolean;
+  #watch: GrpcChangeWatch | null = null;
+
+  /**
+   * etcd needs quadratic time to cut a response with many events into fragments. So a watch of an
+   * etcd begins without fragments, and asks for them only after a response was too large.
+   */
+  constructor(store: GrpcStore, start: { firstRevision: number; isFragmented: boolean }) {
+    this.#store = store;
+    this.#firstRevision = start.firstRevision;
+    this.#isFragmented = start.isFragmented;
+  }
+
+  async next(): Promise<WatchNews> {
+    const { link, range } = this.#store;
+    const stalled = setTimeout(() => this[Symbol.dispose](), STALLED_MS);
+    try {
+      return await link.once(async ({ keys }) => {
+        for (;;) {
+          this.#watch ??= new GrpcChangeWatch(keys, {
+            firstRevision: this.#firstRevision,
+            signal: link.signal,
+            range,
+            isFragmented: this.#isFragmented,
+          });
+          try {
+            return this.#newsOf(await this.#watch.next(), this.#watch);
+          } catch (error) {
+            this.#recover(error);
+          }
+        }
+      });
+    } finally {
+      clearTimeout(stalled);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#watch?.[Symbol.dispose]();
+  }
+
+  #newsOf(first: WatchStep, watch: GrpcChangeWatch): WatchNews {
+    if (first.kind === "lost") {
+      return first;
+    }
+    const steps = [first, ...watch.takeReceived()];
+    const through = (steps.at(-1) ?? first).revision;
+    this.#firstRevision = through + 1;
+    return { kind: "changes", changes: steps.flatMap(({ changes }) => changes), through };
+  }
+
+  /** Prepares a watch with fragments if the error calls for one, and otherwise throws. */
+  #recover(error: unknown): void {
+    if (!(error instanceof SourceError)) {
+      throw error;
+    }
+    if (this.#isFragmented || !error.message.includes("larger than max")) {
+      throw new MirrorProblem("SourceUnreachable", error.message);
+    }
+    this[Symbol.dispose]();
+    [this.#watch, this.#isFragmented] = [null, true];
+  }
+}

@@ -1,0 +1,233 @@
+import { TENANT_HEADER } from "../../../api/auth/named-tenant.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { type ClientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import { MirrorProblem, type ProblemReason } from "../../../mirror/problems.ts";
+import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { OLD_REVISION } from "../../../state-machine/kv/auth/auth-texts.ts";
+import { CertificateError } from "../../../tls/pem.ts";
+import { MIB } from "../../../utils/byte-units.ts";
+import { valueAt } from "../../../utils/json.ts";
+import { onAbort } from "../../../utils/on-abort.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
+import type { PinnedConnection } from "../connect/pinned-connection.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { pause } from "../shell/pause.ts";
+
+/** The largest response that a mirror accepts. It is above etcd's largest advised value. */
+const RESPONSE_BYTES_MAX = 16 * MIB;
+const CONNECT_MAX_MS = 2000;
+/** Pings are sent at half this interval, and etcd ends a connection that pings every 5 seconds. */
+const SILENCE_MAX_MS = 12_000;
+/** A read is repeated often enough to outlast an election, so that a long copy can continue. */
+const READ_PAUSES_MS = [0, 250, 1000, 2000];
+
+/** After these errors, another member or a new login may succeed. */
+const OUTAGE_CODES: ReadonlySet<number> = new Set([
+  RPC_CODE.UNAVAILABLE,
+  RPC_CODE.UNKNOWN,
+  RPC_CODE.DEADLINE_EXCEEDED,
+  RPC_CODE.CANCELLED,
+  RPC_CODE.INTERNAL,
+]);
+
+/** One side of a mirror. It lasts as long as the process, and remembers which member responds. */
+export interface Side {
+  readonly name: "Source" | "Target";
+  /** The tenant's name, or the empty string for the whole cluster. */
+  readonly tenant: string;
+  /** Looks up the endpoints and credentials, which may have changed since the last connection. */
+  readonly options: () => Promise<KvClientOptions>;
+  firstEndpoint: number;
+}
+
+/** A connection to one member. Calls of `keys` act as the side's tenant, if it has one. */
+export interface Member {
+  readonly root: PinnedConnection;
+  readonly keys: PinnedConnection;
+}
+
+/** Calls one member of a cluster, moves to the next after a failure, and names each problem. */
+export class MemberLink {
+  readonly side: Side;
+  readonly signal: AbortSignal;
+  #member: Promise<Member> | null = null;
+  #open: Member | null = null;
+  #clusterId: unknown = null;
+
+  /** The link's connection is closed when the signal is aborted. */
+  constructor(side: Side, signal: AbortSignal) {
+    this.side = side;
+    this.signal = signal;
+    onAbort(signal, () => this.#open?.root[Symbol.dispose]());
+  }
+
+  /** Makes a call that may safely be repeated. @throws MirrorProblem */
+  async read<Request, Response>(
+    as: keyof Member,
+    method: ClientMethod<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
+    return await this.repeat((member) => member[as].call(method, request));
+  }
+
+  /** Runs calls on one member, and starts over on another after an outage. */
+  async repeat<Response>(calls: (member: Member) => Promise<Response>): Promise<Response> {
+    // A side that has never responded is probably misconfigured, which should be said at once.
+    for (const pauseMs of this.#clusterId === null ? [] : READ_PAUSES_MS) {
+      try {
+        return await this.once(calls);
+      } catch (error) {
+        if (!this.#isTemporary(error)) {
+          throw error;
+        }
+      }
+      await pause(pauseMs, this.signal);
+    }
+    return await this.once(calls);
+  }
+
+  /** @throws MirrorProblem, whose cause is the gRPC error if there is one. */
+  async once<Response>(calls: (member: Member) => Promise<Response>): Promise<Response> {
+    this.signal.throwIfAborted();
+    this.#member ??= this.#connect();
+    const connecting = this.#member;
+    try {
+      const response = await calls(await connecting);
+      this.#checkCluster(response);
+      return response;
+    } catch (error) {
+      this.signal.throwIfAborted();
+      const problem = this.#problemOf(error);
+      if (this.#member === connecting && (this.#open === null || this.#isTemporary(problem))) {
+        this.#open?.root[Symbol.dispose]();
+        [this.#member, this.#open] = [null, null];
+        this.side.firstEndpoint += 1;
+      }
+      throw problem;
+    }
+  }
+
+  async #connect(): Promise<Member> {
+    const { side, signal } = this;
+    const options = await side.options();
+    const first = side.firstEndpoint % options.endpoints.length;
+    const connection = await new KvClient({
+      ...options,
+      endpoints: [...options.endpoints.slice(first), ...options.endpoints.slice(0, first)],
+      connectMaxMs: CONNECT_MAX_MS,
+      silenceMaxMs: SILENCE_MAX_MS,
+      answerBytesMax: RESPONSE_BYTES_MAX,
+      signal,
+    }).open();
+    if (signal.aborted) {
+      connection[Symbol.dispose]();
+      throw signal.reason;
+    }
+    side.firstEndpoint = options.endpoints.indexOf(connection.endpoint);
+    const root = connection.with(CLOSED_SPACE_HEADER, side.name === "Source" ? "fenced" : "target");
+    this.#open = { root, keys: side.tenant === "" ? root : root.with(TENANT_HEADER, side.tenant) };
+    return this.#open;
+  }
+
+  /** gRPC reconnects silently, and after a redirection an address leads to another cluster. */
+  #checkCluster(response: unknown): void {
+    const clusterId = valueAt(response, "clusterId") ?? valueAt(response, "header", "clusterId");
+    if (typeof clusterId !== "number" || clusterId === 0) {
+      return;
+    }
+    this.#clusterId ??= clusterId;
+    if (clusterId !== this.#clusterId) {
+      throw new MirrorProblem(
+        this.side.name === "Source" ? "SourceChanged" : "TargetRefused",
+        `${this.#open?.root.endpoint} belongs to another cluster than the endpoint that was used before`,
+      );
+    }
+  }
+
+  #isTemporary(error: unknown): boolean {
+    if (!(error instanceof MirrorProblem)) {
+      return false;
+    }
+    const { cause, reason } = error;
+    const needsLogin =
+      isCallError(cause) &&
+      (cause.code === RPC_CODE.UNAUTHENTICATED || cause.details === OLD_REVISION.message);
+    return needsLogin || reason === `${this.side.name}Unreachable`;
+  }
+
+  #problemOf(error: unknown): unknown {
+    const { name } = this.side;
+    if (error instanceof CertificateError || error instanceof HostError) {
+      return new MirrorProblem(`${name}Unreachable`, error.message);
+    }
+    if (!(error instanceof CliError)) {
+      return error;
+    }
+    const { cause } = error;
+    if (!isCallError(cause)) {
+      const kind = error.exitCode === EXIT_CODE.unavailable ? "Unreachable" : "Refused";
+      return new MirrorProblem(`${name}${kind}`, this.#withOwnOptions(error.message));
+    }
+    const message =
+      cause.code === RPC_CODE.UNIMPLEMENTED
+        ? `the server lacks a method that mirrors need: ${cause.details}`
+        : this.#withOwnOptions(error.message);
+    const isClosed = name === "Source" && cause.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+    return new MirrorProblem(isClosed ? "SourceClosed" : reasonOf(name, cause), message, { cause });
+  }
+
+  /** General advice names the options for the target, but the source has its own. */
+  #withOwnOptions(message: string): string {
+    return this.side.name === "Target"
+      ? message
+      : message
+          .replace("with --cacert", "as ca.crt in the Secret, or with --from-cacert")
+          .replace(
+            "with --cert and --key",
+            "as tls.crt and tls.key in the Secret, or with --from-cert and --from-key",
+          )
+          .replace(
+            "with --login",
+            "with username and password in the Secret, or with --from-login",
+          );
+  }
+}
+
+function reasonOf(
+  side: Side["name"],
+  { code, details }: { readonly code: number; readonly details: string },
+): ProblemReason {
+  // An etcd learner refuses nearly all calls, so it counts as a member that is down.
+  if (OUTAGE_CODES.has(code) || /too many requests|not supported for learner/.test(details)) {
+    return `${side}Unreachable`;
+  }
+  if (code === RPC_CODE.UNIMPLEMENTED) {
+    return `${side}Unsupported`;
+  }
+  if (side === "Target") {
+    return code === RPC_CODE.RESOURCE_EXHAUSTED ? "TargetTooSmall" : "TargetRefused";
+  }
+  return code === RPC_CODE.OUT_OF_RANGE ? "SourceCompacted" : "SourceRefused";
+}
+
+/** Returns the gRPC code of a failed call of a link, or null for any other error. */
+export function codeOf(error: unknown): number | null {
+  return error instanceof MirrorProblem && isCallError(error.cause) ? error.cause.code : null;
+}
+
+/** Returns the call's result, or null if it fails with one of these gRPC codes. */
+export async function unlessCode<Result>(
+  codes: readonly number[],
+  call: Promise<Result>,
+): Promise<Result | null> {
+  try {
+    return await call;
+  } catch (error) {
+    if (codes.includes(codeOf(error) ?? -1)) {
+      return null;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,114 @@
+import { randomBytes } from "node:crypto";
+import { setMaxListeners } from "node:events";
+import { tmpdir } from "node:os";
+import { Registry } from "prom-client";
+import { FileSpool } from "../../../mirror/file-spool.ts";
+import { MirrorMetrics } from "../../../mirror/mirror-metrics.ts";
+import type { MirrorStatus } from "../../../mirror/mirror-status.ts";
+import { Mirror, type MirrorOptions } from "../../../mirror/mirror.ts";
+import { MIB } from "../../../utils/byte-units.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { type Command, integerOption, usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
+import { connectSource } from "./grpc-source.ts";
+import { GrpcStore } from "./grpc-store.ts";
+import { MemberLink, type Side } from "./member-link.ts";
+import { sourceEndpoints, sourceOptions } from "./source-options.ts";
+import { targetSide, tenantOption, WALL_CLOCK } from "./target-side.ts";
+
+const LOOK_MS = 200;
+/** A message that changes within a phase, such as the progress of a copy, is printed this often. */
+const PROGRESS_MS = 5000;
+const PREFIX_BYTES_MAX = 512;
+
+/** Runs `raftctl mirror`, which keeps a cluster or tenant equal to a source until it is stopped. */
+export async function mirror(context: CommandContext): Promise<ExitCode> {
+  const { command, terminal, clock } = context;
+  const options = mirrorOptions(command);
+  const prefix = prefixOption(command);
+  const address = listenAddress(command);
+  const endpoints = sourceEndpoints(command);
+  const source: Side = {
+    name: "Source",
+    tenant: tenantOption(command, "from-tenant"),
+    options: async () => sourceOptions(context),
+    firstEndpoint: 0,
+  };
+  const target = await targetSide(context);
+  const parent = command.values.get("data-dir") ?? tmpdir();
+  const registry = new Registry();
+  const metrics = new MirrorMetrics({ registry });
+  const running: Mirror = new Mirror(options, {
+    connectSource: (signal) => connectSource(new MemberLink(source, signal), prefix),
+    connectTarget: (signal) => {
+      // Many calls for leases run at once, and each listens to the signal.
+      setMaxListeners(0, signal);
+      return new GrpcStore(new MemberLink(target, signal));
+    },
+    newSpool: (signal) => new FileSpool({ parent, signal }),
+    clock: WALL_CLOCK,
+    random: Math.random,
+    event: (message) => print(context, { ...running.status(), message }),
+    copied: (bytes) => metrics.copiedBytesTotal.inc(bytes),
+  });
+  await using pages = await serveStatusPages(address, {
+    status: () => running.status(),
+    updateMetrics: () => metrics.set(running.status()),
+    registry,
+    terminal,
+  });
+  const served = pages === null ? "" : `; see http://${pages.address}/status`;
+  terminal.note(`mirroring ${endpoints.join(", ")} until Ctrl-C${served}`);
+  using _printing = clock.every(LOOK_MS, changePrinter(context, running));
+  await running.run(context.signal);
+  return EXIT_CODE.ok;
+}
+
+function mirrorOptions(command: Command): MirrorOptions {
+  const [name = "mirror"] = command.arguments;
+  const guardId = command.values.get("id") ?? null;
+  for (const [what, text] of [
+    ["NAME", name],
+    ["--id", guardId],
+  ] as const) {
+    if (text !== null && !/^[\w.-]{1,253}$/.test(text)) {
+      throw usage(
+        `${what} must have 1 to 253 letters, digits, dots or dashes, found ${JSON.stringify(text)}`,
+      );
+    }
+  }
+  const rate = integerOption(command, "copy-rate-mib", { min: 1, max: 1e6, otherwise: Infinity });
+  return { name, guardId, process: randomBytes(6).toString("hex"), bytesPerSecond: rate * MIB };
+}
+
+function prefixOption({ values }: Command): string {
+  const prefix = values.get("from-prefix");
+  const bytes = Buffer.byteLength(prefix ?? "");
+  if (prefix === "" || bytes > PREFIX_BYTES_MAX) {
+    throw usage(`--from-prefix must have 1 to ${PREFIX_BYTES_MAX} bytes, found ${bytes}`);
+  }
+  return prefix ?? "";
+}
+
+function changePrinter(context: CommandContext, running: Mirror): () => void {
+  let last = { ...running.status(), atMs: 0 };
+  return () => {
+    const now = { ...running.status(), atMs: context.clock.now() };
+    const isDue = now.message !== last.message && now.atMs - last.atMs >= PROGRESS_MS;
+    if (isDue || now.reason !== last.reason) {
+      last = now;
+      print(context, now);
+    }
+  };
+}
+
+function print({ command, terminal }: CommandContext, status: MirrorStatus): void {
+  const { phase, reason, message } = status;
+  const time = new Date().toISOString();
+  terminal.out(
+    command.flags.has("json")
+      ? JSON.stringify({ time, phase, reason, message })
+      : `${time} ${reason}: ${message}`,
+  );
+}

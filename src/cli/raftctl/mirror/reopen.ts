@@ -1,0 +1,105 @@
+import { randomUUID } from "node:crypto";
+import { entriesOf, groupsOf } from "../../../mirror/entries.ts";
+import { fencePlanOf, mirrorPlanOf, noteOf } from "../../../mirror/plans.ts";
+import { revisionAfterLoss } from "../../../mirror/requests.ts";
+import { SpaceWriter } from "../../../mirror/space-writer.ts";
+import { HEARTBEAT_MS } from "../../../mirror/target-log.ts";
+import { type SpaceFacts, WHOLE_SPACE } from "../../../model/spaces.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { confirm } from "../shell/confirm.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { pause } from "../shell/pause.ts";
+import { progressNotes } from "../shell/progress-notes.ts";
+import type { GrpcStore } from "./grpc-store.ts";
+import { WALL_CLOCK, withSpace } from "./target-side.ts";
+
+/** Runs `raftctl reopen`, which opens a closed cluster or tenant without a promotion. */
+export async function reopen(context: CommandContext): Promise<ExitCode> {
+  const { command, terminal, signal } = context;
+  return await withSpace(context, async (space) => {
+    const facts = await space.describe();
+    const name = facts.space === WHOLE_SPACE ? "the cluster" : space.link.side.tenant;
+    const discards = command.flags.has("discard");
+    if (facts.gate.state === "open") {
+      throw new CliError(`${name} is not closed, so nothing was changed`, EXIT_CODE.failure);
+    }
+    await checkAbandoned(context, space, facts);
+    const keys = await space.count(0);
+    terminal.note(
+      discards ? `WARNING: All ${keys} keys of ${name} will be deleted.` : warningOf(facts),
+    );
+    if (!(await confirm(context, `Open ${name}?`))) {
+      terminal.note("nothing was changed");
+      return EXIT_CODE.failure;
+    }
+    const writer = new SpaceWriter(facts, { port: space, clock: WALL_CLOCK, signal });
+    if (discards) {
+      await deleteAll(context, { space, facts, writer });
+    }
+    const isCopy = facts.gate.state === "target" && !discards;
+    const revision = await writer.open({
+      revision: isCopy ? revisionAfterLoss(noteOf(facts)?.position ?? facts.revision) : 0,
+      // A cluster that was never written keeps its revision, so that a later copy can be exact.
+      hidesHistory: isCopy || (discards && facts.revision > 1),
+      plan: "",
+    });
+    const left = discards ? 0 : keys;
+    terminal.out(
+      command.flags.has("json")
+        ? JSON.stringify({ keys: left, revision })
+        : `${name} is open, and has ${left} keys`,
+    );
+    return EXIT_CODE.ok;
+  });
+}
+
+async function checkAbandoned(
+  { signal }: CommandContext,
+  space: GrpcStore,
+  { gate, progress }: SpaceFacts,
+): Promise<void> {
+  if (gate.state !== "target") {
+    return;
+  }
+  if (mirrorPlanOf(gate)?.stage.kind === "fencing") {
+    throw new CliError(
+      "a promotion may have fenced the source: end it with promote --cancel first",
+      EXIT_CODE.failure,
+    );
+  }
+  await pause(3 * HEARTBEAT_MS, signal);
+  signal.throwIfAborted();
+  if ((await space.describe()).progress.step !== progress.step) {
+    throw new CliError("a mirror or a restore is still at work: stop it first", EXIT_CODE.failure);
+  }
+}
+
+function warningOf({ gate }: SpaceFacts): string {
+  const fence = fencePlanOf(gate);
+  return fence === null
+    ? "WARNING: This copy may be incomplete or outdated, and its source still accepts writes. To give the copy up, use --discard."
+    : `WARNING: If the mirror ${fence.name} was promoted, both copies will accept writes, and this one lacks what was written to the other. Stop that mirror first, or it will raise the fence again.`;
+}
+
+async function deleteAll(
+  context: CommandContext,
+  { space, facts, writer }: { space: GrpcStore; facts: SpaceFacts; writer: SpaceWriter },
+): Promise<void> {
+  const progress = progressNotes(context);
+  const note = `discard ${randomUUID()}`;
+  await writer.close({ state: "target", copiesUsers: false, plan: note });
+  let deleted = 0;
+  for await (const page of space.pages(0)) {
+    const deletions = page.map(({ key }) => ({ revision: 0, key, record: null }));
+    for (const { changes, part } of entriesOf(deletions, facts.requestBytesMax)) {
+      await writer.copy({ changes, part }, note);
+    }
+    deleted += page.length;
+    progress(`deleted ${deleted} keys`);
+  }
+  const ended = (await space.leaseIds()).map((id) => ({ id, ttl: 0, owner: 0 }));
+  for (const leases of groupsOf(ended, { ...facts, sizeOf: () => 0 })) {
+    await writer.copy({ leases }, note);
+  }
+}

@@ -1,0 +1,63 @@
+import type { MirrorClock } from "../../../mirror/ports.ts";
+import { MirrorProblem, Overtaken } from "../../../mirror/problems.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type Command, usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { pause } from "../shell/pause.ts";
+import { GrpcStore } from "./grpc-store.ts";
+import { MemberLink, type Side } from "./member-link.ts";
+
+export const WALL_CLOCK: MirrorClock = { now: () => Date.now(), sleep: pause };
+
+/** Returns the empty string without the option. An empty value must not mean the whole cluster. */
+export function tenantOption({ values }: Command, option: "tenant" | "from-tenant"): string {
+  const name = values.get(option);
+  if (name !== undefined && !/^[!-~]{1,512}$/.test(name)) {
+    throw usage(
+      `--${option} must be the status.userName of a RaftUser, such as team-a/vc1, found ${JSON.stringify(name)}`,
+    );
+  }
+  return name ?? "";
+}
+
+/** @throws CliError if it is not clear which cluster is meant. */
+export async function targetSide(context: CommandContext): Promise<Side> {
+  const tenant = tenantOption(context.command, "tenant");
+  const first = await clientTarget(context);
+  return {
+    name: "Target",
+    tenant,
+    firstEndpoint: 0,
+    // The port-forwards to a cluster in Kubernetes stay open, so they are not created again.
+    options: async () => (isInKubernetes(context) ? first : await clientTarget(context)).options,
+  };
+}
+
+/**
+ * Runs a command on one key space. The connection outlives Ctrl-C, so that the command can still
+ * take back what it has begun.
+ */
+export async function withSpace<Result>(
+  context: CommandContext,
+  use: (space: GrpcStore) => Promise<Result>,
+): Promise<Result> {
+  const ended = new AbortController();
+  try {
+    const side = await targetSide({ ...context, signal: ended.signal });
+    return await use(new GrpcStore(new MemberLink(side, ended.signal)));
+  } catch (error) {
+    if (error instanceof Overtaken) {
+      throw new CliError(`${error.message}: run this command again`, EXIT_CODE.temporary);
+    }
+    if (error instanceof MirrorProblem) {
+      const isAway = error.reason === "TargetUnreachable";
+      throw new CliError(error.message, isAway ? EXIT_CODE.unavailable : EXIT_CODE.failure);
+    }
+    throw error;
+  } finally {
+    ended.abort();
+  }
+}
