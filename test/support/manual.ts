@@ -31,6 +31,19 @@ export type Runner = "local" | "kubernetes" | "clients" | "package" | "nobody";
 export const BY_HAND: Readonly<Record<string, string>> = {
   "etcdctl user add root":
     "asks for a password; test/integration/server/users.test.ts does the same",
+  "generic old-etcd":
+    "needs an etcd at the example's addresses; a scenario migrates one in this way",
+  "promote move --dry-run": "the same",
+  "delete raftmirror move": "the same",
+  "raftctl mirror --from": "runs until Ctrl-C; `npm run mirror` runs both commands",
+  "generic east": "needs two Kubernetes clusters; a scenario does this within one",
+  "--context west --dry-run": "the same",
+  "delete raftmirror from-east": "the same",
+  "--source-is-gone": "needs a lost primary; `npm run mirror` has one",
+  "raftuser/vc1-moved": "needs two shared clusters; a scenario moves a tenant in this way",
+  "raftmirror/vc1": "the same",
+  "promote vc1": "the same",
+  "delete raftmirror vc1": "the same",
   "vcluster create": "needs vCluster's images; a scenario runs API servers with the same Secret",
   "kind: DataStore": "needs Kamaji; test/integration/operator/raft-users.test.ts signs as it does",
   "docker push": "no registry belongs to the tests; the image is built and loaded without one",
