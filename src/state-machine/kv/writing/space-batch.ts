@@ -222,8 +222,9 @@ function writeChanges(
 ): Pick<StoredProgress, "isShifted" | "unfinishedChanges"> {
   const { records, writer } = parts;
   let { isShifted, unfinishedChanges } = before;
-  /** The source's revision whose changes go into the cluster's current revision. */
-  let current = unfinishedChanges > 0 ? writer.revision : null;
+  // This is the source's revision whose changes go into the cluster's current revision. After a
+  // shift, equal numbers no longer mean the same revision, so the last one is not continued.
+  let current = unfinishedChanges > 0 && !isShifted ? writer.revision : null;
   records.prefetch(changes.map(({ key }) => key));
   for (const change of changes) {
     const previous = records.latest(toByteString(change.key), change.key);
