@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
 import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
+import { describeGate } from "./fences.ts";
 import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";
 import type { Source, Target } from "./ports.ts";
 import { MirrorProblem } from "./problems.ts";
@@ -24,7 +25,7 @@ interface ClaimParts extends Pick<MirrorPlan, "name" | "guardId"> {
 export async function claimTarget(parts: ClaimParts): Promise<Claim> {
   const { name, guardId, source, target, facts } = parts;
   const { control } = source;
-  const ofSource = control.kind === "gate" ? await control.space.describe() : null;
+  const ofSource = (await describeGate(control)) ?? null;
   const copiesUsers = source.hasUsers && facts.space === WHOLE_SPACE;
   checkPair(parts, ofSource);
   const described = {
@@ -57,10 +58,24 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
     mark: parts.newMark,
     ...described,
     sourceAttempt: ofSource?.gate.attempt ?? 0,
+    wasOpen: found?.wasOpen ?? facts.gate.state === "open",
     hasFenced: false,
     stage: { kind: "mirroring", outcome: null },
   };
   return { plan, copiesUsers, position: reversal?.position ?? null };
+}
+
+/**
+ * Returns true if a closed target's keys were written while it was open. Counting them would not be
+ * enough, because a standby of the target's cluster has a tenant's copied keys without their note.
+ */
+export async function hasOwnKeys(target: Target): Promise<boolean> {
+  for await (const [first] of target.pages(0)) {
+    if (first !== undefined) {
+      return first.revision <= (await target.describe()).gate.closedAt;
+    }
+  }
+  return false;
 }
 
 function checkPair({ source, facts }: ClaimParts, ofSource: SpaceFacts | null): void {

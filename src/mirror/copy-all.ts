@@ -34,7 +34,8 @@ export async function copyAll(run: Run): Promise<void> {
     );
     observer.copied(storedBytesOf(changes, facts));
   }
-  await leases.align({ rereads: false });
+  // A new object does not read the leases of all copied keys a second time.
+  await new LeaseCopies(run).align({ rereads: false });
   await log.write(facts.space === WHOLE_SPACE ? { through: revision, compacts: true } : {}, {
     position: revision,
     isComplete: true,

@@ -38,6 +38,11 @@ export function fenceOf(control: SourceControl, owner: Owner): Fence | null {
     : new GateFence(control.space, owner);
 }
 
+/** Describes the gate of a RaftCluster or tenant. Other sources have none. */
+export async function describeGate(control: SourceControl): Promise<SpaceFacts | undefined> {
+  return control.kind === "gate" ? await control.space.describe() : undefined;
+}
+
 /** Fences an etcd with the alarm CORRUPT. NOSPACE would let deletions and lease expiry pass. */
 class AlarmFence implements Fence {
   readonly #alarms: AlarmPort;

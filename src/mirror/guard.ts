@@ -1,6 +1,6 @@
 import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
-import { fenceOf } from "./fences.ts";
-import { hasSource, type MirrorPlan, mirrorPlanOf, type Promoted } from "./plans.ts";
+import { describeGate, fenceOf } from "./fences.ts";
+import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
 import type { Source, SourceWatch } from "./ports.ts";
 
 /** What a guard has found: the source is fenced, was fenced again, or is no longer its concern. */
@@ -21,11 +21,11 @@ export class Guard implements Disposable {
     this.#position = promoted.position;
   }
 
-  async holdFence(target: SpaceFacts): Promise<GuardFinding> {
+  async holdFence(): Promise<GuardFinding> {
     const { control } = this.#source;
     const { mode, fence: number } = this.#promoted;
-    const seen = control.kind === "gate" ? await control.space.describe() : undefined;
-    if (seen !== undefined && this.#isSuperseded(seen, target)) {
+    const seen = await describeGate(control);
+    if (seen !== undefined && this.#isSuperseded(seen)) {
       return "superseded";
     }
     const fence = fenceOf(control, this.#plan);
@@ -78,14 +78,16 @@ export class Guard implements Disposable {
     return false;
   }
 
-  /** Returns true if the source has become the target of a later mirror. */
-  #isSuperseded({ gate }: SpaceFacts, target: SpaceFacts): boolean {
-    const later = mirrorPlanOf(gate);
+  /** Returns true if the source no longer has the data that this mirror has moved away. */
+  #isSuperseded({ gate, space }: SpaceFacts): boolean {
+    const { sourceAttempt } = this.#plan;
+    const later = lastMirrorPlanOf(gate)?.stage;
+    // The attempts start over when a tenant is deleted and another one gets its name.
+    const isNewTenant = space !== WHOLE_SPACE && gate.attempt < sourceAttempt;
     return (
       gate.state === "target" ||
-      (later?.stage.kind === "promoted" &&
-        later.stage.fence > this.#plan.sourceAttempt &&
-        hasSource(later, target))
+      (later?.kind === "promoted" && later.fence > sourceAttempt) ||
+      isNewTenant
     );
   }
 }

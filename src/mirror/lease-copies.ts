@@ -14,6 +14,8 @@ export class LeaseCopies {
   readonly #run: Run;
   /** Leases that certainly exist in the target. */
   #known = new Set<Int64>();
+  /** The leases that changes have named since the last alignment. */
+  readonly #used = new Set<Int64>();
 
   constructor(run: Run) {
     this.#run = run;
@@ -24,15 +26,17 @@ export class LeaseCopies {
     const named = new Set(changes.map(({ record }) => record?.lease ?? 0));
     const ids = [...named].filter((id) => id !== 0 && !this.#known.has(id));
     const found = new Map((await this.#read(ids)).map((lease) => [lease.id, lease]));
-    for (const id of ids) {
+    for (const id of named) {
       this.#known.add(id);
+      this.#used.add(id);
     }
     return ids.map((id) => found.get(id) ?? { id, ttl: ENDED_LEASE_TTL, owner: 0 });
   }
 
   /**
-   * Grants the missing leases and removes the ended ones. With `rereads`, it also corrects leases
-   * that were granted again with the same id. Returns false if a listed lease could not be read.
+   * Grants the missing leases and removes the ended ones. A lease may have been granted again with
+   * the same id, so those that got keys are read again, and with `rereads` all others too. Returns
+   * false if a listed lease could not be read.
    */
   async align({ rereads }: { readonly rereads: boolean }): Promise<boolean> {
     const { source, target, log, facts } = this.#run;
@@ -43,7 +47,8 @@ export class LeaseCopies {
         ? await source.leaseIds()
         : (await this.#read([...present])).map(({ id }) => id),
     );
-    const missing = [...wanted].filter((id) => rereads || !present.has(id));
+    const missing = [...wanted].filter((id) => rereads || !present.has(id) || this.#used.has(id));
+    this.#used.clear();
     const granted = await this.#read(missing);
     const ended = [...present].flatMap((id) => (wanted.has(id) ? [] : [{ id, ttl: 0, owner: 0 }]));
     for (const leases of groupsOf([...ended, ...granted], { ...facts, sizeOf: () => 0 })) {

@@ -1,13 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import type { SpaceFacts } from "../model/spaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
-import { claimTarget } from "./claim.ts";
+import { claimTarget, hasOwnKeys } from "./claim.ts";
 import { fenceOf, MARKS_MAX } from "./fences.ts";
 import { Guard, type GuardFinding } from "./guard.ts";
 import { keepUp, liftOldFences } from "./keep-up.ts";
 import { type MirrorStatus, StatusBoard } from "./mirror-status.ts";
 import {
-  fencePlanOf,
+  lastMirrorPlanOf,
   type MirrorNote,
   type MirrorPlan,
   mirrorPlanOf,
@@ -67,6 +67,8 @@ export class Mirror {
   #runs = 0;
   /** The mark of the plan that this process has served, and whose fence it may therefore raise. */
   #servedMark: number | null = null;
+  /** The promotion that this process has guarded. Afterwards it never starts another copy. */
+  #promoted: Promoted | null = null;
   #failedCopy: { readonly facts: SpaceFacts; readonly atMs: number } | null = null;
 
   constructor(options: MirrorOptions, dependencies: MirrorDependencies) {
@@ -101,14 +103,20 @@ export class Mirror {
     const { connectTarget, clock } = this.#dependencies;
     this.#runs += 1;
     const target = connectTarget(signal);
-    const facts = await this.#awaitTurn(target, signal);
-    const plan = mirrorPlanOf({ plan: fencePlanOf(facts.gate)?.before ?? facts.gate.plan });
-    if (
-      plan?.stage.kind === "promoted" &&
-      (await this.#mayGuard(plan, plan.stage, facts, signal))
-    ) {
-      this.#board.promoted(plan.stage);
-      await this.#guard({ plan, promoted: plan.stage, target, facts, signal });
+    const facts = await (this.#promoted === null
+      ? this.#awaitTurn(target, signal)
+      : target.describe());
+    const plan = lastMirrorPlanOf(facts.gate);
+    const stage = plan?.stage.kind === "promoted" ? plan.stage : null;
+    const isOwn =
+      plan !== null && stage !== null && (await this.#mayGuard(plan, stage, facts, signal));
+    this.#promoted = isOwn ? stage : this.#promoted;
+    if (isOwn && facts.gate.state === "open") {
+      this.#board.promoted(stage);
+      await this.#guard({ plan, promoted: stage, target, facts, signal });
+    } else if (this.#promoted !== null) {
+      this.#board.isSourceWritten = false;
+      await this.#showPromoted(this.#promoted, FINDINGS.superseded, signal);
     } else if (this.#sparesSource(facts)) {
       await clock.sleep(RETRY_MS, signal);
     } else {
@@ -166,6 +174,11 @@ export class Mirror {
     this.#servedMark = plan.mark;
     const facts = { ...found, gate: { ...found.gate, ...closing, attempt: writer.attempt } };
     const stored = noteOf(facts);
+    if (plan.wasOpen && stored === null && (await hasOwnKeys(target))) {
+      // A client has written between the check and the closing, and the copy would delete its keys.
+      await writer.open({ revision: 0, hidesHistory: false, plan: "" });
+      throw new MirrorProblem("TargetNotEmpty", "a client has just written to the target");
+    }
     const note: MirrorNote = {
       kind: "note",
       phase: "Copying",
@@ -247,6 +260,12 @@ export class Mirror {
     return isInPlace;
   }
 
+  async #showPromoted(promoted: Promoted, detail: string, signal: AbortSignal): Promise<void> {
+    this.#board.problem = null;
+    this.#board.promoted(promoted, detail);
+    await this.#dependencies.clock.sleep(HEARTBEAT_MS, signal);
+  }
+
   async #guard(parts: {
     readonly plan: MirrorPlan;
     readonly promoted: Promoted;
@@ -255,16 +274,9 @@ export class Mirror {
     readonly signal: AbortSignal;
   }): Promise<void> {
     const { plan, promoted, target, facts, signal } = parts;
-    const { connectSource, clock, event } = this.#dependencies;
+    const { connectSource, event } = this.#dependencies;
     const board = this.#board;
-    const show = async (detail: string): Promise<void> => {
-      board.problem = null;
-      board.promoted(promoted, detail);
-      await clock.sleep(HEARTBEAT_MS, signal);
-    };
-    if (facts.gate.state !== "open") {
-      return await show(FINDINGS.superseded);
-    }
+    const show = (detail: string): Promise<void> => this.#showPromoted(promoted, detail, signal);
     try {
       const source = await connectSource(signal);
       if (!isDeepStrictEqual(source.id, plan.source)) {
@@ -272,7 +284,7 @@ export class Mirror {
       }
       using guard = new Guard(source, plan, promoted);
       while ((await target.describe()).gate.attempt === facts.gate.attempt) {
-        const finding = await guard.holdFence(facts);
+        const finding = await guard.holdFence();
         if (finding === "fencedAgain") {
           event(FINDINGS.fencedAgain);
         }

@@ -65,6 +65,8 @@ export interface MirrorPlan {
   readonly whyNotFence: string | null;
   /** The attempt of the source's gate when the mirror began, or when it fenced the source. */
   readonly sourceAttempt: number;
+  /** True if clients could write to the target until the mirror closed it. */
+  readonly wasOpen: boolean;
   /** True once the mirror may have raised a fence. */
   readonly hasFenced: boolean;
   readonly stage: Stage;
@@ -108,6 +110,11 @@ export function mirrorPlanOf({ plan }: Pick<Gate, "plan">): MirrorPlan | null {
 
 export function fencePlanOf({ plan, state }: Gate): FencePlan | null {
   return state === "fenced" ? parse(plan, "fence") : null;
+}
+
+/** Returns the plan of the last mirror into a space, even if the space has been fenced since. */
+export function lastMirrorPlanOf(gate: Gate): MirrorPlan | null {
+  return mirrorPlanOf({ plan: fencePlanOf(gate)?.before ?? gate.plan });
 }
 
 export function noteOf({ progress }: SpaceFacts): MirrorNote | null {

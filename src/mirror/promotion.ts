@@ -1,10 +1,10 @@
-import { WHOLE_SPACE } from "../model/spaces.ts";
+import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
 import { errorText } from "../utils/thrown.ts";
 import { differences, keyText } from "./differences.ts";
-import { type Fence, fenceOf } from "./fences.ts";
+import { describeGate, type Fence, fenceOf } from "./fences.ts";
 import { type Follower, HistoryLost } from "./follower.ts";
-import { type MirrorPlan, type PromotionRequest, withOutcome } from "./plans.ts";
-import { hasReason, MirrorProblem } from "./problems.ts";
+import { type MirrorPlan, mirrorPlanOf, type PromotionRequest, withOutcome } from "./plans.ts";
+import { hasReason, MirrorProblem, Overtaken } from "./problems.ts";
 import type { Run } from "./run.ts";
 import { sourcePages } from "./source-reads.ts";
 import { alignUsers } from "./user-copies.ts";
@@ -147,8 +147,11 @@ export class Promotion {
   }
 
   async #switchOver(fence: Fence): Promise<void> {
-    const { log, clock, signal, observer } = this.#run;
+    const { source, log, clock, signal, observer } = this.#run;
     const { request, holdRun } = this.#parts;
+    // The gate is read while the request is still valid. A process that is paused from here on can
+    // then not fence a source to which the clients have returned by the time it wakes up.
+    const seen = await describeGate(source.control);
     using _held = holdRun();
     const stage = { kind: "fencing", request, run: log.note.run } as const;
     this.#plan = { ...this.#plan, hasFenced: true, stage };
@@ -161,7 +164,8 @@ export class Promotion {
       throw new Refusal(`the last changes were not copied within ${FENCED_MAX_MS / 1000} seconds`);
     };
     try {
-      const sourceAttempt = await Promise.race([this.#fenceAndFinish(fence, number), timeout()]);
+      const finishing = this.#fenceAndFinish(fence, number, seen);
+      const sourceAttempt = await Promise.race([finishing, timeout()]);
       this.#plan = { ...this.#plan, sourceAttempt };
     } catch (error) {
       // Only this run may open the target in this attempt, and it has not asked for that. So the
@@ -170,12 +174,24 @@ export class Promotion {
       observer.event(`lifted the fence: ${errorText(error)}`);
       throw error instanceof MirrorProblem ? new Refusal(error.message) : error;
     }
-    // If this fails, its outcome is unknown, so the fence stays until the target has been asked.
-    await this.#open(clock.now() - startedMs);
+    try {
+      await this.#open(clock.now() - startedMs);
+    } catch (error) {
+      // After any other error, the entry may still open the target, so the fence must stay.
+      if (error instanceof Overtaken && (await this.#isStillClosed())) {
+        await fence.liftBelow(number + 1);
+      }
+      throw error;
+    }
   }
 
-  async #fenceAndFinish(fence: Fence, number: number): Promise<number> {
-    const sourceAttempt = await fence.raise(number);
+  async #isStillClosed(): Promise<boolean> {
+    const plan = mirrorPlanOf((await this.#run.target.describe()).gate);
+    return plan?.mark === this.#plan.mark && plan.stage.kind !== "promoted";
+  }
+
+  async #fenceAndFinish(fence: Fence, number: number, seen?: SpaceFacts): Promise<number> {
+    const sourceAttempt = await fence.raise(number, seen);
     await this.#finishCopy();
     if (!(await fence.holdsAlone(number))) {
       throw new Refusal("somebody has lifted the fence, or has raised another alarm at the source");
