@@ -12,7 +12,7 @@ import type { KeyValue } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
 import { KvDriver, put, remove } from "../../support/kv-driver.ts";
 import { copyAndOpen } from "../../support/revision-jumps.ts";
-import type { VirtualTime } from "./world.ts";
+import type { VirtualTime } from "../../support/virtual-time.ts";
 
 const KEYS = ["a", "a\0", "b", "c", "d", "e", "f", "g"];
 const LEASES: readonly Int64[] = [1, -7, 2n ** 62n + 1n];

@@ -3,7 +3,7 @@ import { namedSeeds } from "../../support/differential-seeds.ts";
 import { Random } from "../../support/random.ts";
 import { restoreAndCompare } from "./checks.ts";
 import { ModelCluster } from "./model-cluster.ts";
-import { VirtualTime } from "./world.ts";
+import { VirtualTime } from "../../support/virtual-time.ts";
 import type { World, WriterSettings } from "./writer.ts";
 
 /** `ARCHIVE_SEEDS=7,8` repeats these; `ARCHIVE_RUNS=1000` plays more. */

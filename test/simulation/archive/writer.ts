@@ -13,7 +13,8 @@ import { snapshotName } from "../../../src/backup/snapshot-names.ts";
 import { clusterOfSnapshot } from "../../../src/cli/raftctl/snapshot/snapshot-cluster.ts";
 import type { Random } from "../../support/random.ts";
 import type { ModelCluster } from "./model-cluster.ts";
-import { type Carrier, MapDestination, type VirtualTime } from "./world.ts";
+import { type Carrier, MapDestination } from "./world.ts";
+import type { VirtualTime } from "../../support/virtual-time.ts";
 
 export const FOLDER = "default/demo/c1/";
 /** Of a request, and again of its answer. */

@@ -1,5 +1,6 @@
 import { writeSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { simulateMirrors } from "../mirror/run.ts";
 import { isProfile } from "../profiles.ts";
 import { simulate } from "../run.ts";
 import { smoke } from "./smoke.ts";
@@ -33,7 +34,10 @@ async function judge(args: readonly string[]): Promise<JudgeReport> {
   const seeds = new Set([...values.hint.map(Number), ...inOrder]);
   for (const seed of seeds) {
     print(`seed ${seed}`);
-    const { violation } = await simulate({ seed, steps, ...profile });
+    const { violation } =
+      values.profile === "mirror"
+        ? await simulateMirrors({ seed, hasFaults: true })
+        : await simulate({ seed, steps, ...profile });
     if (violation !== null) {
       return { kind: "violated", check: violation.check, sentence: violation.sentence, seed };
     }

@@ -1,7 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { isProfile, type Profile, PROFILES } from "../profiles.ts";
+import { type Profile, PROFILES } from "../profiles.ts";
+
+/** A profile of the simulated cluster, or "mirror" for the simulation of mirrors. */
+export type MutantProfile = Profile | "mirror";
+
+const MUTANT_PROFILES: readonly MutantProfile[] = [...PROFILES, "mirror"];
 
 /**
  * Who must notice the breakage: the simulator's checks, or a suite of vitest for what the simulator
@@ -27,7 +32,7 @@ export interface Mutant {
   readonly source: string;
   readonly killedBy: MutantKiller;
   /** Of the simulated runs; null: as each seed draws it. */
-  readonly profile: Profile | null;
+  readonly profile: MutantProfile | null;
   /** What vitest runs; empty for the simulator. */
   readonly suites: readonly string[];
   readonly quick: boolean;
@@ -43,7 +48,7 @@ export class MutantError extends Error {
   override readonly name = "MutantError";
 }
 
-const MUTANT_FILES: readonly string[] = ["mutants.yaml", "damage.yaml"].map((name) =>
+const MUTANT_FILES: readonly string[] = ["mutants.yaml", "damage.yaml", "mirror.yaml"].map((name) =>
   join(import.meta.dirname, name),
 );
 
@@ -89,9 +94,10 @@ function checkMutant(value: unknown, at: number): Mutant {
   if ((killedBy === "sim") !== (suites.length === 0)) {
     throw new MutantError(`mutant ${name}: suites must be named where killedBy is not sim`);
   }
-  const profile = fieldOf(value, "profile") ?? null;
-  if (profile !== null && !(typeof profile === "string" && isProfile(profile))) {
-    throw new MutantError(`mutant ${name}: profile must be one of ${PROFILES.join(", ")}`);
+  const given = fieldOf(value, "profile") ?? null;
+  const profile = MUTANT_PROFILES.find((known) => known === given) ?? null;
+  if (profile !== given) {
+    throw new MutantError(`mutant ${name}: profile must be one of ${MUTANT_PROFILES.join(", ")}`);
   }
   const edits = fieldOf(value, "edits");
   if (!Array.isArray(edits) || edits.length === 0) {

@@ -1,4 +1,4 @@
-import type { Profile } from "../profiles.ts";
+import type { MutantProfile } from "./mutant.ts";
 
 /** What became of one mutant. */
 export type Verdict =
@@ -27,7 +27,7 @@ export interface SeedBudget {
   readonly last: number;
   readonly steps: number;
   /** Null: as each seed draws it. */
-  readonly profile: Profile | null;
+  readonly profile: MutantProfile | null;
   /** Tried before the others: they have killed before. */
   readonly hints: readonly number[];
 }

@@ -35,6 +35,7 @@ describe("the list of mutants", () => {
         "operator",
         "sessions",
         "damage",
+        "mirror",
       ]),
     );
   });

@@ -1,0 +1,286 @@
+/** Plays the orders of events that random seeds rarely or never produce. */
+import { describe, expect, it } from "vitest";
+import { FENCED_MAX_MS } from "../../../src/mirror/promotion.ts";
+import { Administrator } from "../../suites/simulator/mirror/administrator.ts";
+import { Checks } from "../../suites/simulator/mirror/checks.ts";
+import { Pods, type Route } from "../../suites/simulator/mirror/pods.ts";
+import type { Call } from "../../suites/simulator/mirror/process.ts";
+import { SimSpace, type SpaceKind } from "../../suites/simulator/mirror/space.ts";
+import { World } from "../../suites/simulator/mirror/world.ts";
+import { put } from "../../support/kv-driver.ts";
+import { copied, declareTenant, largeDeletion, txnOf } from "../../support/space-commands.ts";
+
+/** One mirror with one pod, in a world without random faults. */
+class Scene implements Route {
+  readonly world: World;
+  readonly name: string;
+  readonly source: SimSpace;
+  readonly target: SimSpace;
+  readonly pods: Pods;
+  readonly administrator: Administrator;
+
+  constructor(world: World, source: SimSpace, target: SimSpace) {
+    this.world = world;
+    this.name = `from-${source.cluster.id}`;
+    this.source = source;
+    this.target = target;
+    this.pods = new Pods(world, this, 1);
+    this.administrator = new Administrator(world, this);
+  }
+
+  async catchUp(): Promise<void> {
+    const nowMs = this.world.time.now();
+    await this.world.eventually("it caught up", () => this.administrator.hasCaughtUp(nowMs));
+  }
+
+  async request(): Promise<void> {
+    await this.catchUp();
+    await this.administrator.request("planned");
+  }
+
+  /** Returns the stage in which a planned promotion has ended. */
+  async tryPromotion(): Promise<unknown> {
+    await this.request();
+    await this.world.eventually("the request ended", () => !this.administrator.hasOpenRequest);
+    return this.target.plan?.stage;
+  }
+
+  async promote(): Promise<void> {
+    using _checks = new Checks(this.world, this);
+    expect(await this.tryPromotion()).toMatchObject({ kind: "promoted" });
+  }
+
+  /** Acts once, just before the first pod sends a call that matches. */
+  before(matches: (call: Call) => boolean, act: () => unknown): void {
+    const { process } = this.pods.running[0]!;
+    process.beforeCall = async (call) => {
+      if (matches(call)) {
+        process.beforeCall = () => undefined;
+        await act();
+      }
+    };
+  }
+}
+
+async function play(
+  [from, to]: readonly [SpaceKind, SpaceKind],
+  script: (scene: Scene) => Promise<void>,
+): Promise<void> {
+  const world = new World(1);
+  const source = await SimSpace.create(world, from, 1);
+  const target = await SimSpace.create(world, to, 2);
+  await source.cluster.write(put(`${source.name}a`, "1"));
+  await world.play(() => script(new Scene(world, source, target)));
+  expect(world.violation).toBeNull();
+}
+
+const failedWith = (text: string): object => ({
+  outcome: { isSuccess: false, message: expect.stringContaining(text) },
+});
+
+describe("the first copy", () => {
+  it.each([
+    ["goes on", false],
+    ["dies", true],
+  ])("gives back a target that was written just before it closed, if the pod %s", (_, dies) =>
+    play(["etcd", "cluster"], async (scene) => {
+      const { world, target, pods } = scene;
+      const { process } = pods.running[0]!;
+      scene.before(
+        ({ kind }) => kind === "change",
+        () => target.cluster.write(put("own")),
+      );
+      await world.waitFor(() => !target.isWritable, 1000, 1);
+      process.isDead = dies;
+      await world.time.sleep(10_000);
+
+      expect(target.cluster.kv.shown({})).toEqual(["own=@2/2/1"]);
+      expect(target.isWritable).toBe(true);
+      expect(pods.statuses()).toMatchObject([{ reason: "TargetNotEmpty" }]);
+    }),
+  );
+
+  it("continues in a standby that has taken over the cluster of its tenant", () =>
+    play(["etcd", "tenant"], async (scene) => {
+      const { world, source, target } = scene;
+      await scene.catchUp();
+      // A standby gets the keys and the gate of a tenant, but not its note.
+      await target.cluster.write(target.next.copy({ note: "" }));
+      await world.time.sleep(5000);
+
+      expect([source.isWritable, target.isWritable]).toEqual([true, false]);
+      await scene.promote();
+    }));
+});
+
+describe("a promotion", () => {
+  it("follows a deletion that takes the source several sweeps", () =>
+    play(["cluster", "cluster"], async (scene) => {
+      const { cluster } = scene.source;
+      for (let group = 0; group < 21; group += 1) {
+        const puts = Array.from({ length: 100 }, (_, at) => put(`many/${group}/${at}`));
+        await cluster.write(txnOf(...puts));
+      }
+      await scene.catchUp();
+      await cluster.write(largeDeletion(cluster.kv, "many/"));
+      scene.world.repeat(500, () => cluster.write({ type: "sweep" }));
+      await scene.promote();
+
+      expect(scene.target.cluster.revision).toBe(cluster.revision);
+    }));
+
+  it("is refused if a record differs, and succeeds after the mirror has repaired it", () =>
+    play(["etcd", "cluster"], async (scene) => {
+      const { cluster, next } = scene.target;
+      await scene.catchUp();
+      await cluster.write(next.copy({ changes: [copied(2, "a", "2")], note: next.progress.note }));
+
+      expect(await scene.tryPromotion()).toMatchObject(failedWith('the key "a" differs'));
+      expect(scene.target.plan?.hasFenced).toBe(false);
+      await scene.promote();
+    }));
+
+  it.each(["etcd", "tenant"] as const)("fails if somebody lifts the fence of the %s", (kind) =>
+    play([kind, "cluster"], async (scene) => {
+      scene.before(
+        () => !scene.source.isWritable,
+        () => scene.source.reopen(),
+      );
+
+      expect(await scene.tryPromotion()).toMatchObject(failedWith("somebody has lifted the fence"));
+    }),
+  );
+
+  it("lifts the fence in time if the target stops responding", () =>
+    play(["etcd", "cluster"], async (scene) => {
+      const { world, source } = scene;
+      scene.before(
+        ({ side }) => side === "Target" && !source.isWritable,
+        () => world.time.sleep(60_000),
+      );
+      await scene.request();
+      await world.eventually("the source was fenced", () => !source.isWritable);
+      await world.time.sleep(FENCED_MAX_MS + 100);
+
+      expect([source.isWritable, scene.target.isWritable]).toEqual([true, false]);
+    }));
+
+  it("is completed by a pod that must stop while it holds the fence", () =>
+    play(["etcd", "cluster"], async (scene) => {
+      scene.before(
+        () => !scene.source.isWritable,
+        () => scene.pods.delete(),
+      );
+      await scene.promote();
+    }));
+
+  it("leaves no fence if it is cancelled at the last moment while its pod must stop", () =>
+    play(["etcd", "cluster"], async (scene) => {
+      scene.before(
+        ({ side, kind }) => side === "Target" && kind === "change" && !scene.source.isWritable,
+        async () => {
+          scene.pods.delete();
+          await scene.administrator.cancel();
+        },
+      );
+
+      expect(await scene.tryPromotion()).toMatchObject(failedWith("cancelled"));
+      await scene.world.eventually("the fence was lifted", () => scene.source.isWritable);
+    }));
+
+  it("corrects the time to live that it had guessed for a lease", () =>
+    play(["etcd", "cluster"], async (scene) => {
+      const { source, target } = scene;
+      const grant = { type: "leaseGrant", id: 7, ttl: 3600 } as const;
+      const leased = put("leased", "", { lease: 7 });
+      const hasLease = (): boolean => target.leases().length > 0;
+      // The lease comes and goes after the records were compared, and then comes again.
+      await scene.catchUp();
+      scene.before(
+        () => scene.pods.statuses()[0]!.message.startsWith("compared"),
+        async () => {
+          await source.cluster.write(grant);
+          await source.cluster.write(leased);
+          await source.cluster.write({ type: "leaseRevoke", id: 7 });
+          scene.before(hasLease, async () => {
+            await source.cluster.write(grant);
+            await source.cluster.write(leased);
+          });
+        },
+      );
+      await scene.promote();
+
+      expect(target.leases()).toEqual([{ id: 7, ttl: 3600, owner: 0 }]);
+    }));
+});
+
+describe("a promoted mirror", () => {
+  it("is reversed without copying the keys again", () =>
+    play(["cluster", "cluster"], async (scene) => {
+      const { world, source, target } = scene;
+      await scene.promote();
+      await target.cluster.write(put("b"));
+      await new Scene(world, target, source).promote();
+
+      expect(source.cluster.kv.shown({ revision: 2 })).toEqual(["a=1@2/2/1"]);
+      expect(source.cluster.revision).toBe(3);
+    }));
+
+  it("has no paused pod that fences the source after the clients have returned", () =>
+    play(["cluster", "cluster"], async (scene) => {
+      const { world, source, target, pods } = scene;
+      const { process } = pods.running[0]!;
+      scene.before(
+        () => target.plan?.stage.kind === "fencing",
+        () => {
+          pods.replicas = 2;
+          process.pause(60_000);
+        },
+      );
+      expect(await scene.tryPromotion()).toMatchObject(failedWith("interrupted"));
+      await scene.promote();
+      await new Scene(world, target, source).promote();
+      const { attempt } = source.gate;
+      await world.time.sleep(60_000);
+
+      expect(source.gate).toMatchObject({ state: "open", attempt });
+    }));
+
+  it("leaves its source alone once that serves a copy of other data", () =>
+    play(["tenant", "tenant"], async (scene) => {
+      const { world, source, pods } = scene;
+      await scene.promote();
+      await source.discard();
+      await new Scene(world, await SimSpace.create(world, "etcd", 3), source).promote();
+      await world.time.sleep(5000);
+
+      expect(source.isWritable).toBe(true);
+      expect(pods.statuses()).toMatchObject([{ phase: "Promoted", isHealthy: true }]);
+    }));
+
+  it("leaves a new tenant alone that has the name of its deleted source", () =>
+    play(["tenant", "tenant"], async (scene) => {
+      const { cluster, name } = scene.source;
+      await scene.promote();
+      await cluster.write({
+        type: "auth",
+        change: { type: "deleteUser", name: name.slice(0, -1) },
+      });
+      await cluster.write({ ...largeDeletion(cluster.kv, name), endsTenant: true });
+      await cluster.write(declareTenant(name, 5));
+      await scene.world.time.sleep(5000);
+
+      expect(scene.source.isWritable).toBe(true);
+    }));
+
+  it("stays promoted and healthy while a restore has closed its target", () =>
+    play(["etcd", "tenant"], async (scene) => {
+      const { world, target, pods } = scene;
+      await scene.promote();
+      await world.time.sleep(1000);
+      await target.cluster.write(target.next.close({ plan: "tenant restore" }));
+      await world.time.sleep(5000);
+
+      expect(pods.statuses()).toMatchObject([{ phase: "Promoted", isHealthy: true }]);
+    }));
+});

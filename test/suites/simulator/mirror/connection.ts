@@ -1,0 +1,150 @@
+/** Implements the ports of a mirror on simulated clusters. */
+import type {
+  AlarmPort,
+  Source,
+  SourceControl,
+  SourceId,
+  SourceWatch,
+  Target,
+} from "../../../../src/mirror/ports.ts";
+import { MirrorProblem } from "../../../../src/mirror/problems.ts";
+import type { KeyValue } from "../../../../src/model/key-value.ts";
+import type {
+  CopiedChange,
+  CopiedLease,
+  SpaceCommand,
+  SpaceFacts,
+} from "../../../../src/model/spaces.ts";
+import { compareBytes } from "../../../../src/state-machine/bytes.ts";
+import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
+import { OUTDATED_ENTRY } from "../../../../src/state-machine/kv/commands/space-commands.ts";
+import type { Int64 } from "../../../../src/utils/bytes.ts";
+import type { Call, SimProcess } from "./process.ts";
+import { REQUEST_BYTES_MAX, type SimSpace } from "./space.ts";
+import { newsFrom } from "./watch-news.ts";
+
+export class Connection implements Source, Target {
+  readonly id: SourceId;
+  readonly text: string;
+  readonly control: SourceControl;
+  readonly hasUsers: boolean;
+  readonly authMode = "Allow";
+  readonly isConsecutive: boolean;
+  readonly #process: SimProcess;
+  readonly #space: SimSpace;
+  readonly #link: Omit<Call, "kind">;
+
+  constructor(process: SimProcess, space: SimSpace, link: Pick<Call, "side" | "signal">) {
+    const { cluster, kind } = space;
+    this.#process = process;
+    this.#space = space;
+    this.#link = { ...link, cluster };
+    this.id = { clusterId: cluster.id, space: space.name, prefix: space.prefix };
+    this.text = `${kind} ${cluster.id}`;
+    this.hasUsers = kind === "cluster";
+    this.isConsecutive = kind === "etcd";
+    const fenced: SourceControl = cluster.isEtcd
+      ? { kind: "alarm", alarms: this.#alarms() }
+      : { kind: "gate", space: this };
+    this.control = kind === "prefix" ? { kind: "none", why: "it has neighbours" } : fenced;
+  }
+
+  async describe(): Promise<SpaceFacts> {
+    return await this.#call(this.#link.side === "Source" ? "inspect" : "read", () =>
+      this.#space.facts(),
+    );
+  }
+
+  async apply(command: SpaceCommand): Promise<number | null> {
+    const { world, name } = this.#process;
+    const { cluster } = this.#space;
+    const { length } = encodeKvCommand(command);
+    world.expect(length <= REQUEST_BYTES_MAX, "entries-valid", `an entry has ${length} bytes`);
+    return await this.#call(command.type === "copyToSpace" ? "copy" : "change", async () => {
+      world.note(`${name} at cluster ${cluster.id}: ${describeEntry(command)}`);
+      const result = await cluster.apply(command);
+      if (result.kind === "applied") {
+        return cluster.revision;
+      }
+      world.note("the entry is refused");
+      world.expect(result.message === OUTDATED_ENTRY.message, "entries-valid", result.message);
+      return null;
+    });
+  }
+
+  async revision(): Promise<number> {
+    return await this.#read(() => this.#space.cluster.revision);
+  }
+
+  async *pages(revision: number): AsyncGenerator<readonly CopiedChange[], void, void> {
+    for (let after: Uint8Array | undefined = new Uint8Array(0); after !== undefined; ) {
+      const all = await this.#read(() => this.#space.records(revision));
+      const start: Uint8Array = after;
+      const rest = all.filter(({ key }) => compareBytes(key, start) > 0);
+      const page = rest.slice(0, 5 + this.#process.world.random.below(all.length));
+      yield page;
+      after = page.length < rest.length ? page.at(-1)?.key : undefined;
+    }
+  }
+
+  async count(revision: number): Promise<number> {
+    return await this.#read(() => this.#space.records(revision).length);
+  }
+
+  async leaseIds(): Promise<readonly Int64[]> {
+    return await this.#read(() => this.#space.leases().map(({ id }) => id));
+  }
+
+  async leases(ids: readonly Int64[]): Promise<readonly CopiedLease[]> {
+    return await this.#read(() => this.#space.leases().filter(({ id }) => ids.includes(id)));
+  }
+
+  async users(): Promise<readonly KeyValue[]> {
+    return await this.#read(() => this.#space.users());
+  }
+
+  watch(firstRevision: number): SourceWatch {
+    let from = firstRevision;
+    return {
+      next: async () => {
+        const news = await this.#read(() => newsFrom(this.#process.world, this.#space, from));
+        from = news.kind === "changes" ? news.through + 1 : from;
+        return news;
+      },
+      [Symbol.dispose]: () => undefined,
+    };
+  }
+
+  #alarms(): AlarmPort {
+    const { cluster } = this.#space;
+    const list = () => [...cluster.alarms].map((memberId) => ({ memberId, type: "CORRUPT" }));
+    return {
+      list: () => this.#call("inspect", list),
+      raise: (id) => this.#call("change", () => cluster.changeAlarm("add", id)),
+      disarm: (id) => this.#call("change", () => cluster.changeAlarm("delete", id)),
+      refusesWrites: () => this.#call("inspect", () => cluster.alarms.size > 0),
+    };
+  }
+
+  async #read<Result>(read: () => Result): Promise<Result> {
+    return await this.#call("read", () => {
+      if (this.#link.side === "Source" && this.#space.gate.state === "target") {
+        throw new MirrorProblem("SourceClosed", `${this.text} is closed`);
+      }
+      return read();
+    });
+  }
+
+  async #call<Result>(kind: Call["kind"], work: () => Result | Promise<Result>): Promise<Result> {
+    return await this.#process.call({ ...this.#link, kind }, work);
+  }
+}
+
+function describeEntry(command: SpaceCommand): string {
+  const start = `${command.type} in attempt ${command.attempt}`;
+  if (command.type !== "copyToSpace") {
+    return `${start} ${command.plan.replace(/^.*"stage":/, "")}`;
+  }
+  const { step, part, changes, note } = command;
+  return `${start}, step ${step}, ${changes.length} changes (${part}) ${note}`;
+}

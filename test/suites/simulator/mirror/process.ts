@@ -1,0 +1,97 @@
+import type { MirrorClock } from "../../../../src/mirror/ports.ts";
+import { MirrorProblem } from "../../../../src/mirror/problems.ts";
+import type { SimCluster } from "./cluster.ts";
+import type { World } from "./world.ts";
+
+const DEADLINE_MS = 3000;
+const DELAY_MAX_MS = 25_000;
+
+/** The percentage of calls that meet a fault. Calls that change a fence or gate are few. */
+const FAULT_PERCENT = { read: 0.3, copy: 1.5, inspect: 3, change: 12 };
+const FAULTS = ["lost request", "lost response", "late request", "slow", "pause", "crash"] as const;
+
+export interface Call {
+  readonly cluster: SimCluster;
+  readonly side: "Source" | "Target";
+  readonly kind: keyof typeof FAULT_PERCENT;
+  readonly signal: AbortSignal;
+}
+
+/** A program's clock and network, through which it can be paused, killed or cut off. */
+export class SimProcess implements MirrorClock {
+  readonly name: string;
+  readonly world: World;
+  isDead = false;
+  /** A test may set this to act at an exact point. It is awaited before each call is sent. */
+  beforeCall: (call: Call) => unknown = () => undefined;
+  readonly #mayHalt: boolean;
+  #pausedUntilMs = 0;
+
+  constructor(world: World, { name, mayHalt }: { name: string; mayHalt: boolean }) {
+    this.world = world;
+    this.name = name;
+    this.#mayHalt = mayHalt;
+  }
+
+  now(): number {
+    return this.world.time.now();
+  }
+
+  async sleep(ms: number, signal: AbortSignal): Promise<void> {
+    await this.world.time.sleep(ms, signal);
+    await this.#whenRunning();
+  }
+
+  pause(ms: number): void {
+    this.#pausedUntilMs = this.now() + ms;
+  }
+
+  /** Runs work at a cluster. A request that was sent arrives even if its sender has given up. */
+  async call<Result>(call: Call, work: () => Result | Promise<Result>): Promise<Result> {
+    const { cluster, side, signal } = call;
+    const { random, time } = this.world;
+    await this.beforeCall(call);
+    const fault = this.#drawFault(call);
+    if (fault === "pause" && this.#mayHalt) {
+      this.pause(random.below(DELAY_MAX_MS));
+    }
+    await this.#whenRunning();
+    signal.throwIfAborted();
+    const isSent = fault !== "lost request" && this.now() >= cluster.downUntilMs;
+    const delayMaxMs =
+      fault === "late request" ? DELAY_MAX_MS : fault === "slow" ? DEADLINE_MS : 15;
+    const requestMs = random.between(1, delayMaxMs);
+    const arrival = isSent ? time.sleep(requestMs).then(() => cluster.inTurn(work)) : null;
+    arrival?.catch((error: unknown) => {
+      if (!(error instanceof MirrorProblem)) {
+        this.world.spawn(arrival);
+      }
+    });
+    this.isDead ||= fault === "crash" && this.#mayHalt;
+    await this.sleep(Math.min(requestMs + random.between(1, 15), DEADLINE_MS), signal);
+    signal.throwIfAborted();
+    if (arrival === null || fault === "lost response" || requestMs >= DEADLINE_MS) {
+      throw new MirrorProblem(`${side}Unreachable`, fault ?? "outage");
+    }
+    return await arrival;
+  }
+
+  #drawFault({ kind, side }: Call): (typeof FAULTS)[number] | null {
+    const { world } = this;
+    if (!world.hasFault(FAULT_PERCENT[kind])) {
+      return null;
+    }
+    const fault = world.random.pick(FAULTS);
+    world.note(`${this.name}: ${fault} (${kind} at the ${side})`);
+    return fault;
+  }
+
+  async #whenRunning(): Promise<void> {
+    while (this.now() < this.#pausedUntilMs) {
+      await this.world.time.sleep(this.#pausedUntilMs - this.now());
+    }
+    if (this.isDead) {
+      await new Promise(() => undefined);
+    }
+  }
+}

@@ -1,0 +1,198 @@
+# Mutants of mirrors and of their log entries. The fields are those of mutants.yaml.
+mutants:
+  - name: target-opens-before-the-fence
+    group: mirror
+    rule: "a planned promotion opens the target only after the source is fenced"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    quick: true
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          const sourceAttempt = await fence.raise(number, seen);
+        after: |-
+          await this.#finishCopy();
+          await this.#open(0);
+          const sourceAttempt = await fence.raise(number, seen);
+  - name: no-catch-up-after-the-fence
+    group: mirror
+    rule: "the writes from just before the fence are copied"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          await follower.catchUp();
+          const [hasLeases,
+        after: |-
+          const [hasLeases,
+  - name: no-leases-after-the-fence
+    group: mirror
+    rule: "the leases are compared while the source is fenced"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          follower.leases.align({ rereads: false }),
+        after: |-
+          true,
+  - name: no-users-after-the-fence
+    group: mirror
+    rule: "the users are compared while the source is fenced"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          alignUsers(this.#run),
+        after: |-
+          null,
+  - name: fence-lifted-while-open-is-unknown
+    group: mirror
+    rule: "the fence stays while a request to open the target may still arrive"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          error instanceof Overtaken && (await this.#isStillClosed())
+        after: |-
+          await this.#isStillClosed()
+  - name: dry-run-promotes
+    group: mirror
+    rule: "a dry run does not touch the source"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          if (request.isDryRun) {
+        after: |-
+          if (request.isDryRun && fence === null) {
+  - name: alarm-lift-ignores-the-number
+    group: mirror
+    rule: "a paused pod never disarms the alarm of a later promotion"
+    source: "AlarmFence"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/fences.ts
+        before: |-
+          .own.filter((one) => one < number)
+        after: |-
+          .own
+  - name: gate-lift-ignores-the-number
+    group: mirror
+    rule: "a paused pod never opens a source that a later promotion has fenced"
+    source: "GateFence"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/fences.ts
+        before: |-
+          own === null || own.fence >= number
+        after: |-
+          own === null
+  - name: cancelled-fence-stays
+    group: mirror
+    rule: "the fence of a cancelled promotion is lifted, even if its pod has died"
+    source: "liftOldFences"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/keep-up.ts
+        before: |-
+          liftBelow(facts.gate.attempt)
+        after: |-
+          liftBelow(0)
+  - name: open-ignores-the-attempt
+    group: mirror
+    rule: "a cancelled promotion cannot open the target"
+    source: "applyToSpace"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/state-machine/kv/writing/space-batch.ts
+        before: |-
+          command.attempt === gate.attempt &&
+        after: |-
+          (command.type === "openSpace" || command.attempt === gate.attempt) &&
+  - name: open-ignores-the-step
+    group: mirror
+    rule: "the target opens with the data that the sender of the entry has seen"
+    source: "applyToSpace"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/state-machine/kv/writing/space-batch.ts
+        before: |-
+          command.type === "closeSpace" || command.step
+        after: |-
+          command.type !== "copyToSpace" || command.step
+  - name: copy-ignores-the-attempt
+    group: mirror
+    rule: "a change of the plan stops the copy entries of earlier runs"
+    source: "applyToSpace"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/state-machine/kv/writing/space-batch.ts
+        before: |-
+          command.attempt === gate.attempt &&
+        after: |-
+          (command.type === "copyToSpace" || command.attempt === gate.attempt) &&
+  - name: copy-ignores-the-step
+    group: mirror
+    rule: "a late or repeated copy entry has no effect"
+    source: "applyToSpace"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/state-machine/kv/writing/space-batch.ts
+        before: |-
+          command.type === "closeSpace" || command.step
+        after: |-
+          command.type !== "openSpace" || command.step
+  - name: caught-up-time-taken-at-the-end
+    group: mirror
+    rule: "the target has every write from before caughtUpAt"
+    source: "Follower"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/follower.ts
+        before: |-
+          log.update({ caughtUpAtMs });
+        after: |-
+          log.update({ caughtUpAtMs: clock.now() });
+  - name: half-a-revision-counts-as-complete
+    group: mirror
+    rule: "a target with a part of a revision cannot be promoted without its source"
+    source: "Follower"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/follower.ts
+        before: |-
+          part === "head" && log.note.isComplete
+        after: |-
+          true
+  - name: old-mirror-fences-the-returned-source
+    group: mirror
+    rule: "a mirror stops guarding a source that a later mirror has opened"
+    source: "Guard"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/guard.ts
+        before: |-
+          later.fence > sourceAttempt
+        after: |-
+          later.fence < 0
