@@ -4,7 +4,10 @@ import type { Change } from "../../../src/backup/archive/change-file.ts";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
 import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";
 import type { ReadLeases } from "../../../src/snapshot-files/replayed-leases.ts";
-import { replayedSnapshot } from "../../../src/snapshot-files/replayed-snapshot.ts";
+import { NEVER_CLOSED } from "../../../src/model/spaces.ts";
+import { gateKey } from "../../../src/state-machine/kv/auth/auth-rows.ts";
+import { encodeGate } from "../../../src/state-machine/kv/rows/space-rows.ts";
+import { type Replay, replayedSnapshot } from "../../../src/snapshot-files/replayed-snapshot.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import { LARGE_DELETION_KEYS_MAX } from "../../../src/state-machine/kv/rows/large-deletions.ts";
 import {
@@ -23,10 +26,12 @@ async function replayed(
     skipped = 0,
     leases = [],
     notes = [],
+    users = null,
   }: {
     readonly skipped?: number;
     readonly leases?: readonly ReadLeases[];
     readonly notes?: string[];
+    readonly users?: Replay["users"];
   } = {},
 ): Promise<KvDriver> {
   const { signal } = new AbortController();
@@ -43,7 +48,7 @@ async function replayed(
     replayedSnapshot(saved, {
       revision: revision + skipped + puts.length,
       formatVersion: 6,
-      users: null,
+      users,
       note: (sentence) => notes.push(sentence),
       groups: async function* groups() {
         yield {
@@ -77,6 +82,15 @@ function reading(id: number, lease: Lease, facts: Partial<ReadLeases> = {}): Rea
 }
 
 describe("a snapshot with later changes", () => {
+  it("lets watches start at its revision, although its users were read after a jump", async () => {
+    const value = encodeGate({ ...NEVER_CLOSED, historyFrom: 1e9 });
+    const users = [{ key: gateKey("tenants/ann/"), value }];
+
+    const { machine } = await replayed(new KvDriver(), [["a", 0]], { users });
+
+    expect(machine.auth.state.gateOf("tenants/ann/").historyFrom).toBe(2);
+  });
+
   it("lacks the keys of a large deletion that was not finished when it was saved", async () => {
     const kv = new KvDriver();
     await kv.done({ type: "leaseGrant", id: 1, ttl: 10 });

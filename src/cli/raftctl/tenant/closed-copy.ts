@@ -1,4 +1,5 @@
-import { COPY_ITEMS_MAX, type CopiedChange, type CopyContents } from "../../../model/spaces.ts";
+import { bytesOf, entriesOf, groupsOf } from "../../../mirror/entries.ts";
+import type { CopiedChange } from "../../../model/spaces.ts";
 import { LeaseJournal, type LeaseTimes } from "./lease-journal.ts";
 import type { RestoreWrites } from "./restore-writes.ts";
 import type { TenantCapacity } from "./tenant-capacity.ts";
@@ -6,8 +7,6 @@ import type { Difference, TenantChange } from "./tenant-difference.ts";
 import type { TenantGate } from "./tenant-gate.ts";
 
 const NOTE_LENGTH_MAX = 16_000;
-/** An upper bound for the size of one lease in a request. */
-const LEASE_BYTES_MAX = 32;
 
 interface ClosedCopy {
   readonly gate: TenantGate;
@@ -27,13 +26,12 @@ interface ClosedCopy {
 export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
   const { gate, difference, capacity, writes, revision } = copy;
   const { presentLeases, wantedLeases } = difference;
-  // The contents get half of a request, and the note gets a quarter.
-  const bytesMax = capacity.own.commandBytesMax / 2;
+  const bytesMax = capacity.own.commandBytesMax;
   const copyLeases = async (times: LeaseTimes, { note }: LeaseJournal): Promise<void> => {
     const leases = Array.from(times, ([id, ttl]) => ({ id, ttl, owner: 0 }));
-    const count = Math.min(COPY_ITEMS_MAX, Math.ceil(bytesMax / LEASE_BYTES_MAX));
-    for (let at = 0; at < leases.length; at += count) {
-      await gate.copy({ leases: leases.slice(at, at + count) }, note);
+    const limit = { requestBytesMax: bytesMax - note.length, sizeOf: () => 0 };
+    for (const group of groupsOf(leases, limit)) {
+      await gate.copy({ leases: group }, note);
     }
   };
   const journal = LeaseJournal.of(gate.found.progress.note, presentLeases);
@@ -42,7 +40,10 @@ export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
   const missing = [...wantedLeases.keys()].filter((id) => !presentLeases.has(id));
   await copyLeases(new Map(missing.map((id) => [id, provisionalTtl])), journal);
   await writes.send(difference, { capacity, bytesMax }, async (changes) => {
-    for (const contents of entriesOf(changes.map(toCopiedChange), bytesMax)) {
+    const copied = changes.map(toCopiedChange);
+    // A change that leaves no room for the note is not refused, but sent in two entries.
+    const room = Math.max(bytesMax - note.length, ...copied.map(bytesOf));
+    for (const contents of entriesOf(copied, room)) {
       await gate.copy(contents, note);
     }
   });
@@ -51,7 +52,7 @@ export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
       .map((id) => [id, wantedLeases.get(id) ?? 0] as const)
       .filter(([id, ttl]) => presentLeases.get(id) !== ttl),
   );
-  const noteLengthMax = Math.min(NOTE_LENGTH_MAX, bytesMax / 2);
+  const noteLengthMax = Math.min(NOTE_LENGTH_MAX, bytesMax / 4);
   await copyLeases(changed, journal.with(changed, presentLeases, noteLengthMax));
   return await gate.open();
 }
@@ -63,23 +64,4 @@ function toCopiedChange(change: TenantChange): CopiedChange {
       ? { createRevision: 0, version: 0, lease: change.lease?.id ?? 0, value: change.value }
       : null;
   return { revision: 0, key: change.key, record };
-}
-
-/** Divides a large change, which is alone in its group, because a copy is larger than a put. */
-function entriesOf(
-  changes: readonly CopiedChange[],
-  bytesMax: number,
-): readonly Partial<CopyContents>[] {
-  const [first] = changes;
-  if (first === undefined || first.key.length + (first.record?.value.length ?? 0) <= bytesMax) {
-    return [{ changes }];
-  }
-  return (["head", "tail"] as const).map((part) => {
-    const half = (bytes: Uint8Array): Uint8Array => {
-      const middle = Math.ceil(bytes.length / 2);
-      return part === "head" ? bytes.subarray(0, middle) : bytes.subarray(middle);
-    };
-    const record = first.record && { ...first.record, value: half(first.record.value) };
-    return { part, changes: [{ ...first, key: half(first.key), record }] };
-  });
 }
