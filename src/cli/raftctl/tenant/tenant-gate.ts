@@ -1,19 +1,16 @@
-import { toCopyRequest, toSpaceFacts } from "../../../api/spaces/space-messages.ts";
+import { toSpaceFacts } from "../../../api/spaces/space-messages.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
 import {
   type CopyContents,
   NO_CONTENTS,
+  type SpaceCommand,
   type SpaceFacts,
   WHOLE_SPACE,
 } from "../../../model/spaces.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import {
-  CLOSE_SPACE,
-  COPY_TO_SPACE,
-  DESCRIBE_SPACE,
-  OPEN_SPACE,
-} from "../connect/space-methods.ts";
+import { DESCRIBE_SPACE } from "../connect/space-methods.ts";
+import { applyToSpace } from "../connect/space-port.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { closedTenant, type TenantClient, unless } from "./tenant-client.ts";
 
@@ -76,8 +73,8 @@ export class TenantGate {
     if (!this.#mayBeClosed) {
       this.#mayBeClosed = true;
       const plan = `${RESTORE_PLAN}${this.found.gate.plan}`;
-      const request = { ...this.#position, state: "target", plan };
-      await this.#alone(this.#tenant.callAsOwner(CLOSE_SPACE, request));
+      const request = { ...this.#position, copiesUsers: false, plan };
+      await this.#apply({ type: "closeSpace", state: "target", ...request });
       this.#position.attempt += 1;
     }
     this.#tenant.enterClosed();
@@ -85,8 +82,7 @@ export class TenantGate {
 
   async copy(contents: Partial<CopyContents>, note: string): Promise<void> {
     const entry = { ...NO_CONTENTS, ...contents, ...this.#position, note };
-    const request = toCopyRequest({ type: "copyToSpace", ...entry });
-    await this.#alone(this.#tenant.callAsOwner(COPY_TO_SPACE, request));
+    await this.#apply({ type: "copyToSpace", ...entry });
     this.#position.step += 1;
   }
 
@@ -96,17 +92,18 @@ export class TenantGate {
     const { gate } = this.found;
     const plan = gate.plan.slice(isBeingRestored(gate) ? RESTORE_PLAN.length : 0);
     const request = { ...this.#position, hidesHistory: true, plan };
-    return (await this.#alone(this.#tenant.callAsOwner(OPEN_SPACE, request))).revision;
+    return await this.#apply({ type: "openSpace", revision: 0, ...request });
   }
 
-  async #alone<Response>(call: Promise<Response>): Promise<Response> {
-    const response = await unless(RPC_CODE.ABORTED, call);
-    if (response === null) {
+  async #apply(command: SpaceCommand): Promise<number> {
+    const call = this.#tenant.callAsOwner.bind(this.#tenant);
+    const revision = await applyToSpace({ call }, command);
+    if (revision === null) {
       throw new CliError(
         `another command has changed ${this.#tenant.name} meanwhile: wait until it has ended`,
         EXIT_CODE.temporary,
       );
     }
-    return response;
+    return revision;
   }
 }
