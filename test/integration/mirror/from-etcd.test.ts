@@ -50,6 +50,7 @@ describe.skipIf(etcd === null)("a mirror of an etcd", () => {
     await mirror.stop();
     await disarm(client);
     await (await target.mirror("--from", endpoint)).shows({ reason: "TargetNotEmpty" });
+    expect((await target.run("promote", "--yes")).stdout).toContain("was already promoted");
     await client.put("back", "at the etcd");
   });
 

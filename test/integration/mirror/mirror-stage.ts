@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
@@ -27,7 +28,7 @@ export class OwnedCluster {
   }
 
   static async start(hasUsers: boolean): Promise<OwnedCluster> {
-    const shared = await SharedNode.start({ hasUsers });
+    const shared = await SharedNode.start({ hasUsers, clusterId: randomUUID() });
     const folder = await createTempFolder("mirror-");
     await writeFile(join(folder, "token"), `\uFEFF${shared.node.token}\r\n`);
     onTestFinished(async () => {

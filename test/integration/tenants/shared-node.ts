@@ -34,8 +34,10 @@ export class SharedNode {
   static async start({
     hasUsers,
     nodeArgs = [],
+    ...identity
   }: {
     readonly hasUsers: boolean;
+    readonly clusterId?: string;
     readonly nodeArgs?: readonly string[];
   }): Promise<SharedNode> {
     const folder = await createNodeFolder();
@@ -48,7 +50,7 @@ export class SharedNode {
     const args = [`--tls-dir=${join(folder, "tls")}`, PATIENT_NODE, ...nodeArgs];
     const node = await RaftNodeProcess.spawn({ folder, args });
     expect(await node.listening()).toBe(true);
-    await node.bootstrap();
+    await node.bootstrap(identity);
     const policy = { client: "Allow", clientCertificates: "Optional", peers: "Off" } as const;
     await eventually(async () => expect(await tellPolicy(node, policy)).toBe(true));
     await eventually(async () => expect((await node.status()).ready).toBe(true));

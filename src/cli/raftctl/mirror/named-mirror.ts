@@ -4,7 +4,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 
 /**
- * In Kubernetes, fills in `--cluster` and `--tenant` from the RaftMirror that the command names.
+ * In Kubernetes, fills in the cluster, the tenant and the id of the RaftMirror that is named.
  * With `--cluster`, no RaftMirror is needed.
  */
 export async function withNamedTarget(context: CommandContext): Promise<CommandContext> {
@@ -21,6 +21,7 @@ export async function withNamedTarget(context: CommandContext): Promise<CommandC
   const resource = await new KubernetesClusters(command, context).readMirror(name, signal);
   const values = new Map(command.values);
   values.set("cluster", textAt(resource, "spec", "clusterName") ?? "");
+  values.set("id", resource.metadata.uid);
   const tenant = textAt(resource, "spec", "tenant");
   if (tenant !== null) {
     values.set("tenant", tenant);

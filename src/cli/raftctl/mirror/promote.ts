@@ -25,7 +25,7 @@ import { pause } from "../shell/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "./grpc-store.ts";
 import { withNamedTarget } from "./named-mirror.ts";
-import { lossOf, nextStepOf, previewOf } from "./promotion-texts.ts";
+import { lossOf, nextStepOf, previewOf, promotedBefore } from "./promotion-texts.ts";
 import { WALL_CLOCK, withSpace } from "./target-side.ts";
 
 /** Writes are paused until the user switches the clients, so the outcome is polled often. */
@@ -67,7 +67,7 @@ class PromoteCommand {
       return await this.#cancel();
     }
     if (found.plan.stage.kind === "promoted") {
-      return this.#promoted(found);
+      return this.#report(found, "promoted", promotedBefore(found.plan.stage));
     }
     return await (flags.has("source-is-gone") ? this.#withoutSource(found) : this.#planned(found));
   }
@@ -86,6 +86,13 @@ class PromoteCommand {
     if (name !== undefined && name !== plan.name) {
       throw new CliError(
         `the target belongs to the mirror ${plan.name}, not to ${name}`,
+        EXIT_CODE.failure,
+      );
+    }
+    const id = this.#context.command.values.get("id");
+    if (plan.stage.kind === "promoted" && id !== undefined && id !== plan.guardId) {
+      throw new CliError(
+        "the target has the data of an earlier mirror with this name, which may be outdated: check the status of this RaftMirror",
         EXIT_CODE.failure,
       );
     }

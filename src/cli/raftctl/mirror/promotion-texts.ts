@@ -66,3 +66,8 @@ export function nextStepOf({ control }: MirrorPlan, { mode, position }: Promoted
     ? `${opened}. Stop the old etcd now, because it still serves stale reads, and switch the clients`
     : `${opened}. Switch the clients to it`;
 }
+
+/** The clients may have gone back to the source since, so this must not tell anybody to switch. */
+export function promotedBefore({ position, caughtUpAtMs }: Promoted): string {
+  return `nothing was done, because the mirror was already promoted. The target has the source's writes only up to revision ${position}, as of ${new Date(caughtUpAtMs).toISOString()}`;
+}
