@@ -18389,6 +18389,9 @@ export namespace raft {
             /** TenantStatus isCounted. */
             isCounted: boolean;
 
+            /** TenantStatus closedAs. */
+            closedAs: string;
+
             /**
              * Creates a new TenantStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -18439,6 +18442,9 @@ export namespace raft {
 
                 /** TenantStatus isCounted */
                 isCounted?: (boolean|null);
+
+                /** TenantStatus closedAs */
+                closedAs?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -42465,6 +42465,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [userName] TenantStatus userName
              * @property {number|null} [storedBytes] TenantStatus storedBytes
              * @property {boolean|null} [isCounted] TenantStatus isCounted
+             * @property {string|null} [closedAs] TenantStatus closedAs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -42529,6 +42530,14 @@ export const raft = $root.raft = (() => {
             TenantStatus.prototype.isCounted = false;
 
             /**
+             * TenantStatus closedAs.
+             * @member {string} closedAs
+             * @memberof raft.v1.TenantStatus
+             * @instance
+             */
+            TenantStatus.prototype.closedAs = "";
+
+            /**
              * Creates a new TenantStatus instance using the specified properties.
              * @function create
              * @memberof raft.v1.TenantStatus
@@ -42568,6 +42577,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.storedBytes);
                 if (message.isCounted != null && $Object.hasOwnProperty.call(message, "isCounted") && message.isCounted !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isCounted);
+                if (message.closedAs != null && $Object.hasOwnProperty.call(message, "closedAs") && message.closedAs !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.closedAs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42646,6 +42657,15 @@ export const raft = $root.raft = (() => {
                                 message.isCounted = value;
                             else
                                 delete message.isCounted;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.closedAs = value;
+                            else
+                                delete message.closedAs;
                             continue;
                         }
                     }

@@ -7,6 +7,7 @@ import { type Callers, type TokenHolder, whyNotAnonymousCall, whyNotCall } from 
 import { type MethodRule, ruleOf } from "./method-rules.ts";
 import { asTenant, TENANT_HEADER, withoutTenants } from "./named-tenant.ts";
 import { servesSpaces, whyNotEnter } from "../spaces/closed-calls.ts";
+import { pauseAtFreshFence } from "../spaces/fence-pause.ts";
 
 /**
  * How long the watches of a refused certificate wait for their refusal. kube-apiserver opens such a
@@ -17,7 +18,7 @@ const REFUSED_WATCH_MS = 1000;
 export interface GuardDependencies {
   readonly access: Pick<TokenHolder, "running" | "anonymousCalls">;
   readonly callers: Pick<Callers, "identify">;
-  /** Times the delay of refused watches. Services without watches need no clock. */
+  /** Times the delay of refused watches, and of calls to a fenced key space. */
   readonly clock?: Clock;
 }
 
@@ -146,6 +147,10 @@ class MethodGuard {
     const refusal = this.#identify(context);
     if (refusal !== null) {
       this.#noteAnonymous(context);
+      const { clock } = this.#dependencies;
+      if (clock !== undefined) {
+        await pauseAtFreshFence(refusal, this.#auth()?.state.closed ?? null, clock);
+      }
       throw refusal;
     }
     this.#noteAdmitted(context);

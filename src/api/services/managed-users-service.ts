@@ -166,7 +166,15 @@ class ManagedUsersService {
       tenants: prefixes.toSorted().map((keyPrefix) => {
         const bytes = machine.storedBytes(keyPrefix);
         const userName = userOf.get(keyPrefix) ?? "";
-        return { keyPrefix, userName, storedBytes: bytes ?? 0, isCounted: bytes !== null };
+        const gate = state.gateOf(keyPrefix);
+        const closed = gate.state === "open" ? {} : { closedAs: gate.state };
+        return {
+          keyPrefix,
+          userName,
+          storedBytes: bytes ?? 0,
+          isCounted: bytes !== null,
+          ...closed,
+        };
       }),
       defaultLimits: state.defaultLimits,
     };

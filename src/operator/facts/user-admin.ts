@@ -37,6 +37,8 @@ export interface ManagedUser {
 
 /** A tenant whose data a cluster holds. */
 export interface ListedTenant {
+  /** Is "target" or "fenced" while a mirror or a restore has closed the tenant. */
+  readonly closedAs?: string;
   readonly keyPrefix: string;
   /** The tenant's user, or null if the user was deleted and the data was retained. */
   readonly user: string | null;
@@ -142,13 +144,14 @@ export class UserAdminClient implements UserAdmin {
   ): Promise<readonly ListedTenant[]> {
     const { users, tenants, defaultLimits } = await call(target, LIST_USERS, {}, options);
     const ownLimits = new Map(users.map(({ name, limits }) => [name, limits]));
-    return tenants.map(({ keyPrefix, userName, storedBytes, isCounted }) => {
+    return tenants.map(({ keyPrefix, userName, storedBytes, isCounted, closedAs }) => {
       const user = userName || null;
       const limit = (name: keyof UserLimits): number =>
         ownLimits.get(user)?.[name] || defaultLimits?.[name] || 0;
       return {
         keyPrefix: keyPrefix ?? "",
         user,
+        ...(closedAs ? { closedAs } : {}),
         storedBytes: isCounted === true ? (storedBytes ?? 0) : null,
         limits:
           user === null

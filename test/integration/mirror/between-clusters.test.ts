@@ -63,6 +63,8 @@ describe("a mirror of a RaftCluster", () => {
     await next.promote("--tenant=t2");
     await expect(tenant.put("key", "late")).rejects.toThrow(CLOSED);
     await neighbour.put("key", "still works");
+    const { tenants } = await old.shared.users.list();
+    expect(tenants.map(({ closedAs }) => closedAs)).toEqual(["", "fenced"]);
     expect(await moved.list()).toEqual(["key=value"]);
     const watch = moved.watch();
     watch.create({ key: "key", startRevision: seen + 1 });

@@ -2,6 +2,7 @@ import { SourceError, type WatchStep } from "../../../backup/archive/change-sour
 import type { SourceWatch, WatchNews } from "../../../mirror/ports.ts";
 import { MirrorProblem } from "../../../mirror/problems.ts";
 import { GrpcChangeWatch } from "../connect/change-watch.ts";
+import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import type { GrpcStore } from "./grpc-store.ts";
 
 /** A watch that brings nothing for this long, although the source is ahead, is given up. */
@@ -13,6 +14,7 @@ export class GrpcSourceWatch implements SourceWatch {
   #firstRevision: number;
   #isFragmented: boolean;
   #watch: GrpcChangeWatch | null = null;
+  #connection: PinnedConnection | null = null;
 
   /**
    * etcd needs quadratic time to cut a response with many events into fragments. So a watch of an
@@ -29,6 +31,11 @@ export class GrpcSourceWatch implements SourceWatch {
     const stalled = setTimeout(() => this[Symbol.dispose](), STALLED_MS);
     try {
       return await link.once(async ({ keys }) => {
+        // After another call has failed, the link has closed the connection of the last watch.
+        if (keys !== this.#connection) {
+          this[Symbol.dispose]();
+          [this.#watch, this.#connection] = [null, keys];
+        }
         for (;;) {
           this.#watch ??= new GrpcChangeWatch(keys, {
             firstRevision: this.#firstRevision,

@@ -179,13 +179,7 @@ class PromoteCommand {
       if (!("request" in found.plan.stage)) {
         return found;
       }
-      try {
-        await cancelPromotion(found, this.#writing);
-      } catch (error) {
-        if (!(error instanceof Overtaken)) {
-          throw error;
-        }
-      }
+      await unlessOvertaken(cancelPromotion(found, this.#writing));
     }
   }
 
@@ -253,13 +247,14 @@ class PromoteCommand {
     if (command.flags.has("dry-run")) {
       return this.#report(found, "checked", "the copy is complete, and can be promoted");
     }
-    // The mirror goes on writing its note, so the state from before the question is outdated.
-    const latest = await this.#find();
-    if (!isDeepStrictEqual(stateWithoutSource(latest), stage)) {
-      throw new Overtaken();
+    // The mirror may go on writing its note, which outdates the entry but not the user's answer.
+    for (;;) {
+      const latest = await this.#find();
+      if (!isDeepStrictEqual(stateWithoutSource(latest), stage)) {
+        return this.#promoted(latest);
+      }
+      await unlessOvertaken(promoteWithoutSource(latest, stage, this.#writing));
     }
-    await promoteWithoutSource(latest, stage, this.#writing);
-    return this.#promoted(await this.#find());
   }
 
   async #isAlive({ caughtUpAtMs }: Promoted): Promise<boolean> {
@@ -318,4 +313,15 @@ function whyNotRequest({ plan, facts }: FoundMirror, isFenced: boolean): string 
   return isFenced && plan.whyNotFence !== null
     ? `the source cannot be fenced, because ${plan.whyNotFence}. Stop its clients, and use --clients-stopped`
     : null;
+}
+
+/** Waits for a write after which the caller reads the mirror again, whether or not it applied. */
+async function unlessOvertaken(writing: Promise<void>): Promise<void> {
+  try {
+    await writing;
+  } catch (error) {
+    if (!(error instanceof Overtaken)) {
+      throw error;
+    }
+  }
 }

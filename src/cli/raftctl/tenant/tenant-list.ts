@@ -43,7 +43,9 @@ function rowOf(tenant: ListedTenant): readonly string[] {
     value === undefined || value === 0 ? "-" : text(value);
   return [
     keyPrefix,
-    stateOf(tenant),
+    tenant.closedAs === undefined
+      ? stateOf(tenant)
+      : `${stateOf(tenant)}, closed (${tenant.closedAs})`,
     user ?? "-",
     storedBytes === null ? "counting" : bytesText(storedBytes),
     limit(limits?.storageBytes, bytesText),

@@ -1,0 +1,30 @@
+import type { RpcError } from "../../grpc/rpc-error.ts";
+import { CLOSED_SPACE_HEADER } from "../../model/spaces.ts";
+import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-spaces.ts";
+import type { Clock } from "../../utils/clock.ts";
+
+const PAUSE_MS = 100;
+/** A promotion opens its target or lifts its fence within this time. */
+const FRESH_MS = 5000;
+
+const FIRST_REFUSAL_MS = new WeakMap<ClosedSpaces, number>();
+
+/**
+ * Delays the refusals of a space that has just been fenced. Until the target opens, both copies
+ * refuse every call. etcd's Go client gives up after 100 attempts, which it would otherwise use up
+ * in about a second.
+ */
+export async function pauseAtFreshFence(
+  { trailers }: RpcError,
+  closed: ClosedSpaces | null,
+  clock: Clock,
+): Promise<void> {
+  if (closed === null || trailers[CLOSED_SPACE_HEADER] !== "fenced") {
+    return;
+  }
+  const firstMs = FIRST_REFUSAL_MS.get(closed) ?? clock.now();
+  FIRST_REFUSAL_MS.set(closed, firstMs);
+  if (clock.now() - firstMs < FRESH_MS) {
+    await new Promise<void>((resolve) => void clock.after(PAUSE_MS, resolve));
+  }
+}
