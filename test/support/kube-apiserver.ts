@@ -2,8 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
+import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { join } from "node:path";
+import { text as readText } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "./free-port.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
@@ -25,7 +27,7 @@ export interface ApiServerStore {
   readonly files: Readonly<Record<string, string>>;
 }
 
-async function writeFiles(folder: string, files: ApiServerStore["files"]): Promise<void> {
+export async function writeFiles(folder: string, files: ApiServerStore["files"]): Promise<void> {
   for (const [name, text] of Object.entries(files)) {
     await writeFile(join(folder, name), text, { mode: 0o600 });
   }
@@ -120,19 +122,18 @@ export class KubeApiServer implements AsyncDisposable {
     return join(this.#folder, "kubeconfig");
   }
 
-  call(method: string, path: string, body?: object): Promise<ApiAnswer> {
+  async call(method: string, path: string, body?: object): Promise<ApiAnswer> {
+    const response = await this.stream(method, path, body);
+    return { status: response.statusCode ?? 0, body: await readText(response) };
+  }
+
+  /** Resolves when the response begins, so that the events of a watch can be read as they come. */
+  stream(method: string, path: string, body?: object): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       const headers = { authorization: `Bearer ${TOKEN}`, "content-type": "application/json" };
       const target = { method, path, host: "127.0.0.1", port: this.#port, headers };
       // It signs its certificate itself, and this test is its only client.
-      request({ ...target, rejectUnauthorized: false }, (response) => {
-        const chunks: Buffer[] = [];
-        response.on("data", (chunk: Buffer) => chunks.push(chunk));
-        response.once("error", reject);
-        response.once("end", () =>
-          resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }),
-        );
-      })
+      request({ ...target, rejectUnauthorized: false }, resolve)
         .once("error", reject)
         .end(body === undefined ? undefined : JSON.stringify(body));
     });

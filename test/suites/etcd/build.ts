@@ -6,8 +6,9 @@ import { whyNoGoModule } from "../../support/go-module.ts";
 import { cachedFolder, USER_CACHE } from "../../support/user-cache.ts";
 
 const MODULE: string = join(import.meta.dirname, "go");
+const SERVER = "go.etcd.io/etcd/server/v3";
 const PROGRAMS: Readonly<Record<string, string>> = {
-  etcd: "go.etcd.io/etcd/server/v3",
+  etcd: SERVER,
   etcdctl: "go.etcd.io/etcd/etcdctl/v3",
   etcdutl: "go.etcd.io/etcd/etcdutl/v3",
 };
@@ -42,4 +43,14 @@ export async function buildEtcd(report: (line: string) => void): Promise<EtcdBui
     }
   });
   return { kind: "built", folder };
+}
+
+/** Builds only the server of another release, such as 3.5.18, and returns the program's path. */
+export async function buildEtcdServer(version: string): Promise<string> {
+  const folder = await cachedFolder(`etcd-server-${version}`, async (cwd) => {
+    await run("go", ["mod", "init", "raftcluster/etcd-server"], { cwd });
+    await run("go", ["get", `${SERVER}@v${version}`], { cwd });
+    await run("go", ["build", "-o", "etcd", SERVER], { cwd });
+  });
+  return join(folder, "etcd");
 }

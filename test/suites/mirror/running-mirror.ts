@@ -1,0 +1,128 @@
+import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
+import type { MirrorStatus } from "../../../src/mirror/mirror-status.ts";
+import { poll } from "../../support/poll.ts";
+import type { RaftctlChild } from "../../support/raftctl-child.ts";
+import type { RaftStore } from "./raft-store.ts";
+import { report, type Scene } from "./scene.ts";
+
+/** These refusals only mean that the machine is busy. */
+const TOO_SLOW = /were not copied within|faster than the mirror can follow/;
+const NO_MIRROR_AT_WORK = 69;
+
+export interface MirrorSpec {
+  readonly name?: string;
+  readonly from: readonly string[];
+  readonly target: RaftStore;
+  /** The addresses of proxies through which the mirror reaches its target. */
+  readonly through?: readonly string[];
+  readonly tenant?: string;
+  readonly args?: readonly string[];
+}
+
+/** The output of `raftctl promote --json`. */
+export interface PromoteResult {
+  readonly outcome: "promoted" | "checked" | "cancelled" | "refused";
+  readonly message: string;
+  readonly position: number;
+  readonly revision: number;
+  readonly fencedMs: number;
+  readonly caughtUpAt: string;
+}
+
+/** A process of `raftctl mirror`, and the commands that a user runs for it. */
+export class RunningMirror {
+  readonly #scene: Scene;
+  readonly #spec: MirrorSpec;
+  readonly #name: string;
+  readonly #selection: readonly string[];
+  #process: RaftctlChild | null = null;
+  #url: string | null = null;
+
+  constructor(scene: Scene, spec: MirrorSpec) {
+    this.#scene = scene;
+    this.#spec = spec;
+    this.#name = spec.name ?? "move";
+    this.#selection = [this.#name, "--json", ...(spec.tenant ? [`--tenant=${spec.tenant}`] : [])];
+    this.start();
+  }
+
+  /** Starts the process again, as a Deployment replaces a pod. */
+  start(): void {
+    const { from, through, args = [] } = this.#spec;
+    const own = [`--from=${from.join(",")}`, `--id=${this.#name}`, "--listen=127.0.0.1:0"];
+    this.#url = null;
+    this.#process = this.#run("mirror", [...own, ...args], through);
+    this.#process.child.stderr?.on("data", (text: string) => {
+      this.#url ??= /http:\S+\/status/.exec(text)?.[0] ?? null;
+    });
+  }
+
+  async kill(): Promise<void> {
+    this.#checkRuns();
+    this.#process?.child.kill("SIGKILL");
+    await this.#process?.ended;
+  }
+
+  async until(expected: Partial<MirrorStatus>): Promise<MirrorStatus> {
+    let status: MirrorStatus | null = null;
+    const ask = async (): Promise<MirrorStatus | null> => {
+      this.#checkRuns();
+      status =
+        this.#url === null ? null : ((await (await fetch(this.#url)).json()) as MirrorStatus);
+      return isDeepStrictEqual({ ...status, ...expected }, status) ? status : null;
+    };
+    return await poll(`the mirror reports ${JSON.stringify(expected)}`, ask, {
+      pauseMs: () => 100,
+      explain: () => `, but it reports ${JSON.stringify(status)}`,
+    });
+  }
+
+  /** Waits until the target has every write that the source has acknowledged by now. */
+  async catchUp(): Promise<void> {
+    const nowMs = Date.now();
+    const ask = async (): Promise<boolean> =>
+      Date.parse((await this.until({ reason: "Following" })).caughtUpAt ?? "") > nowMs;
+    await poll("the mirror has caught up", ask, { pauseMs: () => 100 });
+  }
+
+  /** Runs `raftctl promote` once. Returns null if it has found no mirror at work. */
+  async #askOnce(...args: readonly string[]): Promise<PromoteResult | null> {
+    const { code, stdout, stderr } = await this.#run("promote", ["--yes", ...args]).ended;
+    if (code === NO_MIRROR_AT_WORK) {
+      return null;
+    }
+    assert.notEqual(stdout, "", `promote exited with ${code}: ${stderr}`);
+    const result = JSON.parse(stdout) as PromoteResult;
+    assert.equal(code, result.outcome === "refused" ? 1 : 0, stdout);
+    return result;
+  }
+
+  /** Runs `raftctl promote` until its result does not depend on the machine's speed. */
+  async ask(...args: readonly string[]): Promise<PromoteResult> {
+    return await poll("the mirror responds in time", async () => {
+      const result = await this.#askOnce(...args);
+      if (result === null || (result.outcome === "refused" && TOO_SLOW.test(result.message))) {
+        report(`asking again: ${result?.message ?? "no mirror was at work"}`);
+        return null;
+      }
+      return result;
+    });
+  }
+
+  async promote(...args: readonly string[]): Promise<PromoteResult> {
+    const result = await this.ask(...args);
+    assert.equal(result.outcome, "promoted", result.message);
+    return result;
+  }
+
+  #checkRuns(): void {
+    assert.equal(this.#process?.child.exitCode, null, "the mirror has exited by itself");
+  }
+
+  #run(command: string, args: readonly string[], addresses?: readonly string[]): RaftctlChild {
+    const running = this.#spec.target.raftctl([command, ...this.#selection, ...args], addresses);
+    this.#scene.adopt(`${command} ${this.#name}`, running);
+    return running;
+  }
+}

@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
+import { UserClient } from "../../support/user-client.ts";
+import { checkEqual, recordsOf } from "./records.ts";
+import type { RunningMirror } from "./running-mirror.ts";
+import { outcomeOf, report, type Scene } from "./scene.ts";
+import type { Store } from "./store.ts";
+import { type Acknowledged, pauseText, WriteLoop } from "./write-loop.ts";
+
+export type Write = (client: UserClient, key: string) => Promise<unknown>;
+
+/** Writes to a store, and moves on to the next member when one is unavailable. */
+export function startWriter(
+  scene: Scene,
+  { addresses, login }: Pick<Store, "addresses" | "login">,
+  prefix: string,
+  write: Write = (client, key) => client.put(key, "written"),
+): WriteLoop {
+  let turn = 0;
+  const connect = (): UserClient => new UserClient(addresses[turn % addresses.length]!, login);
+  let client = connect();
+  scene.defer(() => client.close());
+  return new WriteLoop(scene, prefix, async (key) => {
+    const outcome = await outcomeOf(write(client, key));
+    if (outcome instanceof RpcError && outcome.code === RPC_CODE.UNAVAILABLE) {
+      client.close();
+      turn += 1;
+      client = connect();
+    }
+    return !(outcome instanceof RpcError);
+  });
+}
+
+export async function missingAt(
+  client: UserClient,
+  writes: readonly Acknowledged[],
+): Promise<readonly Acknowledged[]> {
+  const records = await recordsOf(client);
+  return writes.filter(({ key }) => !records.has(key));
+}
+
+/**
+ * Stops the writers of both sides after a promotion. Checks that the sides never accepted writes
+ * together, and that the target has all acknowledged writes, which it returns.
+ */
+export async function checkHandover(
+  target: UserClient,
+  { atSource, atTarget }: { readonly atSource: readonly WriteLoop[]; readonly atTarget: WriteLoop },
+): Promise<readonly Acknowledged[]> {
+  await atTarget.untilMore();
+  await Promise.all([...atSource, atTarget].map((writer) => writer.stop()));
+  const before = atSource.flatMap(({ acknowledged }) => acknowledged);
+  const openedMs = atTarget.acknowledged[0]!.atMs;
+  const late = before.filter(({ sentMs }) => sentMs > openedMs);
+  assert.equal(late.length, 0, `the source accepted ${late[0]?.key} while the target was open`);
+  const all = [...before, ...atTarget.acknowledged];
+  assert.deepEqual(await missingAt(target, all), []);
+  return all;
+}
+
+/** Promotes a whole cluster while clients try to write to both sides, and checks the result. */
+export async function promoteUnderWrites(
+  scene: Scene,
+  parts: {
+    readonly source: Pick<Store, "addresses" | "login" | "client">;
+    readonly target: Store;
+    readonly mirror: RunningMirror;
+    /** Writers that are already running at the source. */
+    readonly writers?: readonly WriteLoop[];
+  },
+): Promise<void> {
+  const { source, target, mirror, writers = [] } = parts;
+  await mirror.catchUp();
+  const startedMs = Date.now();
+  const atSource = [...writers, startWriter(scene, source, "source")];
+  const atTarget = startWriter(scene, target, "target");
+  await Promise.all(atSource.map((writer) => writer.untilMore()));
+  const { fencedMs } = await mirror.promote();
+  const writes = await checkHandover(target.client, { atSource, atTarget });
+  await checkEqual(source.client, target.client);
+  await mirror.until({ reason: "Promoted" });
+  const pause = pauseText(writes.filter(({ atMs }) => atMs >= startedMs));
+  report(`${pause}; fenced for ${Math.round(fencedMs)} ms`);
+}
