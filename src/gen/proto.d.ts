@@ -20224,6 +20224,9 @@ export namespace raft {
             /** DescribeSpaceResponse spareBytes. */
             spareBytes: number;
 
+            /** DescribeSpaceResponse isClusterClosed. */
+            isClusterClosed: boolean;
+
             /**
              * Creates a new DescribeSpaceResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -20313,6 +20316,9 @@ export namespace raft {
 
                 /** DescribeSpaceResponse spareBytes */
                 spareBytes?: (number|null);
+
+                /** DescribeSpaceResponse isClusterClosed */
+                isClusterClosed?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

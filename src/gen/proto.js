@@ -46594,6 +46594,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [requestBytesMax] DescribeSpaceResponse requestBytesMax
              * @property {number|null} [limitBytes] DescribeSpaceResponse limitBytes
              * @property {number|null} [spareBytes] DescribeSpaceResponse spareBytes
+             * @property {boolean|null} [isClusterClosed] DescribeSpaceResponse isClusterClosed
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -46762,6 +46763,14 @@ export const raft = $root.raft = (() => {
             DescribeSpaceResponse.prototype.spareBytes = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             /**
+             * DescribeSpaceResponse isClusterClosed.
+             * @member {boolean} isClusterClosed
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.isClusterClosed = false;
+
+            /**
              * Creates a new DescribeSpaceResponse instance using the specified properties.
              * @function create
              * @memberof raft.v1.DescribeSpaceResponse
@@ -46827,6 +46836,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.limitBytes);
                 if (message.spareBytes != null && $Object.hasOwnProperty.call(message, "spareBytes") && (typeof message.spareBytes === "object" ? message.spareBytes.low || message.spareBytes.high : message.spareBytes !== 0))
                     writer.uint32(/* id 17, wireType 0 =*/136).int64(message.spareBytes);
+                if (message.isClusterClosed != null && $Object.hasOwnProperty.call(message, "isClusterClosed") && message.isClusterClosed !== false)
+                    writer.uint32(/* id 18, wireType 0 =*/144).bool(message.isClusterClosed);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -47022,6 +47033,15 @@ export const raft = $root.raft = (() => {
                                 message.spareBytes = value;
                             else
                                 delete message.spareBytes;
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isClusterClosed = value;
+                            else
+                                delete message.isClusterClosed;
                             continue;
                         }
                     }

@@ -6,6 +6,7 @@ import { describeGate } from "./fences.ts";
 import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";
 import type { Source, Target } from "./ports.ts";
 import { MirrorProblem } from "./problems.ts";
+import { isTenantRow } from "../state-machine/kv/auth/auth-rows.ts";
 
 export interface Claim {
   readonly plan: MirrorPlan;
@@ -43,6 +44,9 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
   if (found !== null && isDeepStrictEqual(found.source, source.id)) {
     const plan = { ...withoutInterrupted(found, guardId), ...described };
     return { plan, copiesUsers, position: null };
+  }
+  if (source.hasUsers && !copiesUsers && (await source.users()).some(isTenantRow)) {
+    throw new MirrorProblem("SourceHasTenants", `${source.text} has tenants`);
   }
   const reversal = ofSource === null ? null : reversalOf(facts, ofSource);
   if (reversal === null) {
@@ -112,12 +116,20 @@ async function checkEmpty(
     );
   }
   if (keys > 0) {
-    const caution =
-      facts.gate.state === "fenced"
-        ? ". It is fenced, and may have writes that the source lacks: save it, and then empty it with `reopen --discard`"
-        : "";
-    throw new MirrorProblem("TargetNotEmpty", `the target has ${keys} keys${caution}`);
+    throw new MirrorProblem(
+      "TargetNotEmpty",
+      `the target has ${keys === 1 ? "one key" : `${keys} keys`}${cautionOf(facts)}`,
+    );
   }
+}
+
+function cautionOf({ gate }: SpaceFacts): string {
+  if (gate.state === "fenced") {
+    return ". It is fenced, and may have writes that the source lacks: save it, and then empty it with `reopen --discard`";
+  }
+  return mirrorPlanOf(gate) === null
+    ? ""
+    : ". An earlier mirror was promoted into it, and this one does not fence the source, so both may accept writes";
 }
 
 /**

@@ -8,6 +8,7 @@ import { MirrorProblem } from "./problems.ts";
 import type { Run } from "./run.ts";
 import { sourcePages, sourceRevision, storedBytesOf } from "./source-reads.ts";
 import { alignUsers } from "./user-copies.ts";
+import { landmarkOf } from "./forks.ts";
 
 /**
  * Makes the target equal to the source at one revision, by sending what differs in the order of the
@@ -30,7 +31,12 @@ export async function copyAll(run: Run): Promise<void> {
     done += part === "head" ? 0 : changes.length;
     await log.write(
       { changes, part, leases: await leases.neededBy(changes) },
-      { position: null, isComplete: false, detail: `wrote ${done} of ${total} changes` },
+      {
+        position: null,
+        isComplete: false,
+        detail: `wrote ${done} of ${total} changes`,
+        ...landmarkOf({ changes, part }),
+      },
     );
     observer.copied(storedBytesOf(changes, facts));
   }

@@ -5,7 +5,7 @@
  */
 import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
 import { type FencePlan, fencePlanOf, type MirrorPlan, textOf } from "./plans.ts";
-import type { AlarmPort, SourceControl, SpacePort } from "./ports.ts";
+import type { AlarmPort, Source, SourceControl, SpacePort } from "./ports.ts";
 import { MirrorProblem, Overtaken } from "./problems.ts";
 
 /** An alarm's invented member id consists of the mirror's mark and the number of the fence. */
@@ -23,6 +23,8 @@ export interface Fence {
    */
   raise(number: number, seen?: SpaceFacts): Promise<number>;
   isRaised(number: number): Promise<boolean>;
+  /** Raises the fence again unless the source refuses writes. Returns true if it had to. */
+  restore(number: number, seen?: SpaceFacts): Promise<boolean>;
   /** Returns true if this fence stops the writes, and no other mirror has fenced the source too. */
   holdsAlone(number: number): Promise<boolean>;
   liftBelow(number: number): Promise<void>;
@@ -41,6 +43,21 @@ export function fenceOf(control: SourceControl, owner: Owner): Fence | null {
 /** Describes the gate of a RaftCluster or tenant. Other sources have none. */
 export async function describeGate(control: SourceControl): Promise<SpaceFacts | undefined> {
   return control.kind === "gate" ? await control.space.describe() : undefined;
+}
+
+/** @throws MirrorProblem if the source's clients may have moved to another copy than this one. */
+export async function checkServing({ control, text }: Source, { mark }: Owner): Promise<void> {
+  const facts = await describeGate(control);
+  if (facts !== undefined && isClosedByOthers(facts, mark)) {
+    throw new MirrorProblem("SourceClosed", `another mirror or a restore has closed ${text}`);
+  }
+}
+
+function isClosedByOthers({ space, gate, isClusterClosed }: SpaceFacts, mark: number): boolean {
+  return (
+    (space !== WHOLE_SPACE && isClusterClosed) ||
+    (gate.state !== "open" && fencePlanOf(gate)?.mark !== mark)
+  );
 }
 
 /** Fences an etcd with the alarm CORRUPT. NOSPACE would let deletions and lease expiry pass. */
@@ -69,6 +86,18 @@ class AlarmFence implements Fence {
 
   async isRaised(number: number): Promise<boolean> {
     return (await this.#list()).own.includes(number);
+  }
+
+  async restore(number: number): Promise<boolean> {
+    if (await this.isRaised(number)) {
+      if (await this.#alarms.refusesWrites()) {
+        return false;
+      }
+      // In etcd 3.5, a NOSPACE alarm ends the effect of a listed fence until that is raised anew.
+      await this.liftBelow(number + 1);
+    }
+    await this.raise(number);
+    return true;
   }
 
   async holdsAlone(number: number): Promise<boolean> {
@@ -145,6 +174,14 @@ class GateFence implements Fence {
     return this.#ownPlan(await this.#port.describe())?.fence === number;
   }
 
+  async restore(number: number, seen?: SpaceFacts): Promise<boolean> {
+    if (await this.isRaised(number)) {
+      return false;
+    }
+    await this.raise(number, seen);
+    return true;
+  }
+
   async holdsAlone(number: number): Promise<boolean> {
     return await this.isRaised(number);
   }
@@ -177,8 +214,8 @@ class GateFence implements Fence {
     if (!facts.isSupported) {
       return "a member of the source is down or runs a release without mirrors. Upgrade the source, and start all its members";
     }
-    return facts.gate.state === "open" || this.#ownPlan(facts) !== null
-      ? null
-      : "another mirror or a restore has closed the source, so its clients may already use another copy";
+    return isClosedByOthers(facts, this.#owner.mark)
+      ? "another mirror or a restore has closed the source, so its clients may already use another copy"
+      : null;
   }
 }

@@ -5,6 +5,7 @@ import { LeaseCopies } from "./lease-copies.ts";
 import type { SourceWatch, WatchNews } from "./ports.ts";
 import type { Run } from "./run.ts";
 import { sourceRevision, storedBytesOf } from "./source-reads.ts";
+import { landmarkOf } from "./forks.ts";
 
 /** The source can no longer tell what has changed, so all keys must be compared. */
 export class HistoryLost extends Error {}
@@ -65,7 +66,7 @@ export class Follower implements Disposable {
         { changes, part, through, leases: await this.leases.neededBy(changes) },
         completes === null
           ? { isComplete: part === "head" && log.note.isComplete }
-          : { isComplete: true, position: completes },
+          : { isComplete: true, position: completes, ...landmarkOf({ changes, part }) },
       );
       this.puts += changes.filter(({ record }) => record !== null).length;
       observer.copied(storedBytesOf(changes, facts));

@@ -2,9 +2,10 @@ import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
 import { describeGate, fenceOf } from "./fences.ts";
 import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
 import type { Source, SourceWatch } from "./ports.ts";
+import { isBeingRestored } from "../model/restore-gate.ts";
 
 /** What a guard has found: the source is fenced, was fenced again, or is no longer its concern. */
-export type GuardFinding = "fenced" | "fencedAgain" | "unfenced" | "superseded";
+export type GuardFinding = "fenced" | "fencedAgain" | "unfenced" | "restoring" | "superseded";
 
 /** After a promotion, keeps the fence in place and looks for writes that the target lacks. */
 export class Guard implements Disposable {
@@ -26,17 +27,13 @@ export class Guard implements Disposable {
     const { mode, fence: number } = this.#promoted;
     const seen = await describeGate(control);
     if (seen !== undefined && this.#isSuperseded(seen)) {
-      return "superseded";
+      return isBeingRestored(seen.gate) ? "restoring" : "superseded";
     }
     const fence = fenceOf(control, this.#plan);
     if (fence === null || mode === "clientsStopped") {
       return "unfenced";
     }
-    if (await fence.isRaised(number)) {
-      return "fenced";
-    }
-    await fence.raise(number, seen);
-    return "fencedAgain";
+    return (await fence.restore(number, seen)) ? "fencedAgain" : "fenced";
   }
 
   /** Returns true if the source has been written since the promotion. */

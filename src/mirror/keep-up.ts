@@ -1,10 +1,12 @@
 import { copyAll } from "./copy-all.ts";
-import { fenceOf } from "./fences.ts";
+import { checkServing, fenceOf } from "./fences.ts";
 import { Follower, HistoryLost } from "./follower.ts";
 import { type MirrorPlan, withOutcome } from "./plans.ts";
 import { Promotion } from "./promotion.ts";
 import type { Run } from "./run.ts";
 import { alignUsers } from "./user-copies.ts";
+import { checkLandmark, forked } from "./forks.ts";
+import { sourceRevision } from "./source-reads.ts";
 
 /** The pause between two rounds of catching up, which is about the lag of a healthy mirror. */
 const ROUND_PAUSE_MS = 100;
@@ -19,13 +21,22 @@ const LEASES_MS = 10_000;
  */
 export async function keepUp(run: Run, plan: MirrorPlan, holdRun: () => Disposable): Promise<void> {
   const { log, observer } = run;
-  const { position } = log.note;
+  const { position, fork } = log.note;
   const request = plan.stage.kind === "requested" ? plan.stage.request : null;
+  if (request !== null && (position === null || fork !== undefined)) {
+    const message =
+      fork === undefined ? "the mirror is still copying the source" : forked(fork).message;
+    await log.replan(withOutcome(plan, { requestId: request.id, isSuccess: false, message }));
+    return;
+  }
+  if (fork !== undefined) {
+    throw forked(fork);
+  }
+  await sourceRevision(run);
+  await checkLandmark(run);
   if (position === null) {
-    const message = "the mirror is still copying the source";
-    await (request === null
-      ? copyAll(run)
-      : log.replan(withOutcome(plan, { requestId: request.id, isSuccess: false, message })));
+    await checkServing(run.source, plan);
+    await copyAll(run);
     return;
   }
   try {
@@ -62,15 +73,16 @@ async function follow(run: Run, plan: MirrorPlan, follower: Follower): Promise<n
   };
   const chores = [
     every(CHORES_MS, () => liftOldFences(run, plan)),
+    every(CHORES_MS, () => checkServing(source, plan)),
     every(CHORES_MS, () => alignUsers(run)),
     every(LEASES_MS, () => follower.leases.align({ rereads: false })),
   ];
   await log.write({}, { phase: "Following", detail: `following ${source.text}` });
   for (;;) {
-    await follower.catchUp();
     for (const chore of chores) {
       await chore();
     }
+    await follower.catchUp();
     observer.advanced();
     await clock.sleep(ROUND_PAUSE_MS, signal);
   }

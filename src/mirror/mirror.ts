@@ -21,6 +21,7 @@ import { RunLife } from "./run-life.ts";
 import type { Run } from "./run.ts";
 import { SpaceWriter } from "./space-writer.ts";
 import { HEARTBEAT_MS, TargetLog } from "./target-log.ts";
+import { isBeingRestored } from "../model/restore-gate.ts";
 
 const RETRY_MS = 1000;
 /** A second process takes over once the first has missed this many heartbeats. */
@@ -32,13 +33,16 @@ const COPY_PROBLEMS: ReadonlySet<ProblemReason | undefined> = new Set([
   "TargetTooSmall",
   "ScratchFailed",
   "SourceCompacted",
+  "SourceChanged",
+  "SourceClosed",
 ] as const);
 
 const FINDINGS: Readonly<Record<GuardFinding, string>> = {
   fenced: "the target is open, and the source is fenced",
-  fencedAgain: "the source accepted writes, so the mirror has fenced it again",
+  fencedAgain: "the source was open for writes, so the mirror has fenced it",
   unfenced: "the target is open, and the source is not fenced",
-  superseded: "a later mirror or a restore has taken over, so this mirror can be deleted",
+  superseded: "a later mirror has taken over, so this mirror can be deleted",
+  restoring: "a tenant restore is in progress, after which the mirror checks the fence again",
 };
 
 export interface MirrorOptions extends Pick<MirrorPlan, "name" | "guardId"> {
@@ -67,6 +71,8 @@ export class Mirror {
   #runs = 0;
   /** The mark of the plan that this process has served, and whose fence it may therefore raise. */
   #servedMark: number | null = null;
+  /** The mark of a plan that has this mirror's name, but another source. */
+  #foreignMark: number | null = null;
   /** The promotion that this process has guarded. Afterwards it never starts another copy. */
   #promoted: Promoted | null = null;
   #failedCopy: { readonly facts: SpaceFacts; readonly atMs: number } | null = null;
@@ -116,7 +122,8 @@ export class Mirror {
       await this.#guard({ plan, promoted: stage, target, facts, signal });
     } else if (this.#promoted !== null) {
       this.#board.isSourceWritten = false;
-      await this.#showPromoted(this.#promoted, FINDINGS.superseded, signal);
+      const finding = isBeingRestored(facts.gate) ? "restoring" : "superseded";
+      await this.#showPromoted(this.#promoted, FINDINGS[finding], signal);
     } else if (this.#sparesSource(facts)) {
       await clock.sleep(RETRY_MS, signal);
     } else {
@@ -126,16 +133,22 @@ export class Mirror {
 
   /** Waits while another process of this mirror is at work, and shows its progress meanwhile. */
   async #awaitTurn(target: Target, signal: AbortSignal): Promise<SpaceFacts> {
-    let [step, missed] = [-1, 0];
+    let [step, missed, isSameMirror] = [-1, 0, false];
     for (;;) {
       const facts = await target.describe();
       const [plan, note] = [mirrorPlanOf(facts.gate), noteOf(facts)];
       if (plan?.name !== this.#options.name || note === null) {
         return facts;
       }
-      this.#servedMark = plan.mark;
-      this.#board.noted(note);
+      if (plan.mark !== this.#foreignMark) {
+        this.#servedMark = plan.mark;
+        this.#board.noted(note);
+      }
       const hasMoved = step !== -1 && facts.progress.step !== step;
+      if (hasMoved && !isSameMirror) {
+        await this.#checkSameSource(plan, signal);
+        isSameMirror = true;
+      }
       this.#board.problem = hasMoved ? null : this.#board.problem;
       [step, missed] = [facts.progress.step, hasMoved ? 0 : missed + 1];
       // A process that starts during the fencing probably replaces one that died holding the fence.
@@ -144,6 +157,15 @@ export class Mirror {
         return facts;
       }
       await this.#dependencies.clock.sleep(HEARTBEAT_MS, signal);
+    }
+  }
+
+  async #checkSameSource(plan: MirrorPlan, signal: AbortSignal): Promise<void> {
+    const { id } = await this.#dependencies.connectSource(signal);
+    if (!isDeepStrictEqual(id, plan.source)) {
+      [this.#foreignMark, this.#servedMark] = [plan.mark, null];
+      const message = `a mirror with the same name is copying ${plan.sourceText}`;
+      throw new MirrorProblem("TargetBusy", message);
     }
   }
 
@@ -239,11 +261,11 @@ export class Mirror {
 
   /**
    * A new mirror with an old name must not fence a source to which the clients have returned. So
-   * a process guards only its own promotion, or a fence that is still in place.
+   * a process guards only its own promotion, a fence that is still in place, or a lost source.
    */
   async #mayGuard(
     plan: MirrorPlan,
-    { fence }: Promoted,
+    { fence, mode }: Promoted,
     facts: SpaceFacts,
     signal: AbortSignal,
   ): Promise<boolean> {
@@ -255,9 +277,12 @@ export class Mirror {
       return false;
     }
     const source = await this.#dependencies.connectSource(signal);
-    const isInPlace = (await fenceOf(source.control, plan)?.isRaised(fence)) === true;
-    this.#servedMark = isInPlace ? plan.mark : null;
-    return isInPlace;
+    const isOwn =
+      mode === "sourceIsGone" && guardId === plan.guardId
+        ? isDeepStrictEqual(source.id, plan.source)
+        : (await fenceOf(source.control, plan)?.isRaised(fence)) === true;
+    this.#servedMark = isOwn ? plan.mark : null;
+    return isOwn;
   }
 
   async #showPromoted(promoted: Promoted, detail: string, signal: AbortSignal): Promise<void> {
@@ -289,7 +314,9 @@ export class Mirror {
           event(FINDINGS.fencedAgain);
         }
         board.isSourceWritten =
-          finding !== "superseded" && (board.isSourceWritten || (await guard.findsWrites()));
+          finding !== "superseded" &&
+          finding !== "restoring" &&
+          (board.isSourceWritten || (await guard.findsWrites()));
         await show(FINDINGS[finding]);
       }
     } catch (error) {

@@ -100,6 +100,10 @@ export interface MirrorNote {
   readonly isComplete: boolean;
   /** The target has every write that the source acknowledged before this time. */
   readonly caughtUpAtMs: number | null;
+  /** Identifies the last put that was copied. The key is in base64. */
+  readonly landmark?: { readonly key: string; readonly revision: number; readonly digest: string };
+  /** Says how the mirror has noticed that its source was set back to older data. */
+  readonly fork?: string;
 }
 
 type Written = MirrorPlan | FencePlan | MirrorNote;

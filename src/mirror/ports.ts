@@ -61,6 +61,8 @@ export interface Source extends Store {
   readonly authMode: string;
   /** True for a whole etcd, where each revision has a change, so that a gap means lost events. */
   readonly isConsecutive: boolean;
+  /** Returns the record that a key had at a revision, or null if it did not exist then. */
+  record(key: Uint8Array, revision: number): Promise<CopiedChange | null>;
   /** Returns those of the leases that exist. */
   leases(ids: readonly Int64[]): Promise<readonly CopiedLease[]>;
   watch(firstRevision: number): SourceWatch;

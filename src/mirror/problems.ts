@@ -6,10 +6,12 @@ export const MIRROR_PROBLEMS = {
     "The source rejects the mirror's credentials or requests. Give the mirror the credentials of a root user, and check the name of the source's tenant.",
   SourceUnsupported: "The source's watches may lose events. Upgrade it to etcd 3.5.18 or newer.",
   SourceEmpty: "The source has no key with the prefix. Correct the prefix.",
+  SourceHasTenants:
+    "One tenant would get the data of all tenants of the source. Name the tenant to move in `spec.source.tenant` or with `--from-tenant`.",
   SourceChanged:
     "The endpoints lead to other data than the target has a copy of, or the source's revision has fallen. Correct the source, or discard the copy with `reopen --discard`.",
   SourceClosed:
-    "The source is receiving a copy itself. Wait for its restore to finish, or mirror the cluster that serves the clients.",
+    "The source is closed to its own clients. Wait for its restore to finish, or mirror the cluster that serves the clients.",
   SourceCompacted:
     "The source compacted its history before the mirror had read all keys. Raise the copy rate, or let the source compact less often.",
   SourceWritten:
@@ -19,8 +21,7 @@ export const MIRROR_PROBLEMS = {
     "The target rejects the mirror's requests. Create the tenant if it is missing, and let the mirror log in as root.",
   TargetUnsupported:
     "A member of the target is down or runs a release without mirrors. Upgrade the cluster, and start all members.",
-  TargetNotEmpty:
-    "The target has keys of its own. Use a new cluster or tenant, or delete the keys.",
+  TargetNotEmpty: "The target has keys of its own. Use a new, empty cluster or tenant.",
   TargetBusy:
     "Another mirror or a restore has closed the target. Finish that work, or give it up with `reopen --discard`.",
   TargetTooSmall:

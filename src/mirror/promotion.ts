@@ -1,7 +1,7 @@
 import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
 import { errorText } from "../utils/thrown.ts";
 import { differences, keyText } from "./differences.ts";
-import { describeGate, type Fence, fenceOf } from "./fences.ts";
+import { checkServing, describeGate, type Fence, fenceOf } from "./fences.ts";
 import { type Follower, HistoryLost } from "./follower.ts";
 import { type MirrorPlan, mirrorPlanOf, type PromotionRequest, withOutcome } from "./plans.ts";
 import { hasReason, MirrorProblem, Overtaken } from "./problems.ts";
@@ -68,6 +68,7 @@ export class Promotion {
     }
     await log.write({}, { phase: "Verifying", detail: "catching up" });
     const fence = request.mode === "planned" ? await this.#checkedFence() : null;
+    await checkServing(this.#run.source, this.#plan);
     await this.#verify();
     await (fence === null ? this.#checkQuiet() : this.#comeClose());
     if ((await this.#run.target.describe()).spareBytes === 0) {
@@ -116,20 +117,24 @@ export class Promotion {
 
   /** Leaves as little work as possible for the time in which the source is fenced. */
   async #comeClose(): Promise<void> {
-    const { clock } = this.#run;
+    const { clock, log } = this.#run;
     const { follower } = this.#parts;
     await follower.catchUp();
     await follower.leases.align({ rereads: false });
-    for (let round = 1; ; round += 1) {
+    log.update({ detail: "catching up" });
+    for (let [round, lastMs] = [1, Infinity]; ; round += 1) {
       const startedMs = clock.now();
       await follower.catchUp();
       const tookMs = clock.now() - startedMs;
       if (round === ROUNDS_MAX && tookMs > FENCED_MAX_MS) {
         throw new Refusal("the source is written faster than the mirror can follow");
       }
-      if (tookMs < CLOSE_BEHIND_MS || round === ROUNDS_MAX) {
+      // With a distant source, the rounds never get shorter than their round trips.
+      const isSteady = tookMs >= lastMs && tookMs < FENCED_MAX_MS / 4;
+      if (tookMs < CLOSE_BEHIND_MS || isSteady || round === ROUNDS_MAX) {
         return;
       }
+      lastMs = tookMs;
     }
   }
 

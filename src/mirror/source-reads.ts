@@ -4,16 +4,15 @@ import { bytesText } from "../utils/bytes-text.ts";
 import { bytesOf } from "./entries.ts";
 import { MirrorProblem } from "./problems.ts";
 import type { Run } from "./run.ts";
+import { stopAtFork } from "./forks.ts";
 
 /** Reads the source's revision, and checks that the copy can still belong to this source. */
-export async function sourceRevision({ source, log, observer }: Run): Promise<number> {
+export async function sourceRevision(run: Run): Promise<number> {
+  const { source, log, observer } = run;
   const revision = await source.revision();
-  const copied = log.note.position ?? 0;
+  const copied = Math.max(log.note.position ?? 0, log.note.landmark?.revision ?? 0);
   if (revision < copied) {
-    throw new MirrorProblem(
-      "SourceChanged",
-      `the source is at revision ${revision}, but revision ${copied} was already copied from it`,
-    );
+    await stopAtFork(run, `its revision fell from ${copied} to ${revision}`);
   }
   if (revision > COPIED_REVISION_MAX) {
     throw new MirrorProblem(

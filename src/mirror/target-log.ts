@@ -2,6 +2,7 @@ import type { CopyContents, OpenSpace, SpaceFacts } from "../model/spaces.ts";
 import { type MirrorNote, type MirrorPlan, textOf } from "./plans.ts";
 import type { MirrorClock } from "./ports.ts";
 import { SpaceWriter, type SpaceWriterDependencies } from "./space-writer.ts";
+import { hasReason } from "./problems.ts";
 
 /**
  * How often an idle mirror writes its note. This tells a second pod that the first is alive, stores
@@ -16,7 +17,7 @@ interface TargetLogDependencies extends SpaceWriterDependencies {
 
 /**
  * Writes the entries of one run in order, each with a note that fits the data after it. Once a
- * write has failed, all later ones fail in the same way.
+ * write has failed for another reason than space, all later ones fail in the same way.
  */
 export class TargetLog {
   readonly #dependencies: TargetLogDependencies;
@@ -78,7 +79,13 @@ export class TargetLog {
   }
 
   async #inOrder(send: () => Promise<unknown>): Promise<void> {
-    this.#last = this.#last.then(send);
+    this.#last = this.#last.then(send, (error: unknown) => {
+      // A full target still takes the entry that tells `promote` why its request has failed.
+      if (!hasReason(error, "TargetTooSmall")) {
+        throw error;
+      }
+      return send();
+    });
     await this.#last;
   }
 }

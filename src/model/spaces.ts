@@ -157,6 +157,8 @@ export interface SpaceFacts {
   readonly revision: number;
   readonly gate: Gate;
   readonly progress: CopyProgress;
+  /** True if the whole cluster is closed, which also keeps the clients of its tenants out. */
+  readonly isClusterClosed: boolean;
   /** False while a member runs a release that cannot close spaces. */
   readonly isSupported: boolean;
   readonly authMode: string;

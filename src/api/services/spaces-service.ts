@@ -88,6 +88,7 @@ async function describe(
     }),
     space,
     clusterId: etcdClusterId(clusterId),
+    isClusterClosed: auth.gateOf(WHOLE_SPACE).state !== "open",
     isSupported: Math.max(formats.used, formats.knownByAll) >= FORMAT_VERSION_SPACES,
     authMode: auth.mode,
     requestBytesMax: environment.requestBytesMax,

@@ -100,6 +100,7 @@ export function toSpaceFacts(response: raft.v1.DescribeSpaceResponse): SpaceFact
     revision: response.revision,
     gate: { state, attempt, closedAt, historyFrom, copiesUsers, plan },
     progress: { step, isShifted, note },
+    isClusterClosed: response.isClusterClosed,
     isSupported: response.isSupported,
     authMode: response.authMode,
     requestBytesMax: response.requestBytesMax,

@@ -56,6 +56,9 @@ describe("a mirror of a RaftCluster", () => {
     ];
     const moved = await next.shared.add({ name: "t2" });
     await tenant.put("key", "value");
+    const ofAll = await next.mirror(...old.asSource, "--tenant=t2");
+    await ofAll.shows({ reason: "SourceHasTenants" });
+    await ofAll.stop();
     const mirror = await next.mirror(...old.asSource, "--from-tenant=t", "--tenant=t2");
     await mirror.shows({ reason: "Following" });
     const seen = (await neighbour.put("key", "other")).header?.revision ?? 0;

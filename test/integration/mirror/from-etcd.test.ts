@@ -117,4 +117,20 @@ describe.skipIf(etcd === null)("a mirror of an etcd", () => {
     expect(discarded).toMatchObject({ code: 0, stderr: expect.stringContaining("All 20 keys") });
     expect(await target.shared.connect().list()).toEqual([]);
   });
+
+  it("fences a lost source even if the mirror was down during the failover", async () => {
+    const [{ endpoint, client }, target] = await Promise.all([
+      startEtcd(etcd?.path ?? ""),
+      OwnedCluster.start(false),
+    ]);
+    await client.put("copied", "");
+    const first = await target.mirror("--from", endpoint);
+    await first.shows({ reason: "Following" });
+    await first.stop();
+    await client.put("lost", "");
+    await target.promote("--source-is-gone");
+
+    await (await target.mirror("--from", endpoint)).shows({ reason: "SourceWritten" });
+    await expect(client.put("late", "")).rejects.toThrow("corrupt cluster");
+  });
 });

@@ -284,3 +284,67 @@ describe("a promoted mirror", () => {
       expect(pods.statuses()).toMatchObject([{ phase: "Promoted", isHealthy: true }]);
     }));
 });
+
+describe("a source that must not be followed", () => {
+  it.each([
+    ["sees its revision fall", 10_000],
+    ["returns only after it has overtaken the copy", 0],
+  ])("is given up for good if it was set back, and the mirror %s", (_, lowMs) =>
+    play(["etcd", "cluster"], async (scene) => {
+      const { world, source, target } = scene;
+      await source.cluster.write(put("lost"));
+      await scene.catchUp();
+      scene.pods.delete();
+      const restored = await SimSpace.create(world, "etcd", source.cluster.id);
+      const again = new Scene(world, restored, target);
+      await world.time.sleep(lowMs);
+      for (const key of ["a", "new1", "new2"]) {
+        await restored.cluster.write(put(key));
+      }
+      if (lowMs > 0) {
+        await restored.cluster.write({ type: "compact", revision: 4 });
+      }
+      await world.time.sleep(10_000);
+
+      expect(again.pods.statuses()).toMatchObject([{ reason: "SourceChanged" }]);
+      expect(target.cluster.kv.shown({})).toEqual(source.cluster.kv.shown({}));
+    }),
+  );
+
+  it("is reported if another process with the same name copies another source", () =>
+    play(["etcd", "cluster"], async (scene) => {
+      const { world, name, target } = scene;
+      await scene.catchUp();
+      const source = await SimSpace.create(world, "etcd", 3);
+      const other = new Pods(world, { name, source, target }, 2);
+      await world.time.sleep(10_000);
+
+      expect(other.statuses()[1]).toMatchObject({ reason: "TargetBusy" });
+    }));
+
+  it("is reported, and cannot be promoted, once the tenant's whole cluster is fenced", () =>
+    play(["tenant", "tenant"], async (scene) => {
+      const { world, source, target, administrator } = scene;
+      await scene.catchUp();
+      await source.cluster.write({ ...source.next.close(), space: "", state: "fenced" });
+      await administrator.request("clientsStopped");
+      await world.time.sleep(10_000);
+
+      expect(target.plan?.stage).toMatchObject(failedWith("another mirror"));
+      expect(scene.pods.statuses()).toMatchObject([{ reason: "SourceClosed" }]);
+    }));
+});
+
+describe("a full target", () => {
+  it("ends a promotion with its reason", () =>
+    play(["etcd", "cluster"], async (scene) => {
+      await scene.catchUp();
+      await scene.source.cluster.write({ type: "leaseGrant", id: 5, ttl: 60 });
+      scene.target.isFull = true;
+      await scene.administrator.request("planned");
+      await scene.world.time.sleep(10_000);
+
+      expect(scene.target.plan?.stage).toMatchObject(failedWith("space exceeded"));
+      expect(scene.source.isWritable).toBe(true);
+    }));
+});

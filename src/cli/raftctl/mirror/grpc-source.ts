@@ -48,6 +48,7 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
     authMode: server.authMode,
     isConsecutive: server.isEtcd && prefix === "",
     revision: () => store.revision(),
+    record: (key, revision) => store.record(key, revision),
     pages: (revision) => store.pages(revision),
     count: (revision) => store.count(revision),
     leaseIds: () => store.leaseIds(),

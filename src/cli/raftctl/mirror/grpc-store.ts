@@ -42,6 +42,11 @@ export class GrpcStore implements Target {
     return (await this.link.read("keys", RANGE, request)).count;
   }
 
+  async record(key: Uint8Array, revision: number): Promise<CopiedChange | null> {
+    const [kv] = (await this.link.read("keys", RANGE, { key, revision })).kvs;
+    return kv === undefined ? null : toCopiedChange({ kv });
+  }
+
   async *pages(revision: number): AsyncGenerator<readonly CopiedChange[], void, void> {
     let { key } = this.range;
     for (let limit = FIRST_PAGE_KEYS; ; ) {

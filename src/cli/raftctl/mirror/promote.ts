@@ -25,7 +25,7 @@ import { pause } from "../shell/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "./grpc-store.ts";
 import { withNamedTarget } from "./named-mirror.ts";
-import { lossOf, nextStepOf, previewOf, promotedBefore } from "./promotion-texts.ts";
+import { lossOf, nextStepOf, previewOf, promotedBefore, undoCommand } from "./promotion-texts.ts";
 import { WALL_CLOCK, withSpace } from "./target-side.ts";
 
 /** Writes are paused until the user switches the clients, so the outcome is polled often. */
@@ -195,8 +195,7 @@ class PromoteCommand {
   }
 
   #fenceCaution({ plan }: FoundMirror): string {
-    const undo =
-      plan.control === "alarm" ? "etcdctl alarm disarm" : `${this.#context.invocation} reopen`;
+    const undo = undoCommand(plan, this.#context.invocation);
     return plan.hasFenced
       ? `\nthe source may still be fenced. The mirror lifts the fence when it works again, or you can run "${undo}" for the source`
       : "";

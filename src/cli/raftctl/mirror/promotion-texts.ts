@@ -3,6 +3,7 @@ import type { MirrorPlan, Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
 import { WHOLE_SPACE } from "../../../model/spaces.ts";
+import { quoteWord } from "../shell/invocation.ts";
 
 export function previewOf(
   { plan, facts }: FoundMirror,
@@ -34,9 +35,15 @@ export function previewOf(
   ];
 }
 
+/** Returns the command that lifts a fence by hand. */
+export function undoCommand({ control, source }: MirrorPlan, invocation: string): string {
+  const tenant = source.space === WHOLE_SPACE ? "" : ` --tenant ${quoteWord(source.space)}`;
+  return control === "alarm" ? "etcdctl alarm disarm" : `${invocation} reopen${tenant}`;
+}
+
 function fenceNotes(plan: MirrorPlan, invocation: string): readonly string[] {
   const isEtcd = plan.control === "alarm";
-  const undo = isEtcd ? "etcdctl alarm disarm" : `${invocation} reopen`;
+  const undo = undoCommand(plan, invocation);
   return [
     ...(isEtcd
       ? [

@@ -13,6 +13,8 @@ import { pause } from "../shell/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "./grpc-store.ts";
 import { WALL_CLOCK, withSpace } from "./target-side.ts";
+import { isBeingRestored } from "../../../model/restore-gate.ts";
+import { undoCommand } from "./promotion-texts.ts";
 
 /** Runs `raftctl reopen`, which opens a closed cluster or tenant without a promotion. */
 export async function reopen(context: CommandContext): Promise<ExitCode> {
@@ -29,6 +31,12 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
     terminal.note(
       discards ? `WARNING: All ${keys} keys of ${name} will be deleted.` : warningOf(facts),
     );
+    const plan = mirrorPlanOf(facts.gate);
+    if (plan?.hasFenced === true && (noteOf(facts)?.attempt ?? 0) < facts.gate.attempt) {
+      terminal.note(
+        `WARNING: An interrupted promotion may have left ${plan.sourceText} fenced, and no later mirror will lift that fence. Run "${undoCommand(plan, context.invocation)}" for the source.`,
+      );
+    }
     if (!(await confirm(context, `Open ${name}?`))) {
       terminal.note("nothing was changed");
       return EXIT_CODE.failure;
@@ -76,6 +84,9 @@ async function checkAbandoned(
 }
 
 function warningOf({ gate }: SpaceFacts): string {
+  if (isBeingRestored(gate)) {
+    return "WARNING: An interrupted restore has left a mix of old and restored keys. Repeat it, or undo it with tenant restore --cancel, unless neither is possible.";
+  }
   const fence = fencePlanOf(gate);
   return fence === null
     ? "WARNING: This copy may be incomplete or outdated, and its source still accepts writes. To give the copy up, use --discard."

@@ -77,6 +77,10 @@ export function isCopiedRow(key: Uint8Array): boolean {
   return key.length > PREFIX_BYTES && key[0] === TABLE_AUTH && kinds.includes(key[1] ?? -1);
 }
 
+export function isTenantRow({ key }: KeyValue): boolean {
+  return key[1] === KIND_TENANT;
+}
+
 /** Applies rows that were copied from another cluster. An empty value deletes its row. */
 export function withCopiedRows(
   before: AuthState,

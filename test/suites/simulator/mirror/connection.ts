@@ -22,6 +22,7 @@ import type { Int64 } from "../../../../src/utils/bytes.ts";
 import type { Call, SimProcess } from "./process.ts";
 import { REQUEST_BYTES_MAX, type SimSpace } from "./space.ts";
 import { newsFrom } from "./watch-news.ts";
+import { freesSpace } from "../../../../src/state-machine/kv/commands/space-use.ts";
 
 export class Connection implements Source, Target {
   readonly id: SourceId;
@@ -62,6 +63,9 @@ export class Connection implements Source, Target {
     world.expect(length <= REQUEST_BYTES_MAX, "entries-valid", `an entry has ${length} bytes`);
     return await this.#call(command.type === "copyToSpace" ? "copy" : "change", async () => {
       world.note(`${name} at cluster ${cluster.id}: ${describeEntry(command)}`);
+      if (this.#space.isFull && !freesSpace(encodeKvCommand(command))) {
+        throw new MirrorProblem("TargetTooSmall", "database space exceeded");
+      }
       const result = await cluster.apply(command);
       if (result.kind === "applied") {
         return cluster.revision;
@@ -85,6 +89,11 @@ export class Connection implements Source, Target {
       yield page;
       after = page.length < rest.length ? page.at(-1)?.key : undefined;
     }
+  }
+
+  async record(key: Uint8Array, revision: number): Promise<CopiedChange | null> {
+    const all = await this.#read(() => this.#space.records(revision));
+    return all.find((one) => compareBytes(one.key, key) === 0) ?? null;
   }
 
   async count(revision: number): Promise<number> {

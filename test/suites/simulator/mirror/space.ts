@@ -37,6 +37,8 @@ export class SimSpace {
   readonly name: string;
   readonly prefix: string;
   readonly next: NextEntries;
+  /** Makes the space refuse a mirror's entries that need room. */
+  isFull = false;
 
   static async create(world: World, kind: SpaceKind, id: number): Promise<SimSpace> {
     const isEtcd = kind === "etcd" || kind === "prefix";
@@ -76,6 +78,7 @@ export class SimSpace {
       revision: this.cluster.revision,
       gate: this.gate,
       progress: this.next.progress,
+      isClusterClosed: this.cluster.kv.machine.auth.state.gateOf(WHOLE_SPACE).state !== "open",
       isSupported: true,
       authMode: "Allow",
       requestBytesMax: REQUEST_BYTES_MAX,
