@@ -312,6 +312,8 @@ async function* plannedGroups(
       throw file;
     }
     yield { ...file, leases: plannedLeases({ entry, file }, { plan, base }) };
-    progress?.(`applied the changes up to revision ${file.last} of ${plan.revision}`);
+    progress?.(
+      `applied the changes up to revision ${Math.min(file.last, plan.revision)} of ${plan.revision}`,
+    );
   }
 }
