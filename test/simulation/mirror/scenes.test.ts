@@ -335,7 +335,7 @@ describe("a source that must not be followed", () => {
     }));
 });
 
-describe("a full target", () => {
+describe("a target with a full volume", () => {
   it("ends a promotion with its reason", () =>
     play(["etcd", "cluster"], async (scene) => {
       await scene.catchUp();

@@ -11,6 +11,7 @@ import { setup } from "../../support/run-folder.ts";
 import { compaction } from "./scenarios/compaction.ts";
 import { etcdFence } from "./scenarios/etcd-fence.ts";
 import { kills, VICTIMS } from "./scenarios/kills.ts";
+import { largeCopy } from "./scenarios/large-copy.ts";
 import { lostSource } from "./scenarios/lost-source.ts";
 import { migration } from "./scenarios/migration.ts";
 import { redirection } from "./scenarios/redirection.ts";
@@ -42,6 +43,7 @@ for (const version of ["3.6.6", "3.5.18"]) {
     scenarios.set(`${version}-${name}`, (scene) => scenario(scene, version));
   }
 }
+scenarios.set("large-copy", largeCopy);
 scenarios.set("too-old", (scene) => tooOld(scene, "3.5.17"));
 
 function select(word: string): readonly (readonly [string, Scenario])[] {

@@ -47,6 +47,10 @@ export class RunningMirror {
     this.start();
   }
 
+  get pid(): number {
+    return this.#process?.child.pid ?? 0;
+  }
+
   /** Starts the process again, as a Deployment replaces a pod. */
   start(): void {
     const { from, through, args = [] } = this.#spec;

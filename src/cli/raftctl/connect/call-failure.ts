@@ -71,3 +71,8 @@ export function callFailed(facts: {
   const isAway = error.code === RPC_CODE.UNAVAILABLE || error.code === RPC_CODE.DEADLINE_EXCEEDED;
   return new CliError(said, isAway ? EXIT_CODE.unavailable : EXIT_CODE.failure, { cause: error });
 }
+
+/** Returns true if a call was refused because a mirror or a restore has closed its key space. */
+export function isClosedSpace(error: unknown): boolean {
+  return isCallError(error) && error.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+}

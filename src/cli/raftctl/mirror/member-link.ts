@@ -10,6 +10,7 @@ import { MIB } from "../../../utils/byte-units.ts";
 import { valueAt } from "../../../utils/json.ts";
 import { onAbort } from "../../../utils/on-abort.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
+import { isClosedSpace } from "../connect/call-failure.ts";
 import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -174,7 +175,7 @@ export class MemberLink {
       cause.code === RPC_CODE.UNIMPLEMENTED
         ? `the server lacks a method that mirrors need: ${cause.details}`
         : this.#withOwnOptions(error.message);
-    const isClosed = name === "Source" && cause.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+    const isClosed = name === "Source" && isClosedSpace(cause);
     return new MirrorProblem(isClosed ? "SourceClosed" : reasonOf(name, cause), message, { cause });
   }
 

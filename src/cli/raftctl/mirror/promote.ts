@@ -240,6 +240,11 @@ class PromoteCommand {
       const message = "the mirror still reaches the source, so promote it without --source-is-gone";
       return this.#report(found, "refused", message);
     }
+    if (noteOf(found.facts)?.run !== noteOf(first.facts)?.run) {
+      this.#context.terminal.note(
+        "WARNING: The mirror has just connected to the source, so the source is not gone. Read the mirror's status to see why it does not catch up.",
+      );
+    }
     if (!(await this.#agrees(lossOf(found.plan, stage, Date.now())))) {
       return this.#report(found, "refused", "nothing was changed");
     }

@@ -1,7 +1,7 @@
 import { ConfigurationError } from "../../../process/process-outcome.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { type LongRead, readFromAnyMember, UnusableDataError } from "../connect/any-member.ts";
-import { isOtherMachine } from "../connect/call-failure.ts";
+import { isClosedSpace, isOtherMachine } from "../connect/call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { RANGE, SNAPSHOT } from "../connect/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
@@ -71,7 +71,7 @@ async function catchUp(
   try {
     await currentRevision(member, limit);
   } catch (error) {
-    if (!(error instanceof CliError) || isOtherMachine(error.cause)) {
+    if (!(error instanceof CliError) || isOtherMachine(error.cause) || isClosedSpace(error.cause)) {
       throw error;
     }
     throw new CliError(

@@ -24,6 +24,8 @@ export async function simulateMirrors(options: {
   let target = await SimSpace.create(world, TARGET_KINDS[Math.floor((seed % PAIRS) / kinds)]!, 2);
   let [oldClients, newClients] = [new Workload(world, source), new Workload(world, target)];
   oldClients.isWriting = true;
+  oldClients.declaresTenants = target.kind === "cluster";
+  newClients.declaresTenants = source.kind !== "tenant";
   await source.cluster.write(put(`${source.name}${CLIENT_PREFIX}first`));
   for (let writes = random.below(60); writes > 0; writes -= 1) {
     await oldClients.write();

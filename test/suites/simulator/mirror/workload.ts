@@ -13,6 +13,8 @@ const LEASE_IDS = [1, 2, -3, 2n ** 62n];
 export class Workload {
   /** While this is false, the clients only try writes that a closed space must refuse. */
   isWriting = false;
+  /** A cluster with tenants can only be mirrored to a whole cluster. */
+  declaresTenants = false;
   readonly #world: World;
   readonly #space: SimSpace;
   #values = 0;
@@ -83,7 +85,9 @@ export class Workload {
       { type: "userGrantRole", name, role: name },
       { type: "roleDelete", name },
     ] as const);
-    return random.chance(15) ? declareTenant(`inner${number}/`, number) : { type: "auth", change };
+    return random.chance(15) && this.declaresTenants
+      ? declareTenant(`inner${number}/`, number)
+      : { type: "auth", change };
   }
 
   async #doChores(): Promise<void> {
