@@ -8,7 +8,15 @@ const DELAY_MAX_MS = 25_000;
 
 /** The percentage of calls that meet a fault. Calls that change a fence or gate are few. */
 const FAULT_PERCENT = { read: 0.3, copy: 1.5, inspect: 3, change: 12 };
-const FAULTS = ["lost request", "lost response", "late request", "slow", "pause", "crash"] as const;
+const FAULTS = [
+  "lost request",
+  "lost response",
+  "late request",
+  "partition",
+  "slow",
+  "pause",
+  "crash",
+] as const;
 
 export interface Call {
   readonly cluster: SimCluster;
@@ -25,6 +33,7 @@ export class SimProcess implements MirrorClock {
   /** A test may set this to act at an exact point. It is awaited before each call is sent. */
   beforeCall: (call: Call) => unknown = () => undefined;
   readonly #mayHalt: boolean;
+  readonly #cutOffUntilMs = { Source: 0, Target: 0 };
   #pausedUntilMs = 0;
 
   constructor(world: World, { name, mayHalt }: { name: string; mayHalt: boolean }) {
@@ -57,10 +66,15 @@ export class SimProcess implements MirrorClock {
     }
     await this.#whenRunning();
     signal.throwIfAborted();
-    const isSent = fault !== "lost request" && this.now() >= cluster.downUntilMs;
-    const delayMaxMs =
-      fault === "late request" ? DELAY_MAX_MS : fault === "slow" ? DEADLINE_MS : 15;
+    const reachableFromMs = Math.max(cluster.downUntilMs, this.#cutOffUntilMs[side]);
+    const isSent = fault !== "lost request" && this.now() >= reachableFromMs;
+    const isLate = fault === "late request" || fault === "partition";
+    const delayMaxMs = isLate ? DELAY_MAX_MS : fault === "slow" ? DEADLINE_MS : 15;
     const requestMs = random.between(1, delayMaxMs);
+    if (fault === "partition") {
+      // The request is held up for as long as the partition lasts, so no retry can overtake it.
+      this.#cutOffUntilMs[side] = this.now() + requestMs;
+    }
     const arrival = isSent ? time.sleep(requestMs).then(() => cluster.inTurn(work)) : null;
     arrival?.catch((error: unknown) => {
       if (!(error instanceof MirrorProblem)) {

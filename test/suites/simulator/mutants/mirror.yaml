@@ -63,7 +63,7 @@ mutants:
         before: |-
           error instanceof Overtaken && (await this.#isStillClosed())
         after: |-
-          await this.#isStillClosed()
+          !(error instanceof Overtaken) || (await this.#isStillClosed())
   - name: dry-run-promotes
     group: mirror
     rule: "a dry run does not touch the source"
