@@ -177,7 +177,7 @@ describe("a promotion", () => {
   it("leaves no fence if it is cancelled at the last moment while its pod must stop", () =>
     play(["etcd", "cluster"], async (scene) => {
       scene.before(
-        ({ side, kind }) => side === "Target" && kind === "change" && !scene.source.isWritable,
+        ({ side, kind }) => side === "Target" && kind === "open",
         async () => {
           scene.pods.delete();
           await scene.administrator.cancel();

@@ -24,6 +24,8 @@ import { REQUEST_BYTES_MAX, type SimSpace } from "./space.ts";
 import { newsFrom } from "./watch-news.ts";
 import { freesSpace } from "../../../../src/state-machine/kv/commands/space-use.ts";
 
+const CALL_KINDS = { closeSpace: "change", copyToSpace: "copy", openSpace: "open" } as const;
+
 export class Connection implements Source, Target {
   readonly id: SourceId;
   readonly text: string;
@@ -61,7 +63,7 @@ export class Connection implements Source, Target {
     const { cluster } = this.#space;
     const { length } = encodeKvCommand(command);
     world.expect(length <= REQUEST_BYTES_MAX, "entries-valid", `an entry has ${length} bytes`);
-    return await this.#call(command.type === "copyToSpace" ? "copy" : "change", async () => {
+    return await this.#call(CALL_KINDS[command.type], async () => {
       world.note(`${name} at cluster ${cluster.id}: ${describeEntry(command)}`);
       if (this.#space.isFull && !freesSpace(encodeKvCommand(command))) {
         throw new MirrorProblem("TargetTooSmall", "database space exceeded");

@@ -7,7 +7,7 @@ const DEADLINE_MS = 3000;
 const DELAY_MAX_MS = 25_000;
 
 /** The percentage of calls that meet a fault. Calls that change a fence or gate are few. */
-const FAULT_PERCENT = { read: 0.3, copy: 1.5, inspect: 3, change: 12 };
+const FAULT_PERCENT = { read: 0.3, copy: 1.5, inspect: 3, change: 12, open: 40 };
 const FAULTS = [
   "lost request",
   "lost response",
@@ -95,7 +95,9 @@ export class SimProcess implements MirrorClock {
     if (!world.hasFault(FAULT_PERCENT[kind])) {
       return null;
     }
-    const fault = world.random.pick(FAULTS);
+    // Only a partition leaves it unknown for long whether a space has been opened.
+    const fault =
+      kind === "open" && world.random.chance(40) ? "partition" : world.random.pick(FAULTS);
     world.note(`${this.name}: ${fault} (${kind} at the ${side})`);
     return fault;
   }
