@@ -130,7 +130,7 @@ export class Connection implements Source, Target {
     const { cluster } = this.#space;
     const list = () => [...cluster.alarms].map((memberId) => ({ memberId, type: "CORRUPT" }));
     return {
-      list: () => this.#call("inspect", list),
+      list: () => this.#call("alarms", list),
       raise: (id) => this.#call("change", () => cluster.changeAlarm("add", id)),
       disarm: (id) => this.#call("change", () => cluster.changeAlarm("delete", id)),
       refusesWrites: () => this.#call("inspect", () => cluster.alarms.size > 0),

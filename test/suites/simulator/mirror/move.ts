@@ -3,6 +3,7 @@ import { put } from "../../../support/kv-driver.ts";
 import { Administrator } from "./administrator.ts";
 import { Checks } from "./checks.ts";
 import { Pods, type Route } from "./pods.ts";
+import { DELAY_MAX_MS } from "./process.ts";
 import { CLIENT_PREFIX } from "./space.ts";
 import type { Workload } from "./workload.ts";
 import type { World } from "./world.ts";
@@ -31,7 +32,7 @@ export class Move {
 
   async play(): Promise<void> {
     const world = this.#world;
-    const { faultRate, oldClients, newClients } = this.#options;
+    const { source, faultRate, oldClients, newClients } = this.#options;
     using checks = this.checks;
     world.faultRate = faultRate;
     const rounds = faultRate === 0 ? 0 : world.random.between(2, 7);
@@ -44,7 +45,10 @@ export class Move {
     oldClients.isWriting = false;
     newClients.isWriting = true;
     world.faultRate = faultRate;
-    await world.time.sleep(world.random.pick([0, 3000, 12_000]));
+    // No reverse mirror follows an etcd, so its paused pods and late requests get their time here.
+    await world.time.sleep(
+      source.kind === "etcd" ? DELAY_MAX_MS : world.random.pick([0, 3000, 12_000]),
+    );
     world.faultRate = 0;
     if (world.random.chance(60)) {
       await this.#checkGuard();

@@ -4,10 +4,10 @@ import type { SimCluster } from "./cluster.ts";
 import type { World } from "./world.ts";
 
 const DEADLINE_MS = 3000;
-const DELAY_MAX_MS = 25_000;
+export const DELAY_MAX_MS = 25_000;
 
 /** The percentage of calls that meet a fault. Calls that change a fence or gate are few. */
-const FAULT_PERCENT = { read: 0.3, copy: 1.5, inspect: 3, change: 12, open: 40 };
+const FAULT_PERCENT = { read: 0.3, copy: 1.5, inspect: 3, alarms: 10, change: 12, open: 40 };
 const FAULTS = [
   "lost request",
   "lost response",
