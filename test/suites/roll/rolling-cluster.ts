@@ -208,16 +208,21 @@ export class RollingCluster {
    */
   async compact(nodeId: number): Promise<GrpcAnswer> {
     const [row] = await this.read(nodeId, "roll/session/");
+    return await this.call(
+      nodeId,
+      "/etcdserverpb.KV/Compact",
+      etcdserverpb.CompactionRequest.encode({
+        revision: row?.modRevision ?? 1,
+        physical: true,
+      }),
+    );
+  }
+
+  /** Makes one call at the member's client port. */
+  async call(nodeId: number, path: string, request: { finish(): Uint8Array }): Promise<GrpcAnswer> {
     const channel = GrpcChannel.open(this.#cluster.node(nodeId).addresses.client);
     try {
-      return await channel.unary(
-        "/etcdserverpb.KV/Compact",
-        etcdserverpb.CompactionRequest.encode({
-          revision: row?.modRevision ?? 1,
-          physical: true,
-        }).finish(),
-        { timeoutMs: WAIT_MS },
-      );
+      return await channel.unary(path, request.finish(), { timeoutMs: WAIT_MS });
     } finally {
       channel.close();
     }
@@ -225,39 +230,33 @@ export class RollingCluster {
 
   /** Grants a lease. */
   async grantLease(nodeId: number): Promise<GrpcAnswer> {
-    const channel = GrpcChannel.open(this.#cluster.node(nodeId).addresses.client);
-    try {
-      return await channel.unary(
-        "/etcdserverpb.Lease/LeaseGrant",
-        etcdserverpb.LeaseGrantRequest.encode({ TTL: 3600 }).finish(),
-        { timeoutMs: WAIT_MS },
-      );
-    } finally {
-      channel.close();
-    }
+    return await this.call(
+      nodeId,
+      "/etcdserverpb.Lease/LeaseGrant",
+      etcdserverpb.LeaseGrantRequest.encode({ TTL: 3600 }),
+    );
   }
 
   /** Creates another user each time, so that it can be repeated. */
   async addUser(nodeId: number): Promise<GrpcAnswer> {
     this.#userCount += 1;
     const user = { name: `user-${this.#userCount}`, options: { noPassword: true } };
-    const channel = GrpcChannel.open(this.#cluster.node(nodeId).addresses.client);
-    try {
-      return await channel.unary(
-        "/etcdserverpb.Auth/UserAdd",
-        etcdserverpb.AuthUserAddRequest.encode(user).finish(),
-        { timeoutMs: WAIT_MS },
-      );
-    } finally {
-      channel.close();
-    }
+    return await this.call(
+      nodeId,
+      "/etcdserverpb.Auth/UserAdd",
+      etcdserverpb.AuthUserAddRequest.encode(user),
+    );
   }
 
-  /** Declares the same tenant each time, as the operator does. */
-  async putTenant(nodeId: number): Promise<GrpcAnswer> {
+  /** Declares a tenant as the operator does, which can be repeated. */
+  async putTenant(
+    nodeId: number,
+    name = "tenant",
+    keyPrefix = "roll/session/",
+  ): Promise<GrpcAnswer> {
     const { addresses, token: bearer } = this.#cluster.node(nodeId);
     const access = raft.v1.UserAccess.USER_ACCESS_TENANT;
-    const user = { name: "tenant", access, keyPrefix: "roll/session/", command: "npm run roll" };
+    const user = { name, access, keyPrefix, command: "npm run roll" };
     const channel = GrpcChannel.open(addresses.admin, { bearer });
     try {
       return await channel.unary(

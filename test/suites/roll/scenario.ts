@@ -6,6 +6,13 @@ import {
 import type { Random } from "../../support/random.ts";
 import { hasNewestLayout, type Release } from "./released-build.ts";
 import type { RollingCluster, Version } from "./rolling-cluster.ts";
+import {
+  checkCopied,
+  closeTenant,
+  copyToTenant,
+  declareTenant,
+  openTenant,
+} from "./tenant-copy.ts";
 import type { Writers } from "./writers.ts";
 
 export interface RollParts {
@@ -58,6 +65,7 @@ export async function rollUnderWrites(parts: RollParts): Promise<void> {
   await refuseRelease(parts);
   await untilWritten(parts);
   await writers.stop();
+  await checkCopied(cluster);
   await compareAll(parts);
   report(writers.summary);
 }
@@ -121,6 +129,7 @@ const NEWER_REQUESTS = [
   },
   { name: "UserAdd", format: 11, send: (cluster, nodeId) => cluster.addUser(nodeId) },
   { name: "PutUser", format: 13, send: (cluster, nodeId) => cluster.putTenant(nodeId) },
+  { name: "PutUser for a copy", format: 13, send: declareTenant },
   {
     name: "Txn that compares many keys",
     format: 14,
@@ -128,6 +137,9 @@ const NEWER_REQUESTS = [
     refusal: /^answered$/,
     send: (cluster, nodeId) => cluster.compareManyKeys(nodeId),
   },
+  { name: "Spaces.Close", format: 15, send: closeTenant },
+  { name: "Spaces.Copy", format: 15, send: copyToTenant },
+  { name: "Spaces.Open", format: 15, send: openTenant },
 ] as const satisfies readonly {
   readonly name: string;
   readonly format: number;
