@@ -10,7 +10,7 @@ import { errorText } from "../../../src/utils/thrown.ts";
 import { setup } from "../../support/run-folder.ts";
 import { compaction } from "./scenarios/compaction.ts";
 import { etcdFence } from "./scenarios/etcd-fence.ts";
-import { kills, VICTIMS } from "./scenarios/kills.ts";
+import { kills, PARTS, VICTIMS } from "./scenarios/kills.ts";
 import { largeCopy } from "./scenarios/large-copy.ts";
 import { lostSource } from "./scenarios/lost-source.ts";
 import { migration } from "./scenarios/migration.ts";
@@ -35,7 +35,11 @@ const scenarios = new Map<string, Scenario>(
 );
 for (const kind of ["etcd", "raft"] as const) {
   for (const victim of VICTIMS) {
-    scenarios.set(`kills-${kind}-${victim}`, (scene) => kills(scene, kind, victim));
+    for (const part of PARTS) {
+      scenarios.set(`kills-${part}-${kind}-${victim}`, (scene) =>
+        kills(scene, { kind, victim, part }),
+      );
+    }
   }
 }
 for (const version of ["3.6.6", "3.5.18"]) {

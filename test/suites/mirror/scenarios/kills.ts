@@ -1,4 +1,4 @@
-/** Kills the mirror or a leader at each step of a move, while clients try to write to both sides. */
+/** Kills the mirror or a leader at each step of a move, while clients write to both sides. */
 import assert from "node:assert/strict";
 import { etcdserverpb as pb } from "../../../../src/gen/proto.js";
 import { poll } from "../../../support/poll.ts";
@@ -13,7 +13,9 @@ import { pauseText } from "../write-loop.ts";
 import { checkHandover, startWriter } from "../writers.ts";
 
 export const VICTIMS = ["mirror", "source", "target"] as const;
+export const PARTS = ["copy", "promotion", "cancellation"] as const;
 
+type Part = (typeof PARTS)[number];
 type Victim = (typeof VICTIMS)[number];
 type Side = "source" | "target";
 
@@ -34,13 +36,7 @@ function changesFence(method: string, action: pb.AlarmRequest.AlarmAction): Call
 const RAISES = changesFence("Close", ACTIVATE);
 const LIFTS = changesFence("Open", DEACTIVATE);
 
-type Step = readonly [
-  during: "copy" | "promotion" | "cancellation",
-  moment: Moment,
-  what: string,
-  side: Side,
-  filter: CallFilter,
-];
+type Step = readonly [during: Part, moment: Moment, what: string, side: Side, filter: CallFilter];
 
 const STEPS: readonly Step[] = [
   ["copy", "after", "closing the target", "target", spaces("Close")],
@@ -62,7 +58,14 @@ interface Pair {
   readonly traps: Readonly<Record<Side, CallTraps>>;
 }
 
-export async function kills(scene: Scene, kind: "etcd" | "raft", victim: Victim): Promise<void> {
+export async function kills(
+  scene: Scene,
+  {
+    kind,
+    victim,
+    part,
+  }: { readonly kind: "etcd" | "raft"; readonly victim: Victim; readonly part: Part },
+): Promise<void> {
   const membersOf = (side: Side) => ({ size: side === victim ? 3 : 1, tickMs: 20 });
   const source = await (kind === "etcd"
     ? EtcdStore.start(scene, membersOf("source"))
@@ -72,7 +75,7 @@ export async function kills(scene: Scene, kind: "etcd" | "raft", victim: Victim)
     source: await CallTraps.start(scene, source.addresses),
     target: await CallTraps.start(scene, target.addresses),
   };
-  for (const step of STEPS) {
+  for (const step of STEPS.filter(([during]) => during === part)) {
     await fill(source.client, "key/", KEYS);
     await moveWithKill(scene, { source, target, traps }, { step, victim });
     await source.liftFence();
