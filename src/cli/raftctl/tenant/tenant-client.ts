@@ -12,6 +12,7 @@ import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { readFromAnyMember } from "../connect/any-member.ts";
+import { isClosedSpace } from "../connect/call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
@@ -173,7 +174,7 @@ export class TenantClient implements Disposable {
       .trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit)
       .catch((error: unknown) => {
         const cause = error instanceof CliError ? error.cause : null;
-        const isClosed = isCallError(cause) && cause.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+        const isClosed = isClosedSpace(cause);
         throw isClosed ? closedTenant(name, { cause }) : error;
       });
     const [prefix] = trailers.get(TENANT_HEADER);
