@@ -68,23 +68,36 @@ export class EtcdProcess {
     this.#folder = parts.folder;
   }
 
-  /** Deletes the folder when it stops. */
-  static async start(path: string, data: string | null = null): Promise<EtcdProcess> {
+  /** Deletes the folder when it stops. With `tlsFolder`, clients need TLS and a certificate. */
+  static async start(
+    path: string,
+    data: string | null = null,
+    { tlsFolder }: { readonly tlsFolder?: string } = {},
+  ): Promise<EtcdProcess> {
     const folder = data ?? (await createTempFolder("etcd-"));
     const client = await freeAddress();
+    const url = `${tlsFolder === undefined ? "http" : "https"}://${client}`;
     const peer = `http://${await freeAddress()}`;
     const child = spawn(
       path,
       [
         "--name=e",
         `--data-dir=${folder}`,
-        `--listen-client-urls=http://${client}`,
-        `--advertise-client-urls=http://${client}`,
+        `--listen-client-urls=${url}`,
+        `--advertise-client-urls=${url}`,
         `--listen-peer-urls=${peer}`,
         `--initial-advertise-peer-urls=${peer}`,
         `--initial-cluster=e=${peer}`,
         "--unsafe-no-fsync",
         "--log-level=error",
+        ...(tlsFolder === undefined
+          ? []
+          : [
+              `--cert-file=${tlsFolder}/tls.crt`,
+              `--key-file=${tlsFolder}/tls.key`,
+              `--trusted-ca-file=${tlsFolder}/ca.crt`,
+              "--client-cert-auth",
+            ]),
       ],
       { stdio: "ignore" },
     );

@@ -96,6 +96,20 @@ export class Kubernetes {
     });
   }
 
+  /** Sends a signal to one of this project's programs inside a pod. */
+  async signal(
+    {
+      namespace,
+      pod,
+      program,
+    }: { readonly namespace: string; readonly pod: string; readonly program: string },
+    signal: "KILL" | "STOP" | "CONT",
+  ): Promise<void> {
+    // The brackets prevent the shell from finding its own process.
+    const script = `for p in /proc/[0-9]*; do if grep -qa '[b]in/${program}' $p/cmdline; then kill -${signal} $(basename $p); fi; done`;
+    await this.kubectl(["exec", pod, "--namespace", namespace, "--", "sh", "-c", script]);
+  }
+
   apply(manifest: unknown): Promise<string> {
     return this.kubectl(["apply", "-f", "-"], JSON.stringify(manifest));
   }

@@ -36,6 +36,11 @@ import { LOST_QUORUM } from "./scenarios/lost-quorum.ts";
 import { MAINTENANCE } from "./scenarios/maintenance.ts";
 import { MANIFEST_FILES } from "./scenarios/manifest-files.ts";
 import { MANUAL } from "./scenarios/manual.ts";
+import { MIRROR_CRASHES } from "./scenarios/mirror-crashes.ts";
+import { MIRROR_MIGRATION } from "./scenarios/mirror-migration.ts";
+import { MIRROR_MISTAKES } from "./scenarios/mirror-mistakes.ts";
+import { MIRROR_STANDBY } from "./scenarios/mirror-standby.ts";
+import { MIRROR_TENANT } from "./scenarios/mirror-tenant.ts";
 import { OPERATOR_CRASHES_REPAIR } from "./scenarios/operator-crashes-repair.ts";
 import { OPERATOR_CRASHES_SCALING } from "./scenarios/operator-crashes-scaling.ts";
 import { OPERATOR_CRASHES } from "./scenarios/operator-crashes.ts";
@@ -129,6 +134,11 @@ const SCENARIOS: readonly Scenario[] = [
   TENANTS,
   TENANT_REVOCATION,
   TENANT_BACKUPS,
+  MIRROR_MIGRATION,
+  MIRROR_STANDBY,
+  MIRROR_TENANT,
+  MIRROR_MISTAKES,
+  MIRROR_CRASHES,
   LIVE_PAGE,
   VOLUME_GROWTH,
   SUSPENSION,

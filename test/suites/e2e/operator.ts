@@ -197,18 +197,10 @@ export class Operator {
    * and after STOP it sleeps until CONT.
    */
   async signal(pod: string, signal: "KILL" | "STOP" | "CONT"): Promise<void> {
-    // The brackets prevent the shell from finding its own process.
-    const script = `for p in /proc/[0-9]*; do if grep -qa 'bin/raft-[o]perator' $p/cmdline; then kill -${signal} $(basename $p); fi; done`;
-    await this.#kubernetes.kubectl([
-      "exec",
-      pod,
-      "--namespace",
-      this.namespace,
-      "--",
-      "sh",
-      "-c",
-      script,
-    ]);
+    await this.#kubernetes.signal(
+      { namespace: this.namespace, pod, program: "raft-operator" },
+      signal,
+    );
   }
 
   /**

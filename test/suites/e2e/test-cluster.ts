@@ -74,9 +74,13 @@ export class TestCluster {
     await this.#call(["image", folder, name, "--build-arg", `${argument}=${base}`], 5 * 60_000);
   }
 
+  /** Returns the path of one of the cluster's programs, such as etcd. */
+  async program(name: string): Promise<string> {
+    return join((await this.#call(["bin"], 10_000)).trim(), name);
+  }
+
   /** An image that contains only etcdctl, taken from the cluster's programs. */
   async buildEtcdctlImage(name: string): Promise<void> {
-    const bin = (await this.#call(["bin"], 10_000)).trim();
     const scratch = await createTempFolder("etcdctl-image-");
     const buildah = (args: readonly string[]): Promise<string> =>
       mustRun({
@@ -85,7 +89,7 @@ export class TestCluster {
         environment: { STORAGE_DRIVER: "overlay", BUILDAH_ISOLATION: "chroot" },
       });
     try {
-      await cp(join(bin, "etcdctl"), join(scratch, "etcdctl"));
+      await cp(await this.program("etcdctl"), join(scratch, "etcdctl"));
       const container = (await buildah(["from", "scratch"])).trim();
       try {
         await buildah(["copy", container, join(scratch, "etcdctl"), "/bin/etcdctl"]);

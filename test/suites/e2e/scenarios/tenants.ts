@@ -1,20 +1,19 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.ts";
 import { CLIENT_PORT, HTTP_PORT, podName } from "../../../../src/operator/crd/names.ts";
-import type { RaftUser } from "../../../../src/operator/users/raft-user.ts";
 import { textAt } from "../../../../src/utils/json.ts";
 import { type ApiAnswer, KubeApiServer } from "../../../support/kube-apiserver.ts";
 import { readCommands } from "../../../support/manual.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
-import { decodeSecret, type SecretTexts, SecretClient } from "../../../support/secret-client.ts";
+import { SecretClient } from "../../../support/secret-client.ts";
 import { waitReady } from "../clients.ts";
 import { checkSeparate, flood } from "../flooded-tenants.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { runInShell } from "../shell.ts";
+import { apiServerProgram, whyNoApiServer } from "../control-plane.ts";
+import { secretOf } from "../user-secrets.ts";
 
 /** These names are those of the page. */
 const PAGE = "docs/using/tenants.md";
@@ -22,21 +21,10 @@ const CLUSTER = { namespace: "databases", name: "shared" };
 const TEAM = "team-a";
 const READY_MAX_MS = 300_000;
 
-function apiServerProgram({ kubernetes }: ScenarioContext): string {
-  const besideKubectl = join(dirname(kubernetes.command.program), "kube-apiserver");
-  return process.env["KUBE_APISERVER_BIN"] ?? besideKubectl;
-}
-
-function whyNotRunnable(context: ScenarioContext): string | null {
-  return context.testCluster === null || !existsSync(apiServerProgram(context))
-    ? "it needs a kube-apiserver, and a machine that reaches the pods"
-    : null;
-}
-
 export const TENANTS: Scenario = {
   name: "tenants: the page's commands, two API servers and a flood",
   smoke: false,
-  unable: whyNotRunnable,
+  unable: whyNoApiServer,
   run: async (context) => {
     try {
       await context.step(PAGE, () => followPage(context));
@@ -51,7 +39,7 @@ export const TENANTS: Scenario = {
 export const TENANT_REVOCATION: Scenario = {
   name: "tenants: an API server recovers from a revocation without a restart",
   smoke: false,
-  unable: whyNotRunnable,
+  unable: whyNoApiServer,
   run: async (context) => {
     const { kubernetes, step } = context;
     const namespace = await context.createNamespace("revocation");
@@ -129,7 +117,7 @@ async function followPage(context: ScenarioContext): Promise<void> {
     const keys = Object.keys(await secretOf(context, name, namespace));
     check(names?.every((key) => keys.includes(key)) === true, `${name} has only ${keys.join()}`);
   }
-  const { validTo } = new X509Certificate((await secretOf(context, "vc1"))["tls.crt"] ?? "");
+  const { validTo } = new X509Certificate((await secretOf(context, "vc1", TEAM))["tls.crt"] ?? "");
   check(Date.parse(validTo) > Date.now() + 729 * DAY_MS, `vCluster's certificate ends ${validTo}`);
   const where = { namespace: CLUSTER.namespace, name: "kamaji" };
   await context.kubernetes.kubectl(["delete", "raft", where.name, "--namespace", where.namespace]);
@@ -145,7 +133,7 @@ async function shareCluster(context: ScenarioContext): Promise<void> {
   const start = async (name: string): Promise<KubeApiServer> =>
     KubeApiServer.start(apiServerProgram(context), {
       address,
-      files: await secretOf(context, name),
+      files: await secretOf(context, name, TEAM),
     });
   try {
     await createUser(context, "vc2", {});
@@ -165,7 +153,7 @@ async function shareCluster(context: ScenarioContext): Promise<void> {
       );
       check(/vc1 +\/registry\/clusterroles\//.test(table) && !table.includes("vc2"), table);
     });
-    using client = new SecretClient(address, await secretOf(context, "flood"));
+    using client = new SecretClient(address, await secretOf(context, "flood", TEAM));
     await step("a third tenant floods the store, and only it is delayed or refused", async () => {
       const answers = await flood({
         servers,
@@ -177,11 +165,11 @@ async function shareCluster(context: ScenarioContext): Promise<void> {
     await step("a copy that the spec no longer names leaves the Secret", async () => {
       const patch = ["--type=merge", "--patch", '{"spec": {"secret": null}}'];
       await kubernetes.kubectl(["patch", "raftuser", "flood", "--namespace", TEAM, ...patch]);
-      check(!("login" in (await secretOf(context, "flood"))), "the copy is still there");
+      check(!("login" in (await secretOf(context, "flood", TEAM))), "the copy is still there");
     });
     await step("a deleted Secret comes back, and its API server goes on", async () => {
       await kubernetes.kubectl(["delete", "secret", "vc2", "--namespace", TEAM]);
-      await secretOf(context, "vc2");
+      await secretOf(context, "vc2", TEAM);
       const { status, body } = await second.call(
         "DELETE",
         "/api/v1/namespaces/default/configmaps/same",
@@ -204,23 +192,5 @@ async function createUser(context: ScenarioContext, name: string, spec: object):
     kind: "RaftUser",
     metadata: { name, namespace: TEAM },
     spec: { clusterName: CLUSTER.name, clusterNamespace: CLUSTER.namespace, ...spec },
-  });
-}
-
-/** Waits until the user is ready with its present spec. */
-function secretOf(
-  { kubernetes }: ScenarioContext,
-  name: string,
-  namespace = TEAM,
-): Promise<SecretTexts> {
-  return waitFor(`the Secret of ${name}`, READY_MAX_MS, async () => {
-    const user = await kubernetes.get<RaftUser>("raftuser", { namespace, name });
-    const { secretName = "", observedGeneration, conditions: [ready] = [] } = user?.status ?? {};
-    check(
-      ready?.status === "True" && observedGeneration === user?.metadata.generation,
-      `${ready?.reason}: ${ready?.message}`,
-    );
-    const secret = await kubernetes.get("secret", { namespace, name: secretName });
-    return secret === null ? null : decodeSecret(secret);
   });
 }
