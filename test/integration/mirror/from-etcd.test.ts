@@ -13,7 +13,7 @@ async function disarm(client: UserClient): Promise<void> {
   const path = "etcdserverpb.Maintenance/Alarm";
   for (const { alarm, memberID } of (await client.call(path, ALARM, {})).alarms) {
     const action = pb.AlarmRequest.AlarmAction.DEACTIVATE;
-    await client.call(path, ALARM, { action, alarm: alarm ?? 0, memberID: memberID ?? 0 });
+    await client.call(path, ALARM, { action, alarm: alarm ?? null, memberID: memberID ?? 0 });
   }
 }
 

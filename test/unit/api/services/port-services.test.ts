@@ -138,6 +138,7 @@ describe("the services of a node", () => {
       "etcdserverpb.Watch",
       "raft.v1.Archive",
       "raft.v1.Client",
+      "raft.v1.Spaces",
       "v3electionpb.Election",
       "v3lockpb.Lock",
     ]);
@@ -263,6 +264,7 @@ describe("a method of the client port", () => {
       ...["OpenSession", "Propose", "ProposeStream", "Query"].map(
         (name) => `raft.v1.Client/${name}`,
       ),
+      ...["Close", "Copy", "Describe", "Open"].map((name) => `raft.v1.Spaces/${name}`),
     ]);
   });
 });

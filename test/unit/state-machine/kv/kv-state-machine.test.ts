@@ -30,7 +30,7 @@ import { ALL, hex, KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
 const NEVER = new AbortController().signal;
-const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 11);
+const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 12);
 
 function plainRows(
   writes: readonly { readonly op: string; readonly key: Uint8Array }[],
@@ -200,7 +200,7 @@ describe("newer formats", () => {
 
     await expect(kv.applyBytes([encodeKvCommand(put("a")), newerFormat()])).rejects.toMatchObject({
       code: "NEWER_FORMAT",
-      message: expect.stringContaining("format version 11, but this node understands up to 10"),
+      message: expect.stringContaining("format version 12, but this node understands up to 11"),
     });
     expect(kv.machine.checkProposal(newerFormat())).toMatchObject({ code: "FAILED_PRECONDITION" });
   });
@@ -481,7 +481,7 @@ describe("query", () => {
     await expect(kv.machine.query(Uint8Array.of(1, 9), { signal: NEVER })).rejects.toMatchObject({
       code: "UNDECODABLE",
     });
-    await expect(kv.machine.query(future.with(0, 11), { signal: NEVER })).rejects.toMatchObject({
+    await expect(kv.machine.query(future.with(0, 12), { signal: NEVER })).rejects.toMatchObject({
       code: "NEWER_FORMAT",
     });
   });
