@@ -34,7 +34,10 @@ tests:
       - <<: *at
         eval_time: 14m
         exp_samples:
-          - &written { labels: '{alertname="RaftMirrorSourceWritten", raftmirror="written"}', value: 1 }
+          - &written {
+              labels: '{alertname="RaftMirrorSourceWritten", raftmirror="written"}',
+              value: 1,
+            }
       - <<: *at
         eval_time: 15m
         exp_samples:

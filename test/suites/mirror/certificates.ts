@@ -33,7 +33,11 @@ export async function createCertificates(scene: Scene): Promise<Certificates> {
       Buffer.from(pair.key),
       Buffer.from(pair.certificate),
     );
-    const files = { "ca.crt": servers.certificate, "tls.crt": pair.certificate, "tls.key": pair.key };
+    const files = {
+      "ca.crt": servers.certificate,
+      "tls.crt": pair.certificate,
+      "tls.key": pair.key,
+    };
     return { folder, files, login: { security } };
   };
   return { members, root: await issueTo("root"), issueTo };

@@ -52,7 +52,8 @@ export class EtcdStore implements Store {
       throw new Skipped(build.reason);
     }
     const { version, size } = options;
-    const program = version === undefined ? join(build.folder, "etcd") : await buildEtcdServer(version);
+    const program =
+      version === undefined ? join(build.folder, "etcd") : await buildEtcdServer(version);
     const store = new EtcdStore(program, options);
     for (let number = 1; number <= size; number += 1) {
       const member: EtcdMember = {

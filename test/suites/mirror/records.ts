@@ -33,7 +33,10 @@ export async function revoke(client: UserClient, ID: LeaseId): Promise<void> {
   await client.call("etcdserverpb.Lease/LeaseRevoke", codecs, { ID });
 }
 
-export async function timeToLive(client: UserClient, ID: LeaseId): Promise<pb.LeaseTimeToLiveResponse> {
+export async function timeToLive(
+  client: UserClient,
+  ID: LeaseId,
+): Promise<pb.LeaseTimeToLiveResponse> {
   const codecs = [pb.LeaseTimeToLiveRequest, pb.LeaseTimeToLiveResponse] as const;
   const path = "etcdserverpb.Lease/LeaseTimeToLive";
   return await retried("a lease is read", () => client.call(path, codecs, { ID }));
@@ -66,7 +69,10 @@ export async function checkEqual(source: UserClient, target: UserClient): Promis
 }
 
 /** Returns the first response with events, or the one that cancels the watch. */
-export async function watchFrom(client: UserClient, startRevision: number): Promise<pb.WatchResponse> {
+export async function watchFrom(
+  client: UserClient,
+  startRevision: number,
+): Promise<pb.WatchResponse> {
   const watch = client.watch();
   try {
     watch.create({ key: "\0", rangeEnd: "\0", startRevision });
