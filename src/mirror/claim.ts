@@ -22,7 +22,7 @@ interface ClaimParts extends Pick<MirrorPlan, "name" | "guardId"> {
   readonly facts: SpaceFacts;
 }
 
-/** @throws MirrorProblem */
+/** Returns the plan to continue with, or throws a MirrorProblem if the target cannot be used. */
 export async function claimTarget(parts: ClaimParts): Promise<Claim> {
   const { name, guardId, source, target, facts } = parts;
   const { control } = source;

@@ -19,6 +19,12 @@ export const CLOSED_SPACE_HEADER = "raft-closed-space";
  */
 export type ClosedState = "target" | "fenced";
 
+/** Returns the sentence that tells a client why its key space is closed. */
+export function closedText(state: string): string {
+  const reason = state === "fenced" ? "a mirror has fenced it" : "it is receiving a copy";
+  return `the key space is closed, because ${reason}`;
+}
+
 export const GATE_STATES = ["open", "target", "fenced"] as const;
 
 /** Says whether the clients of a space are served. */

@@ -1,7 +1,7 @@
 /** Decides which calls a closed key space refuses. Writes are checked again when applied. */
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type Caller, tenantOfCaller } from "../../model/caller.ts";
-import { CLOSED_SPACE_HEADER, type Gate, WHOLE_SPACE } from "../../model/spaces.ts";
+import { CLOSED_SPACE_HEADER, closedText, type Gate, WHOLE_SPACE } from "../../model/spaces.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { SPACE_CLOSED } from "../../state-machine/kv/auth/closed-spaces.ts";
 
@@ -60,10 +60,9 @@ export function whyNotEnter(
     return null;
   }
   const trailers = { [CLOSED_SPACE_HEADER]: gate.state };
-  const reason = gate.state === "fenced" ? "a mirror has fenced it" : "it is receiving a copy";
   return kind === "unary"
     ? new RpcError(RPC_CODE.FAILED_PRECONDITION, SPACE_CLOSED.message, { trailers })
-    : new RpcError(RPC_CODE.UNAVAILABLE, `etcdserver: the key space is closed, because ${reason}`, {
+    : new RpcError(RPC_CODE.UNAVAILABLE, `etcdserver: ${closedText(gate.state)}`, {
         trailers,
       });
 }

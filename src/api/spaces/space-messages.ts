@@ -14,7 +14,7 @@ import { COPY_PARTS } from "../../state-machine/kv/commands/space-commands.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;
 
-/** @throws RpcError */
+/** Converts the request to its command, or throws an RpcError that names the invalid field. */
 export function toClose(request: raft.v1.CloseSpaceRequest): CloseSpace {
   const { space, copiesUsers, plan } = request;
   const attempt = checkInteger(request.attempt, "attempt");
@@ -22,7 +22,7 @@ export function toClose(request: raft.v1.CloseSpaceRequest): CloseSpace {
   return { type: "closeSpace", space, attempt, state, copiesUsers, plan };
 }
 
-/** @throws RpcError */
+/** Converts the request to its command, or throws an RpcError that names the invalid field. */
 export function toOpen(request: raft.v1.OpenSpaceRequest): OpenSpace {
   return {
     type: "openSpace",
@@ -35,7 +35,7 @@ export function toOpen(request: raft.v1.OpenSpaceRequest): OpenSpace {
   };
 }
 
-/** @throws RpcError */
+/** Converts the request to its command, or throws an RpcError that names the invalid field. */
 export function toCopy(request: raft.v1.CopyToSpaceRequest): CopyToSpace {
   return {
     type: "copyToSpace",

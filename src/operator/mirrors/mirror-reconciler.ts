@@ -19,7 +19,7 @@ type Outcome = Awaited<ReturnType<Reconciler["reconcile"]>>;
 
 export interface MirrorReconcilerDependencies extends MirrorPodDependencies {
   readonly events: { record(subject: EventSubject, event: ClusterEvent): void };
-  /** Unix time in milliseconds. */
+  /** Returns the current time in milliseconds since 1970. */
   readonly nowMs: () => number;
 }
 

@@ -27,7 +27,7 @@ import { LEASES } from "../connect/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { askHash, saveBackup } from "../snapshot/save-backup.ts";
 import { clusterOfSnapshot } from "../snapshot/snapshot-cluster.ts";
-import { OBSERVE } from "../connect/space-methods.ts";
+import { OBSERVE, packLeaseIds } from "../connect/space-methods.ts";
 
 /** The timeout for listing all leases. It is long enough for millions of leases. */
 const LEASES_MAX_MS = 30_000;
@@ -122,8 +122,7 @@ class ObservedMember implements SourceConnection {
   }
 
   async observe(leaseIds: readonly Int64[]): Promise<Observation> {
-    const leases = Buffer.alloc(8 * leaseIds.length);
-    leaseIds.forEach((id, at) => leases.writeBigInt64BE(BigInt(id), 8 * at));
+    const leases = packLeaseIds(leaseIds);
     const request = { usersVersion: this.#usersVersion, leases };
     const answer = await this.#asking(() =>
       this.#member.call(OBSERVE, request, { timeoutMs: OBSERVE_MAX_MS }),

@@ -4,7 +4,7 @@ import { type CallError, isCallError } from "../../../grpc/unary-client.ts";
 import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
+import { CLOSED_SPACE_HEADER, closedText } from "../../../model/spaces.ts";
 
 /**
  * The gRPC status codes after which a write may or may not have taken effect. UNAVAILABLE is
@@ -55,8 +55,7 @@ export function callFailed(facts: {
   }
   const [closedAs] = error.metadata.get(CLOSED_SPACE_HEADER);
   if (closedAs !== undefined) {
-    const reason = closedAs === "fenced" ? "a mirror has fenced it" : "it is receiving a copy";
-    const message = `${method} at ${endpoint}: the key space is closed, because ${reason}`;
+    const message = `${method} at ${endpoint}: ${closedText(String(closedAs))}`;
     return new CliError(message, EXIT_CODE.unavailable, { cause: error });
   }
   const hint = error.details === USER_EMPTY.message ? "; log in with --login NAME:PASSWORD" : "";
@@ -75,4 +74,16 @@ export function callFailed(facts: {
 /** Returns true if a call was refused because a mirror or a restore has closed its key space. */
 export function isClosedSpace(error: unknown): boolean {
   return isCallError(error) && error.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+}
+
+/** Returns the response, or null if the call fails with this gRPC code. */
+export async function unless<T>(code: number, call: Promise<T>): Promise<T | null> {
+  try {
+    return await call;
+  } catch (error) {
+    if (error instanceof CliError && isCallError(error.cause) && error.cause.code === code) {
+      return null;
+    }
+    throw error;
+  }
 }

@@ -1,5 +1,6 @@
 import { raft } from "../../../gen/proto.js";
 import { type ClientMethod, clientMethod } from "../../../grpc/unary-client.ts";
+import type { Int64 } from "../../../utils/bytes.ts";
 
 export const DESCRIBE_SPACE: ClientMethod<
   raft.v1.DescribeSpaceRequest.$Properties,
@@ -34,3 +35,10 @@ export const OBSERVE: ClientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.Observ
     request: raft.v1.ObserveRequest,
     response: raft.v1.ObserveResponse,
   });
+
+/** Encodes lease ids for the field `leases` of an Observe request. */
+export function packLeaseIds(ids: readonly Int64[]): Uint8Array {
+  const bytes = Buffer.alloc(8 * ids.length);
+  ids.forEach((id, at) => bytes.writeBigInt64BE(BigInt(id), 8 * at));
+  return bytes;
+}

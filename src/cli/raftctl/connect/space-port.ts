@@ -1,8 +1,8 @@
 import { toCopyRequest } from "../../../api/spaces/space-messages.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { isCallError } from "../../../grpc/unary-client.ts";
 import type { SpaceCommand } from "../../../model/spaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
+import { unless } from "./call-failure.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
 import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "./space-methods.ts";
 
@@ -13,15 +13,7 @@ export async function applyToSpace(
   connection: Connection,
   command: SpaceCommand,
 ): Promise<number | null> {
-  try {
-    return (await send(connection, command)).revision;
-  } catch (error) {
-    const cause = error instanceof Error ? error.cause : null;
-    if (isCallError(cause) && cause.code === RPC_CODE.ABORTED) {
-      return null;
-    }
-    throw error;
-  }
+  return (await unless(RPC_CODE.ABORTED, send(connection, command)))?.revision ?? null;
 }
 
 function send(connection: Connection, command: SpaceCommand): Promise<{ revision: number }> {

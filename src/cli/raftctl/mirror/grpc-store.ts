@@ -9,7 +9,7 @@ import { MIB } from "../../../utils/byte-units.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { LEASES, RANGE } from "../connect/etcd-methods.ts";
 import { prefixRange } from "../connect/kv-client.ts";
-import { DESCRIBE_SPACE, OBSERVE } from "../connect/space-methods.ts";
+import { DESCRIBE_SPACE, OBSERVE, packLeaseIds } from "../connect/space-methods.ts";
 import { applyToSpace } from "../connect/space-port.ts";
 import { type MemberLink, unlessCode } from "./member-link.ts";
 
@@ -89,8 +89,7 @@ export class GrpcStore implements Target {
 
   /** Returns the stored rows of those leases of a whole RaftCluster that exist. */
   async leaseRows(ids: readonly Int64[]): Promise<readonly KeyValue[]> {
-    const leases = Buffer.alloc(8 * ids.length);
-    ids.forEach((id, at) => leases.writeBigInt64BE(BigInt(id), 8 * at));
+    const leases = packLeaseIds(ids);
     const request = { usersVersion: this.#users.version, leases };
     const response = await this.link.read("root", OBSERVE, request);
     return response.leases.map((row) => new raft.v1.StateRow(row));

@@ -8,7 +8,7 @@ import type { GrpcStore } from "./grpc-store.ts";
 /** A watch that brings nothing for this long, although the source is ahead, is given up. */
 const STALLED_MS = 120_000;
 
-/** Watches a mirror's source. */
+/** This watch of a mirror's source continues when its connection moves to another member. */
 export class GrpcSourceWatch implements SourceWatch {
   readonly #store: GrpcStore;
   #firstRevision: number;

@@ -12,7 +12,7 @@ import { type Command, timeoutSeconds, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { OptionName } from "../shell/options.ts";
 
-/** @throws CliError */
+/** Returns the endpoints of `--from`, or throws a CliError if they are missing or malformed. */
 export function sourceEndpoints({ values }: Command): readonly string[] {
   const text = values.get("from");
   if (text === undefined) {

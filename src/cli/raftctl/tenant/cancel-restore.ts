@@ -9,9 +9,10 @@ import { copyAndOpen } from "./closed-copy.ts";
 import { LeaseJournal } from "./lease-journal.ts";
 import { RestoreWrites } from "./restore-writes.ts";
 import { TenantCapacity } from "./tenant-capacity.ts";
-import { type TenantClient, unless } from "./tenant-client.ts";
+import type { TenantClient } from "./tenant-client.ts";
 import { withDifference } from "./tenant-difference.ts";
 import { TenantGate } from "./tenant-gate.ts";
+import { unless } from "../connect/call-failure.ts";
 
 interface Cancellation {
   /** A connection to each member. The first one is for writes. */

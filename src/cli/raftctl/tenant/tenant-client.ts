@@ -6,13 +6,13 @@ import {
 } from "../../../api/tenants/restore-facts.ts";
 import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { type ClientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import type { ClientMethod } from "../../../grpc/unary-client.ts";
 import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
 import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { readFromAnyMember } from "../connect/any-member.ts";
-import { isClosedSpace } from "../connect/call-failure.ts";
+import { isClosedSpace, unless } from "../connect/call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
@@ -380,17 +380,5 @@ async function inGroups<Item>(
 ): Promise<void> {
   for (let at = 0; at < items.length; at += CALLS_AT_ONCE) {
     await Promise.all(items.slice(at, at + CALLS_AT_ONCE).map(call));
-  }
-}
-
-/** Returns the response, or null if the call fails with this gRPC code. */
-export async function unless<T>(code: number, call: Promise<T>): Promise<T | null> {
-  try {
-    return await call;
-  } catch (error) {
-    if (error instanceof CliError && isCallError(error.cause) && error.cause.code === code) {
-      return null;
-    }
-    throw error;
   }
 }

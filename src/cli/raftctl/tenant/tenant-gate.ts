@@ -12,7 +12,8 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { DESCRIBE_SPACE } from "../connect/space-methods.ts";
 import { applyToSpace } from "../connect/space-port.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { closedTenant, type TenantClient, unless } from "./tenant-client.ts";
+import { closedTenant, type TenantClient } from "./tenant-client.ts";
+import { unless } from "../connect/call-failure.ts";
 
 /**
  * Closes a tenant for a restore, copies into it, and opens it. Each request names the step that

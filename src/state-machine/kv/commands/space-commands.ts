@@ -59,7 +59,7 @@ export function writeCopiedChange(writer: ByteWriter, change: CopiedChange): Byt
         .bytes(record.value);
 }
 
-/** @throws StateMachineError UNDECODABLE. */
+/** Decodes a command for a key space. Malformed bytes throw the StateMachineError UNDECODABLE. */
 export function readSpaceCommand(reader: ByteReader): SpaceCommand {
   const type = oneOf(TYPES, reader, "the step of a key space");
   const entry = { space: readName(reader), attempt: reader.varint("the attempt") };

@@ -66,7 +66,7 @@ export function encodeGate(gate: Gate): Uint8Array {
   return writeName(writer, gate.plan).finish();
 }
 
-/** @throws StateMachineError */
+/** Decodes the row of a gate. A damaged row, or one of a newer format, throws. */
 export function decodeGate(value: Uint8Array): Gate {
   const reader = rowReader(value, "the gate of a key space");
   return {
