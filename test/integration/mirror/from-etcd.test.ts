@@ -108,9 +108,12 @@ describe.skipIf(etcd === null)("a mirror of an etcd", () => {
     for (let at = 0; at < 20; at += 1) {
       await client.put(`large/${at}`, "x".repeat(1_200_000));
     }
-    const second = await target.mirror("--from", endpoint);
+    const second = await target.mirror("--from", endpoint, "--copy-rate-mib=3");
     await second.shows({ reason: "Following", position: 21 });
+    const startedMs = performance.now();
     expect(await target.run("promote", "--dry-run")).toMatchObject({ code: 0 });
+    // Reading 24 MB at 3 MiB a second takes 7.6 seconds, however fast the machine is.
+    expect(performance.now() - startedMs).toBeGreaterThan(7500);
     await second.stop();
 
     const discarded = await target.run("reopen", "--discard", "--yes");

@@ -24,7 +24,7 @@ export interface Listing {
   readonly objects: ReadonlyMap<string, number>;
 }
 
-/** @throws Skipped */
+/** Returns the path of kube-apiserver, or skips the scenario if there is none. */
 export function apiServerProgram(): string {
   const program = process.env["KUBE_APISERVER_BIN"] ?? "";
   if (!existsSync(program)) {

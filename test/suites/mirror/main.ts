@@ -9,7 +9,7 @@ import { parseArgs } from "node:util";
 import { errorText } from "../../../src/utils/thrown.ts";
 import { setup } from "../../support/run-folder.ts";
 import { compaction } from "./scenarios/compaction.ts";
-import { etcdFence } from "./scenarios/etcd-fence.ts";
+import { etcdFence, fenceAfterNoSpace } from "./scenarios/etcd-fence.ts";
 import { kills, PARTS, VICTIMS } from "./scenarios/kills.ts";
 import { largeCopy } from "./scenarios/large-copy.ts";
 import { lostSource } from "./scenarios/lost-source.ts";
@@ -47,6 +47,7 @@ for (const version of ["3.6.6", "3.5.18"]) {
     scenarios.set(`${version}-${name}`, (scene) => scenario(scene, version));
   }
 }
+scenarios.set("3.5.18-nospace", (scene) => fenceAfterNoSpace(scene, "3.5.18"));
 scenarios.set("large-copy", largeCopy);
 scenarios.set("too-old", (scene) => tooOld(scene, "3.5.17"));
 

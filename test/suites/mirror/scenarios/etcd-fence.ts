@@ -16,6 +16,8 @@ import {
   watchFrom,
 } from "../records.ts";
 import { outcomeOf, report, retried, type Scene } from "../scene.ts";
+import { RaftStore } from "../raft-store.ts";
+import { RunningMirror } from "../running-mirror.ts";
 
 const { ACTIVATE, DEACTIVATE } = pb.AlarmRequest.AlarmAction;
 const { CORRUPT, NOSPACE } = pb.AlarmType;
@@ -91,6 +93,22 @@ export async function etcdFence(scene: Scene, version?: string): Promise<void> {
 
   await etcd.liftFence();
   await poll("the overdue lease expires", async () => !(await recordsOf(client)).has("short"));
+}
+
+/** A NOSPACE alarm ends the fence of etcd 3.5, so a promoted mirror must raise it anew. */
+export async function fenceAfterNoSpace(scene: Scene, version: string): Promise<void> {
+  const { client, addresses } = await EtcdStore.start(scene, { size: 1, version });
+  const target = await RaftStore.start(scene, { name: "new", size: 1 });
+  const mirror = new RunningMirror(scene, { from: addresses, target });
+  await mirror.catchUp();
+  await mirror.promote();
+  await mirror.kill();
+  await alarm(client, { action: ACTIVATE, alarm: NOSPACE, memberID: 3 });
+  await alarm(client, { action: DEACTIVATE, alarm: NOSPACE, memberID: 3 });
+  await client.put("stray", "");
+  mirror.start();
+  await mirror.until({ reason: "SourceWritten" });
+  await checkRefused(() => client.put("new", ""));
 }
 
 /** Returns the revision in the response. */
