@@ -91,7 +91,7 @@ export type AdminTokens = Pick<AdminToken, "accepts" | "authorization" | "tokens
 export class AdminToken {
   readonly #path: string;
   readonly #clock: Clock;
-  readonly #logger: Logger;
+  readonly #logger: Pick<Logger, "info" | "warn">;
   #tokens: TokenSet = { current: "", others: [], retired: [] };
   /** The lines of the file with the accepted tokens. */
   #listed: readonly string[] = [];
@@ -104,7 +104,7 @@ export class AdminToken {
   /** @throws AdminTokenError if the file holds no token at the start. */
   constructor(
     options: { readonly path: string },
-    dependencies: { readonly clock: Clock; readonly logger: Logger },
+    dependencies: { readonly clock: Clock; readonly logger: Pick<Logger, "info" | "warn"> },
   ) {
     this.#path = options.path;
     this.#clock = dependencies.clock;

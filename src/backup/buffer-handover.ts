@@ -4,10 +4,11 @@
  * that files which the old one could not upload are not lost. A buffer holds the cluster's data in
  * plaintext, so both sides prove that they know a shared secret, by TLS with a pre-shared key.
  */
-import { createHash } from "node:crypto";
+import { constants, createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { Agent, createServer, get } from "node:https";
+import { Agent, createServer, get, type ServerOptions } from "node:https";
 import { pipeline } from "node:stream/promises";
+import { tokenId } from "../utils/accepted-tokens.ts";
 import { formatHostPort, type HostPort } from "../utils/host-port.ts";
 import { listen } from "../utils/listen.ts";
 import { errorText } from "../utils/thrown.ts";
@@ -34,7 +35,11 @@ export interface SharedBuffer {
    * the same folder.
    */
   readonly folder: string;
-  readonly secret: string;
+  /**
+   * Returns the secrets that are valid now. During a rotation, the two archivers may have different
+   * current secrets, so the client names its own and the server also accepts the others.
+   */
+  readonly secrets: () => { readonly current: string; readonly others: readonly string[] };
 }
 
 /**
@@ -55,13 +60,24 @@ export async function offerBuffer(
   buffer: SharedBuffer,
   address: HostPort,
 ): Promise<Disposable & { readonly address: HostPort }> {
-  const options = { ...TLS, pskCallback: () => keyOf(buffer), handshakeTimeout: SILENCE_MAX_MS };
+  const options: ServerOptions = {
+    ...TLS,
+    handshakeTimeout: SILENCE_MAX_MS,
+    // A resumed session would not have to prove that its secret is still valid.
+    secureOptions: constants.SSL_OP_NO_TICKET,
+    pskCallback: (_socket, identity) => {
+      const { current, others } = buffer.secrets();
+      return keyOf(buffer, others.find((other) => tokenId(other) === identity) ?? current);
+    },
+  };
   const server = createServer(options, (request, response) => {
     // If a buffered file cannot be sent, the connection is closed without logging. The archiver
     // that asked for the file reports the broken connection and tries again.
     respond(buffer.disk, request, response).catch(() => response.destroy());
   });
   server.maxConnections = CONNECTIONS_MAX;
+  // A connection that is kept alive would outlast the rotation of its secret.
+  server.maxRequestsPerSocket = 1;
   return {
     address: await listen(server, { purpose: "the handover of the buffer", address }),
     [Symbol.dispose]: () => {
@@ -121,9 +137,10 @@ async function download(
   address: HostPort,
   path: string,
 ): Promise<Buffer | null> {
+  const { current } = buffer.secrets();
   const agent = new Agent({
     ...TLS,
-    pskCallback: () => ({ identity: "archive", psk: keyOf(buffer) }),
+    pskCallback: () => ({ identity: tokenId(current), psk: keyOf(buffer, current) }),
     // The two archivers authenticate each other with a pre-shared key, so there is no certificate
     // whose host name could be checked.
     checkServerIdentity: () => undefined,
@@ -147,6 +164,6 @@ function pathOf(name: string): string {
   return `/${encodeURIComponent(name)}`;
 }
 
-function keyOf({ secret, folder }: SharedBuffer): Buffer {
+function keyOf({ folder }: SharedBuffer, secret: string): Buffer {
   return createHash("sha256").update(`buffer handover\n${folder}\n${secret}`).digest();
 }

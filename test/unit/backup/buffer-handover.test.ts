@@ -1,41 +1,60 @@
+import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
+import type { IncomingMessage } from "node:http";
+import { Agent, get } from "node:https";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
-import { offerBuffer } from "../../../src/backup/buffer-handover.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { takeOverBuffers } from "../../../src/cli/raftctl/archive/buffer-takeover.ts";
-import { freePort } from "../../support/free-port.ts";
+import { freeAddress } from "../../support/free-port.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 
 const FILES = ["changes/1.changes", "changes/2.changes"];
+const OLD = "the-old-admin-token";
+const NEW = "the-rotated-admin-token";
 
 /** An old archiver with two buffered files, and the means to start its successor. */
-async function start(old: { readonly secret?: string; readonly folder?: string } = {}) {
+async function start() {
   const root = await createTestFolder("handover-");
   const at = (name: string) => new FolderDestination(join(root, name));
   const [oldDisk, disk, destination] = [at("old"), at("new"), at("bucket")];
   for (const name of FILES) {
     await oldDisk.write(name, onePiece(Buffer.from(name)));
   }
-  await writeFile(join(root, "token"), "token\n");
-  const offered = await offerBuffer(
-    { disk: oldDisk, folder: destination.locationOf(""), secret: "token", ...old },
-    { host: "127.0.0.1", port: 0 },
-  );
+  const clock = new ManualClock();
+  const address = await freeAddress();
+  const contextOf = (tokenFile: string, own: string, notes: string[] = []) => ({
+    clock,
+    terminal: { note: (text: string) => void notes.push(text) },
+    environment: {
+      RAFT_ARCHIVE_PEERS: address,
+      RAFT_ARCHIVE_HANDOVER: own,
+      RAFT_ADMIN_TOKEN_FILE: join(root, tokenFile),
+    },
+  });
+  /** Changes the Secret in the old archiver's pod. */
+  const mount = async (current: string, ...accepted: readonly string[]): Promise<void> => {
+    await writeFile(join(root, "old-token"), `${current}\n`);
+    await writeFile(join(root, "old-token.accepted"), accepted.join("\n"));
+    clock.advance(1000);
+  };
+  await mount(OLD);
+  const offered = (await takeOverBuffers(contextOf("old-token", address), {
+    disk: oldDisk,
+    folder: { destination, key: "" },
+  }))!;
   onTestFinished(() => offered[Symbol.dispose]());
   const notes: string[] = [];
-  const takeOver = async (): Promise<void> => {
-    const environment = {
-      RAFT_ARCHIVE_PEERS: `127.0.0.1:${offered.address.port}`,
-      RAFT_ARCHIVE_HANDOVER: `127.0.0.1:${await freePort()}`,
-      RAFT_ADMIN_TOKEN_FILE: join(root, "token"),
-    };
-    const context = { environment, terminal: { note: (text: string) => void notes.push(text) } };
-    using _own = await takeOverBuffers(context, { disk, folder: { destination, key: "" } });
+  const takeOver = async ({ token = OLD, key = "" } = {}): Promise<void> => {
+    await writeFile(join(root, "new-token"), token);
+    const context = contextOf("new-token", await freeAddress(), notes);
+    using _own = await takeOverBuffers(context, { disk, folder: { destination, key } });
   };
-  return { oldDisk, disk, destination, offered, notes, takeOver };
+  return { oldDisk, disk, destination, address, offered, notes, mount, takeOver };
 }
 
 it("copies the old archiver's files, and after a restart only the new ones", async () => {
@@ -53,12 +72,12 @@ it("copies the old archiver's files, and after a restart only the new ones", asy
   expect(notes.map((note) => /took over (\d)/.exec(note)?.[1])).toEqual(["2", "1"]);
 });
 
-it.each([{ secret: "another" }, { folder: "s3://another/" }])(
-  "gets nothing from an archiver with %o",
-  async (old) => {
-    const { disk, notes, takeOver } = await start(old);
+it.each([{ token: NEW }, { key: "another/" }])(
+  "gives nothing to a successor with %o",
+  async (successor) => {
+    const { disk, notes, takeOver } = await start();
 
-    await takeOver();
+    await takeOver(successor);
 
     expect(await disk.list("")).toEqual([]);
     expect(notes).toEqual([expect.stringContaining("nothing is taken over")]);
@@ -73,4 +92,42 @@ it("refuses to start without access to the bucket only while the old archiver ru
 
   offered[Symbol.dispose]();
   await expect(takeOver()).resolves.toBeUndefined();
+});
+
+it("accepts both admin tokens during a rotation, and afterwards only the new one", async () => {
+  const { notes, mount, takeOver } = await start();
+  const accepted = async (): Promise<readonly boolean[]> => {
+    await takeOver({ token: OLD });
+    await takeOver({ token: NEW });
+    return notes.splice(0).map((note) => note.startsWith("took over"));
+  };
+
+  await mount(OLD, OLD, NEW);
+  expect(await accepted()).toEqual([true, true]);
+  await mount(NEW, OLD, NEW);
+  expect(await accepted()).toEqual([true, true]);
+  await mount(NEW);
+  expect(await accepted()).toEqual([false, true]);
+});
+
+it("lets neither a connection nor a TLS session outlast a rotation", async () => {
+  const { address, destination, mount } = await start();
+  const secret = `buffer handover\n${destination.locationOf("")}\n${OLD}`;
+  const agent = new Agent({
+    keepAlive: true,
+    maxVersion: "TLSv1.2",
+    ciphers: "ECDHE-PSK-CHACHA20-POLY1305",
+    pskCallback: () => ({ identity: "archive", psk: createHash("sha256").update(secret).digest() }),
+    checkServerIdentity: () => undefined,
+  });
+  onTestFinished(() => agent.destroy());
+  const list = async (): Promise<string> => {
+    const [response] = await once(get(`https://${address}/`, { agent }), "response");
+    return String(await joinPieces(response as IncomingMessage));
+  };
+
+  expect(await list()).toBe(FILES.join("\n"));
+  await mount(NEW);
+
+  await expect(list()).rejects.toThrow("bad record mac");
 });

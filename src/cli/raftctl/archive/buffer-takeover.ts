@@ -1,4 +1,5 @@
 import { lookup } from "node:dns/promises";
+import { AdminToken, AdminTokenError } from "../../../api/admin-token.ts";
 import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
@@ -18,7 +19,7 @@ import { readTokenFile } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 
-type Context = Pick<CommandContext, "environment"> & {
+type Context = Pick<CommandContext, "environment" | "clock"> & {
   readonly terminal: Pick<CommandContext["terminal"], "note">;
 };
 
@@ -37,13 +38,12 @@ export async function takeOverBuffers(
 ): Promise<Disposable | null> {
   const peers = addressIn(context, "RAFT_ARCHIVE_PEERS");
   const own = addressIn(context, "RAFT_ARCHIVE_HANDOVER");
-  const tokenFile = context.environment["RAFT_ADMIN_TOKEN_FILE"];
-  const secret = own === null || !tokenFile ? undefined : await readTokenFile(tokenFile);
-  if (peers === null || own === null || secret === undefined) {
+  const token = own === null ? null : await followAdminToken(context);
+  if (peers === null || own === null || token === null) {
     return null;
   }
   const { destination, key } = folder;
-  const buffer = { disk, folder: destination.locationOf(key), secret };
+  const buffer = { disk, folder: destination.locationOf(key), secrets: () => token.tokens() };
   if ((await findOffers(context, buffer, peers)).length > 0) {
     // An older pod of the continuous backup is still running, and Kubernetes stops it once this new
     // pod is ready. Test the access to the S3 bucket first, so that a new pod without access fails
@@ -59,6 +59,27 @@ export async function takeOverBuffers(
     return await offerBuffer(buffer, own);
   } catch (error) {
     throw error instanceof ListenError
+      ? new CliError(error.message, EXIT_CODE.configuration, { cause: error })
+      : error;
+  }
+}
+
+/** Returns the admin token, which may be rotated later, or null if this process has none. */
+async function followAdminToken({
+  environment,
+  clock,
+  terminal,
+}: Context): Promise<AdminToken | null> {
+  const path = environment["RAFT_ADMIN_TOKEN_FILE"];
+  if (!path || (await readTokenFile(path)) === undefined) {
+    return null;
+  }
+  const note = (message: string, fields = {}): void =>
+    terminal.note([message, ...Object.values(fields)].join(": "));
+  try {
+    return new AdminToken({ path }, { clock, logger: { info: note, warn: note } });
+  } catch (error) {
+    throw error instanceof AdminTokenError
       ? new CliError(error.message, EXIT_CODE.configuration, { cause: error })
       : error;
   }
