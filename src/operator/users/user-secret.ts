@@ -55,7 +55,7 @@ export function buildUserSecret(source: SecretSource, login: Login): UserSecret 
       labels: { "app.kubernetes.io/managed-by": OPERATOR_NAME },
       annotations: {
         [USER_ANNOTATION]: metadata.name,
-        ...recordAnnotation(record),
+        [CREDENTIALS_ANNOTATION]: `${record.generation} ${record.validFrom}`,
       },
       ownerReferences: [
         {
@@ -76,10 +76,6 @@ export function buildUserSecret(source: SecretSource, login: Login): UserSecret 
       ]),
     ),
   };
-}
-
-export function recordAnnotation(record: CredentialsRecord): Readonly<Record<string, string>> {
-  return { [CREDENTIALS_ANNOTATION]: `${record.generation} ${record.validFrom}` };
 }
 
 function textsOf(

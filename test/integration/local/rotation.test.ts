@@ -90,4 +90,7 @@ it("rotates all credentials under writes, and expels whoever has the old ones", 
     const log = await read(join("logs", name));
     expect(log.split("admin token reloaded").slice(1).join()).not.toContain("peer not reached");
   }
+
+  await succeed("local", "up", "--detach", "--timeout", "600", "-f", raftctl.manifest);
+  expect((await secrets()).pass["password"]).toBe(old.pass["password"]);
 });

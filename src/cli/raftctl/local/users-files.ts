@@ -7,7 +7,7 @@ import { readIfThere } from "../../../operator/local-host/local-host.ts";
 import { userNameOf } from "../../../operator/users/raft-user.ts";
 import { errorCode } from "../../../utils/thrown.ts";
 
-type Files = Readonly<Record<string, string>>;
+export type Files = Readonly<Record<string, string>>;
 interface NamedUser {
   readonly metadata: ClusterKey;
 }

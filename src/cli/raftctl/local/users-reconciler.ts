@@ -6,7 +6,12 @@ import {
   FINALIZER,
 } from "../../../operator/crd/api-types.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
-import { keyText, USER_ANNOTATION, usersSecretName } from "../../../operator/crd/names.ts";
+import {
+  CREDENTIALS_ANNOTATION,
+  keyText,
+  USER_ANNOTATION,
+  usersSecretName,
+} from "../../../operator/crd/names.ts";
 import { type AdminApi, AdminClient, AdminError } from "../../../operator/facts/admin-client.ts";
 import { ask } from "../../../operator/facts/ask.ts";
 import { type ManagedUser, UserAdminClient } from "../../../operator/facts/user-admin.ts";
@@ -26,11 +31,7 @@ import { usersEpoch } from "../../../operator/users/managed-user.ts";
 import { planUser, type UserStep } from "../../../operator/users/plan-user.ts";
 import { type RaftUser, secretNameOf, userNameOf } from "../../../operator/users/raft-user.ts";
 import type { FoundCluster } from "../../../operator/users/shared-clusters.ts";
-import {
-  buildUserSecret,
-  recordAnnotation,
-  type UserSecret,
-} from "../../../operator/users/user-secret.ts";
+import { buildUserSecret, type UserSecret } from "../../../operator/users/user-secret.ts";
 import { eventOf, statusWith } from "../../../operator/users/user-status.ts";
 import { credentialsOf } from "../../../tls/certificate-folder.ts";
 import { assertNever } from "../../../utils/assert.ts";
@@ -40,6 +41,7 @@ import { USER_KIND } from "./manifest-users.ts";
 import {
   asSecret,
   credentialsFolder,
+  type Files,
   readPasswordSecret,
   readUserFiles,
   removeUserFiles,
@@ -56,6 +58,11 @@ const PASSWORD_OVERLAP_MS = 24 * 3_600_000;
 const STEPS_MAX = 10;
 /** A client that tries to change a managed user is told to use this command instead. */
 const CHANGE_COMMAND = "raftctl local up --detach -f FILE";
+/**
+ * This file says which generation of credentials a user's folder holds, like the annotation of a
+ * Secret. Without it, the password would be derived again, and would change with the admin token.
+ */
+const RECORD_FILE = ".generation";
 
 interface LocalUsersDependencies {
   readonly folder: string;
@@ -166,7 +173,7 @@ export class LocalUsers {
     let facts: LocalFacts | null = {
       user,
       cluster,
-      secret: files && asSecret(files, annotationsOf(user)),
+      secret: files && asSecret(files, annotationsOf(user, files)),
       passwordSecret: await readPasswordSecret(folder, user.spec.authentication.passwordSecretName),
       namespaceLabels: {},
       leader: await this.#askLeader(user, cluster, signal),
@@ -280,6 +287,7 @@ export class LocalUsers {
         return [name, text === service ? endpoint : text];
       }),
     );
+    files[RECORD_FILE] = wanted.metadata.annotations?.[CREDENTIALS_ANNOTATION] ?? "";
     if (!isDeepStrictEqual(files, await readUserFiles(folder, facts.user))) {
       await replaceFolder(credentialsFolder(folder, facts.user), files);
     }
@@ -343,20 +351,10 @@ export class LocalUsers {
   }
 }
 
-/**
- * Files do not say which generation of credentials they hold, but those of a ready user are
- * current. Otherwise the plan derives the password again, which gives another one after a rotation
- * of the admin token.
- */
-function annotationsOf({ metadata, status }: RaftUser): Readonly<Record<string, string>> {
-  const isCurrent =
-    status?.observedGeneration === metadata.generation &&
-    status?.conditions?.[0]?.status === "True";
-  const record = isCurrent ? status.credentials : undefined;
-  return {
-    [USER_ANNOTATION]: metadata.name,
-    ...(record === undefined ? {} : recordAnnotation(record)),
-  };
+/** A user that has no credentials in its status is new, and must not inherit any from files. */
+function annotationsOf({ metadata, status }: RaftUser, files: Files): Files {
+  const record = status?.credentials === undefined ? "" : (files[RECORD_FILE] ?? "");
+  return { [USER_ANNOTATION]: metadata.name, [CREDENTIALS_ANNOTATION]: record };
 }
 
 function asResource(
