@@ -78,7 +78,7 @@ export class MemberLink {
     // A side that has never responded is probably misconfigured, which should be said at once.
     for (const pauseMs of this.#clusterId === null ? [] : READ_PAUSES_MS) {
       try {
-        return await this.once(calls);
+        return await this.#attempt(calls);
       } catch (error) {
         if (!this.#isTemporary(error)) {
           throw error;
@@ -86,11 +86,29 @@ export class MemberLink {
       }
       await pause(pauseMs, this.signal);
     }
-    return await this.once(calls);
+    return await this.#attempt(calls);
   }
 
-  /** @throws MirrorProblem, whose cause is the gRPC error if there is one. */
-  async once<Response>(calls: (member: Member) => Promise<Response>): Promise<Response> {
+  /**
+   * Makes a call that takes effect at most once.
+   *
+   * @throws MirrorProblem, whose cause is the gRPC error if there is one.
+   */
+  async once<Response>(call: (member: Member) => Promise<Response>): Promise<Response> {
+    const wasConnected = this.#open !== null;
+    try {
+      return await this.#attempt(call);
+    } catch (error) {
+      if (!wasConnected || codeOf(error) !== RPC_CODE.UNAUTHENTICATED) {
+        throw error;
+      }
+      // The refused call had no effect. The connection's token may have been rotated or have
+      // expired, and a new connection reads the credentials again.
+      return await this.#attempt(call);
+    }
+  }
+
+  async #attempt<Response>(calls: (member: Member) => Promise<Response>): Promise<Response> {
     this.signal.throwIfAborted();
     this.#member ??= this.#connect();
     const connecting = this.#member;
