@@ -1342,6 +1342,10 @@ spec:
                 clusterID:
                   description: The id of the cluster. It is written before the cluster is bootstrapped, and prevents a second bootstrap.
                   type: string
+                formatVersion:
+                  description: The disk format that the cluster uses. You cannot downgrade to a release whose newest format is lower. The field is absent while the cluster has no leader.
+                  type: integer
+                  format: int32
                 nextNodeID:
                   description: The lowest node id that was never reserved.
                   type: string
@@ -1769,6 +1773,14 @@ spec:
                       type: string
                     credentials:
                       description: The credentials that are rotated.
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      maxItems: 3
+                      items:
+                        type: string
+                        enum: [admin-token, members-ca, users-ca]
+                    unfinished:
+                      description: The other credentials whose last rotation was cancelled or has failed, so that their old versions may still work.
                       type: array
                       x-kubernetes-list-type: atomic
                       maxItems: 3

@@ -70,9 +70,9 @@ function checkNumbers({ name, expression }: AlertRule, { numbers = "" }: AlertTe
 }
 
 function durationInWords({ name, duration }: AlertRule): string {
-  const minutes = /^(\d+)m$/.exec(duration)?.[1];
-  if (minutes === undefined) {
-    throw new Error(`${name} must give its duration in minutes, found ${duration}`);
+  const [, count, unit] = /^(\d+)([mh])$/.exec(duration) ?? [];
+  if (count === undefined) {
+    throw new Error(`${name} must give its duration in minutes or hours, found ${duration}`);
   }
-  return minutes === "1" ? "1 minute" : `${minutes} minutes`;
+  return `${count} ${unit === "h" ? "hour" : "minute"}${count === "1" ? "" : "s"}`;
 }

@@ -184,6 +184,15 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "[Correct the Secret or the issuer](../operating/security.md#a-certificate-expires) that the message names.",
       ],
     },
+    RaftRotationUnfinished: {
+      when: "the latest rotation of credentials is still in progress or has failed",
+      meaning:
+        "The old credentials may still work. Usually, nobody has confirmed that the clients are ready.",
+      steps: [
+        lookUp("CredentialsRotated"),
+        "[Prepare the clients and continue the rotation](../operating/rotating-credentials.md), or start it again if it has failed.",
+      ],
+    },
   },
   Backups: {
     RaftBackupFailed: {

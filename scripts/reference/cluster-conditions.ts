@@ -484,10 +484,9 @@ export const CLUSTER_CONDITIONS: {
     },
   },
   CredentialsRotated: {
-    whenTrue:
-      "The latest [rotation of credentials](../operating/rotating-credentials.md) is complete.",
+    whenTrue: "No [rotation of credentials](../operating/rotating-credentials.md) is unfinished.",
     notes:
-      "A cluster has this condition from its first rotation on. The reason is the phase of the rotation.",
+      "A cluster has this condition from its first rotation on. The reason is usually the phase of the latest rotation.",
     reasons: {
       True: { Complete: ["All running members refuse the old credentials."] },
       False: {
@@ -512,6 +511,10 @@ export const CLUSTER_CONDITIONS: {
         Failed: [
           "The rotation cannot continue, for example because a member runs an older release. The old credentials may still work.",
           "Remove the cause that the message names, and start another rotation.",
+        ],
+        EarlierRotationUnfinished: [
+          "The latest rotation is complete, but an earlier rotation of other credentials was cancelled or has failed. Those old credentials may still work.",
+          "Rotate the credentials that the message names.",
         ],
       },
     },

@@ -188,6 +188,18 @@ groups:
             {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` says why. Correct the
             Secret or the issuer that it names.
           runbook_url: docs/reference/alerts.md#raftcertificatenotrenewed
+      - alert: RaftRotationUnfinished
+        expr: max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="CredentialsRotated", status="False", reason!~"Cancelled|EarlierRotationUnfinished"}) == 1
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: A rotation of credentials has not finished
+          description: >-
+            RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} may still accept its old
+            credentials. `kubectl raft rotate --cluster {{ $labels.raftcluster }} --namespace
+            {{ $labels.namespace }}` says what the rotation is waiting for, or why it has failed.
+          runbook_url: docs/reference/alerts.md#raftrotationunfinished
       - alert: RaftBackupFailed
         expr: |
           max by (namespace, raftcluster) (raft_operator_backup_last_failure_timestamp_seconds)

@@ -247,12 +247,17 @@ export interface AbandonedStatus {
 /** A credential of a whole cluster that the operator can rotate. */
 export type Credential = "admin-token" | "members-ca" | "users-ca";
 
-export type RotationPhase = ClusterReasons["CredentialsRotated"]["True" | "False"];
+export type RotationPhase = Exclude<
+  ClusterReasons["CredentialsRotated"]["True" | "False"],
+  "EarlierRotationUnfinished"
+>;
 
 /** The latest rotation of credentials, which may still be in progress. */
 export interface RotationStatus {
   readonly id: string;
   readonly credentials: readonly Credential[];
+  /** The other credentials whose last rotation was cancelled or has failed. */
+  readonly unfinished?: readonly Credential[];
   readonly phase: RotationPhase;
   /** The time at which the rotation entered its current phase. */
   readonly since: string;
@@ -396,6 +401,8 @@ export interface RaftClusterStatus {
    * with it. Once it is set, the operator never creates another empty cluster for this resource.
    */
   readonly clusterID?: string;
+  /** The disk format that the cluster uses, according to its leader. */
+  readonly formatVersion?: number;
   /**
    * The next Raft node id to give to a new member. The operator stores the increased value before
    * it uses an id, so that no id is given out twice.

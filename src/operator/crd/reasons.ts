@@ -155,7 +155,8 @@ export interface ClusterReasons {
       | "WaitingForClients"
       | "Revoking"
       | "Cancelled"
-      | "Failed";
+      | "Failed"
+      | "EarlierRotationUnfinished";
   };
   BackupsScheduled: {
     True: "Scheduled";

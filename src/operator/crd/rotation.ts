@@ -142,3 +142,10 @@ export function whyNotRotatable(
     ? null
     : `the operator cannot rotate members-ca, because the members' certificate comes from spec.tls.${field}`;
 }
+
+/** Returns the credentials whose last rotation has not completed, and that can still be rotated. */
+export function unfinishedCredentials(cluster: RaftCluster): readonly Credential[] {
+  const { phase, credentials = [], unfinished = [] } = cluster.status?.rotation ?? {};
+  const left = phase === "Complete" ? unfinished : [...unfinished, ...credentials];
+  return CREDENTIALS.filter((one) => left.includes(one) && whyNotRotatable(cluster, one) === null);
+}

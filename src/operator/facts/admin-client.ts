@@ -85,6 +85,8 @@ export type NodeStatus =
        * from nodes of versions that do not report it.
        */
       readonly spaceShortage?: string;
+      /** The disk format that the cluster uses. It is absent if the node does not report it. */
+      readonly formatVersion?: number;
       /**
        * How many old revisions of keys the node keeps, by age and by count. Absent from nodes of
        * versions that do not report it.
@@ -739,6 +741,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     ready: answer.ready,
     notReadyReason: answer.notReadyReason,
     spaceShortage: answer.spaceShortage,
+    ...(answer.formatVersionUsed === 0 ? {} : { formatVersion: answer.formatVersionUsed }),
     restartReason: answer.restartReason,
     ...(answer.givenUpClusterIds.length === 0
       ? {}

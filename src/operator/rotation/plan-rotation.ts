@@ -115,7 +115,10 @@ function awaitedMembers(
   if (problem !== null && rotatesCa(facts)) {
     return `the certificates cannot be changed: ${problem}`;
   }
-  const running = pods.filter(({ pod }) => pod.running && !pod.terminating);
+  // A deleted pod serves until it stops. If it does not respond, its Kubernetes node may be gone.
+  const running = pods.filter(
+    ({ pod, report }) => pod.running && (!pod.terminating || report.kind === "answered"),
+  );
   const away = running.find(({ report }) => report.kind === "unreachable");
   if (away !== undefined) {
     return `waiting for ${away.pod.name}, which cannot be reached: if this lasts, delete that pod`;

@@ -6,7 +6,13 @@ import type { RaftCluster, RotationStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { rotationSecretName } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import { activeRotation, currentRequest, newRequest, ROTATE } from "../crd/rotation.ts";
+import {
+  activeRotation,
+  currentRequest,
+  newRequest,
+  ROTATE,
+  unfinishedCredentials,
+} from "../crd/rotation.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import { applyPhase } from "./apply-phase.ts";
@@ -91,7 +97,10 @@ export class RotationRound {
       );
     }
     const { id, credentials } = request;
-    await this.#record({ id, credentials, since: rfc3339(nowMs), ...FIRST_STEP });
+    const unfinished = unfinishedCredentials(this.#cluster).filter(
+      (one) => !credentials.includes(one),
+    );
+    await this.#record({ id, credentials, unfinished, since: rfc3339(nowMs), ...FIRST_STEP });
     if (this.#cluster.status?.rotation === undefined) {
       await this.#forgetRequest(
         "the CRD has no status.rotation: apply the CRDs that came with the operator",

@@ -54,6 +54,7 @@ export function computeStatus(
   const auth = authRecord(observation);
   const abandoned = stillAbandoned(observation);
   const { leader, members, quorum } = assessment;
+  const formatVersion = leader?.node.formatVersion;
   const facts = { ...verdicts, failure };
   const judged = failure === null ? verdicts.conditions : judgeConditions(facts);
   const conditions = reportConditions(facts, judged, transients).map((condition) =>
@@ -70,6 +71,7 @@ export function computeStatus(
     ...(context.image === undefined ? {} : { image: context.image }),
     ...(before.nodeImages === undefined ? {} : { nodeImages: before.nodeImages }),
     ...(before.clusterID === undefined ? {} : { clusterID: before.clusterID }),
+    ...(formatVersion === undefined ? {} : { formatVersion }),
     ...(before.nextNodeID === undefined ? {} : { nextNodeID: before.nextNodeID }),
     ...(before.compaction === undefined ? {} : { compaction: before.compaction }),
     ...(tls === undefined ? {} : { tls }),
@@ -151,7 +153,10 @@ export function differsMaterially(
   before: RaftClusterStatus | undefined,
   next: RaftClusterStatus,
 ): boolean {
-  return before === undefined || !isDeepStrictEqual(comparable(before), comparable(next));
+  // An older CRD drops `formatVersion`, so its absence alone must not cause a write.
+  const { formatVersion: _dropped, ...withoutFormat } = next;
+  const storable = before?.formatVersion === undefined ? withoutFormat : next;
+  return before === undefined || !isDeepStrictEqual(comparable(before), comparable(storable));
 }
 
 /**

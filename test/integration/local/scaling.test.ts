@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
 import { eventually } from "../../support/eventually.ts";
 import { crashPoints, isEveryPointAsked, TIMEOUT_MS } from "./crash-points.ts";
 import { LocalCluster } from "./local-cluster.ts";
@@ -57,9 +58,10 @@ describe("a local cluster of real nodes", () => {
       expect(cluster.events.join("\n")).toContain("TransferringLeadership: handing leadership");
       await eventually(() => expect(writer.acknowledged).toBeGreaterThan(50));
       expect(await writer.findLost()).toEqual([]);
-      const { members = [], nextNodeID } = await cluster.status();
+      const { members = [], nextNodeID, formatVersion } = await cluster.status();
       expect(members.map(({ nodeID }) => nodeID)).toEqual(["1", "4"]);
       expect(nextNodeID).toBe("5");
+      expect(formatVersion).toBe(FORMAT_VERSION_VALUE_FILES);
     },
     TIMEOUT_MS,
   );

@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { createCa, issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { certificateNames } from "../../../src/operator/cluster-certificates/names.ts";
 import { podName } from "../../../src/operator/crd/names.ts";
+import { ROTATE } from "../../../src/operator/crd/rotation.ts";
 import { textAt } from "../../../src/utils/json.ts";
 import type { Fault } from "./member-faults.ts";
 import { waitUntil } from "./wait-until.ts";
@@ -55,6 +56,21 @@ export function faultsOfClusters(operator: WatchedOperator): readonly Fault[] {
         server.create("secrets", { metadata: { name: "given" }, data: encoded(certificate) });
         await using _cluster = await operator.createCluster(name, { tls: { secretName: "given" } });
         await scene.expectAlerts(name, { ours: ["RaftCertificateNotRenewed"] });
+      },
+    },
+    {
+      name: "nobody finishes a rotation of credentials",
+      run: async (scene) => {
+        const name = "unrotated";
+        await using _cluster = await operator.createCluster(name, {});
+        const ask = (isCancelled: boolean): void => {
+          const request = JSON.stringify({ id: "1", credentials: ["admin-token"], isCancelled });
+          server.change("raftclusters", name, { metadata: { annotations: { [ROTATE]: request } } });
+        };
+        ask(false);
+        await scene.expectAlerts(name, { ours: ["RaftRotationUnfinished"] });
+        ask(true);
+        await scene.expectAlerts(name);
       },
     },
     {

@@ -186,3 +186,19 @@ tests:
         eval_time: 5m
         exp_samples:
           - { labels: '{alertname="RaftOperatorDown"}', value: 1 }
+  # A forgotten rotation raises the alert, and one that was cancelled on purpose does not.
+  - interval: 1m
+    input_series:
+      - series: raft_operator_cluster_condition{raftcluster="forgotten", condition="CredentialsRotated", status="False", reason="WaitingForClients"}
+        values: 1+0x360
+      - series: raft_operator_cluster_condition{raftcluster="cancelled", condition="CredentialsRotated", status="False", reason="Cancelled"}
+        values: 1+0x360
+    promql_expr_test:
+      - &rotations
+        expr: count by (raftcluster) (ALERTS{alertname="RaftRotationUnfinished", alertstate="firing"})
+        eval_time: 359m
+        exp_samples: []
+      - <<: *rotations
+        eval_time: 360m
+        exp_samples:
+          - { labels: '{raftcluster="forgotten"}', value: 1 }

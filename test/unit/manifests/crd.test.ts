@@ -219,6 +219,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
   image: "x",
   nodeImages: { repository: "x", architectures: ["amd64"] },
   clusterID: "x",
+  formatVersion: 13,
   nextNodeID: "2",
   compaction: { maxAgeSeconds: 60, maxRevisions: 1000 },
   tls: {
@@ -286,6 +287,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
   joinTimeout: { generation: 1, attempts: 1, retryAt: "x", message: "x" },
   move: { podName: "x", podUID: "x", machine: "x", startedAt: "x" },
   rotation: {
+    unfinished: ["users-ca"],
     id: "r1",
     credentials: ["admin-token"],
     phase: "Trusting",

@@ -67,15 +67,20 @@ export function nextRequest(cluster: RaftCluster, { names, action }: Wish): Rota
   const open = openRequest(cluster);
   if (open === null) {
     if (names.length === 0 || action === "continue" || action === "cancel") {
-      throw refusal(`no rotation of ${metadata.name} is in progress`);
+      const last = status.rotation;
+      const outcome =
+        last === undefined ? "" : `; the last one ended as ${last.phase}: ${last.message}`;
+      throw refusal(`no rotation of ${metadata.name} is in progress${outcome}`);
     }
     const skipsWait = action === "skip-client-wait";
     return { id: randomUUID(), after: status.rotation?.id ?? "", credentials, skipsWait };
   }
   if (names.length > 0 && credentials.join() !== open.credentials.join()) {
-    throw refusal(
-      `the rotation of ${open.credentials.join(", ")} is in progress: finish it, or end it with --cancel and rotate everything together`,
-    );
+    const advice =
+      status.rotation?.phase === "Revoking"
+        ? "wait until it is complete"
+        : "finish it, or end it with --cancel and rotate everything together";
+    throw refusal(`the rotation of ${open.credentials.join(", ")} is in progress: ${advice}`);
   }
   return action === null ? null : answerOf(cluster, open, action);
 }

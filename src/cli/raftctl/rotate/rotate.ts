@@ -8,6 +8,7 @@ import {
   waitsForOwner,
   whyNotRotatable,
 } from "../../../operator/crd/rotation.ts";
+import { credentialsRotatedVerdict } from "../../../operator/verdicts/credentials-rotated.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";
@@ -54,20 +55,21 @@ export async function rotate(context: CommandContext): Promise<ExitCode> {
       terminal.note(`left out: ${why}`);
     }
   }
-  const question = `Clients of ${before.metadata.name} will fail until they load the new credentials, and kube-apiserver must be restarted after a rotation of members-ca.`;
-  if (
-    planned !== null &&
-    wish.action === "skip-client-wait" &&
-    !(await confirm(context, question))
-  ) {
-    terminal.note("nothing was changed");
-    return EXIT_CODE.failure;
+  if (planned !== null && wish.action === "skip-client-wait") {
+    terminal.note(
+      `Clients of ${before.metadata.name} will fail until they load the new credentials, and kube-apiserver must be restarted after a rotation of members-ca.`,
+    );
+    if (!(await confirm(context, "Skip the wait for clients?"))) {
+      terminal.note("nothing was changed");
+      return EXIT_CODE.failure;
+    }
   }
   const id = await submit(cluster, wish);
-  const rotation = id === null ? null : await follow(context, cluster, { id, untilMs });
+  const after = id === null ? before : await follow(context, cluster, { id, untilMs, before });
+  const rotation = after.status?.rotation ?? null;
   const lines = command.flags.has("json")
     ? [JSON.stringify({ cluster: before.metadata.name, rotation })]
-    : describe(context, before, rotation);
+    : describe(context, after, rotation);
   for (const line of lines) {
     terminal.out(line);
   }
@@ -99,19 +101,25 @@ async function submit(cluster: RotatedCluster, wish: Wish): Promise<string | nul
   }
 }
 
-/** Prints the progress until the rotation has ended or needs its owner. */
+/** Prints the progress until the rotation has ended or needs its owner. Returns that state. */
 async function follow(
   context: CommandContext,
   cluster: RotatedCluster,
-  { id, untilMs }: { readonly id: string; readonly untilMs: number },
-): Promise<RotationStatus> {
+  {
+    id,
+    untilMs,
+    before,
+  }: { readonly id: string; readonly untilMs: number; readonly before: RaftCluster },
+): Promise<RaftCluster> {
   const { terminal, clock, signal } = context;
-  let shown = "";
+  // The status asks for --continue until the operator has seen the answer, which is not progress.
+  const answered = waitsForOwner(before) ? activeRotation(before) : null;
+  let shown = answered === null ? "" : stepLine(answered);
   for (;;) {
     const resource = await cluster.read();
     const rotation = resource.status?.rotation?.id === id ? resource.status.rotation : null;
     if (rotation !== null && (activeRotation(resource) === null || waitsForOwner(resource))) {
-      return rotation;
+      return resource;
     }
     if (openRequest(resource)?.id !== id) {
       throw new CliError(
@@ -157,11 +165,13 @@ function describe(
       `Then run: ${againLine(context, cluster)} --continue`,
     ];
   }
+  const verdict = credentialsRotatedVerdict(cluster);
   return [
     `${phase} at ${since} (${credentials.join(", ")}): ${message}`,
     ...(phase === "Complete"
       ? credentials.map((credential) => `- ${AFTER_A_LEAK[credential]}`)
       : []),
+    ...(verdict?.reason === "EarlierRotationUnfinished" ? [`Warning: ${verdict.message}`] : []),
   ];
 }
 

@@ -33,7 +33,7 @@ export async function findRotatedCluster(context: CommandContext): Promise<Rotat
       if (runBy === null) {
         const up = hintLine(context, `local up ${key.name}`);
         throw new CliError(
-          `local cluster ${key.name} is not running: start it with ${up}`,
+          `local cluster ${key.name} is not running: start it with ${up}, which also resumes an unfinished rotation`,
           EXIT_CODE.unavailable,
         );
       }

@@ -70,8 +70,8 @@ export interface ClusterView {
   /** The rows of the table that `raftctl status` prints, sorted by pod. */
   readonly members: readonly MemberView[];
   /**
-   * The current membership change, or what keeps the cluster from being Ready; empty if there is
-   * neither.
+   * The current membership change, what keeps the cluster from being Ready, or an unfinished
+   * rotation of credentials. It is empty if there is none of these.
    */
   readonly doing: string;
   /** Why a mirror has closed the whole cluster. Absent if the cluster is open. */
@@ -413,5 +413,9 @@ function doingOf({ status }: RaftCluster): string {
     return `${operation.type} node ${operation.nodeID}${phase === "" ? "" : `: ${phase}`}`;
   }
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
-  return ready?.status === "True" ? "" : (ready?.message ?? "the operator has not checked it yet");
+  if (ready?.status !== "True") {
+    return ready?.message ?? "the operator has not checked it yet";
+  }
+  const rotated = status?.conditions?.find(({ type }) => type === "CredentialsRotated");
+  return rotated?.status === "False" ? rotated.message : "";
 }

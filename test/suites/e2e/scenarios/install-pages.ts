@@ -69,7 +69,8 @@ async function followPages(context: ScenarioContext, folder: string): Promise<vo
     await follow("usePlugin");
   });
   await step(UPGRADE_PAGE, async () => {
-    await run(commandsOf(context, UPGRADE_PAGE, namespace).join(""));
+    const printed = await run(commandsOf(context, UPGRADE_PAGE, namespace).join(""));
+    check(/ demo +\S+ +\d+$/m.test(printed), `no disk format is listed: ${printed}`);
     await run("kubectl get pod demo-0 -o yaml | grep -e --new-formats-after-seconds=604800");
   });
   await step("a second operator", async () => {

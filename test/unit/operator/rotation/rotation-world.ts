@@ -35,6 +35,7 @@ interface Member {
   tokens: StoredTokens;
   files: StoredCertificates;
   state: "running" | "unreachable" | "older release";
+  terminating?: boolean;
 }
 
 /** The Secrets of one cluster, and three members that load them only when a test says so. */
@@ -190,7 +191,10 @@ export class RotationWorld implements RotationHost {
   }
 }
 
-function observe({ files, tokens, state }: Member, ordinal: number): ObservedPod {
+function observe(
+  { files, tokens, state, terminating = false }: Member,
+  ordinal: number,
+): ObservedPod {
   const name = `demo-${ordinal}`;
   const pod = {
     ...PLAIN_POD,
@@ -198,7 +202,7 @@ function observe({ files, tokens, state }: Member, ordinal: number): ObservedPod
     name,
     uid: name,
     running: true,
-    terminating: false,
+    terminating,
     ready: true,
     restarts: 0,
     problem: null,

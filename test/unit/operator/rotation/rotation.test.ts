@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { wishOf } from "../../../../src/cli/raftctl/rotate/next-request.ts";
 import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.ts";
 import { isRotating, ROTATE } from "../../../../src/operator/crd/rotation.ts";
+import { credentialsRotatedVerdict } from "../../../../src/operator/verdicts/credentials-rotated.ts";
 import { Random } from "../../../support/random.ts";
 import { RotationWorld } from "./rotation-world.ts";
 
@@ -93,6 +94,39 @@ describe("a rotation", () => {
 
     expect(await world.settle()).toBe("Trusting");
     expect(world.message).toContain("demo-1, which cannot be reached");
+  });
+
+  it("waits for a deleted pod only while it still serves", async () => {
+    const leaving = world.members[1]!;
+    const { tokens } = leaving;
+    leaving.terminating = true;
+    world.ask("skip-client-wait", "admin-token");
+    await world.round();
+    await world.round();
+    world.load();
+    leaving.tokens = tokens;
+    await world.round();
+
+    expect(world.message).toBe("waiting for demo-1 to accept the new credentials");
+    leaving.state = "unreachable";
+    expect(await world.settle()).toBe("Complete");
+  });
+
+  it("reports a cancelled rotation until each of its credentials has been rotated", async () => {
+    const rotate = async (name: string): Promise<string | undefined> => {
+      world.ask("skip-client-wait", name);
+      await world.settle();
+      return credentialsRotatedVerdict(world.cluster)?.message;
+    };
+    world.ask(null, "admin-token", "users-ca");
+    await world.settle();
+    world.ask("cancel");
+    await world.settle();
+    expect(() => world.ask("continue")).toThrow("the last one ended as Cancelled");
+
+    expect(await rotate("members-ca")).toMatch(/run rotate admin-token users-ca$/);
+    expect(await rotate("users-ca")).toMatch(/run rotate admin-token$/);
+    expect(await rotate("admin-token")).toContain("all running members refuse");
   });
 
   it("changes nothing while a member runs an older release", async () => {
@@ -188,6 +222,7 @@ describe("raftctl rotate", () => {
     world.ask("skip-client-wait");
     await world.round();
     expect(() => world.ask("cancel")).toThrow("too late");
+    expect(() => world.ask(null, "admin-token")).toThrow("wait until it is complete");
   });
 
   it("leaves a CA alone that the operator does not own", () => {

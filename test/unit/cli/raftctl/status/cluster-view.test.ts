@@ -214,6 +214,15 @@ describe("the resource's own picture", () => {
       },
       "would lose the quorum",
     ],
+    [
+      {
+        conditions: [
+          { type: "Ready", status: "True", message: "" },
+          { type: "CredentialsRotated", status: "False", message: "run rotate --continue" },
+        ],
+      },
+      "run rotate --continue",
+    ],
     [{}, "the operator has not checked it yet"],
     [
       {
