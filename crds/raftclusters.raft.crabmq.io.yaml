@@ -674,7 +674,7 @@ spec:
                       maximum: 1000
                       default: 1000
                     joinTimeoutSeconds:
-                      description: If the pod of a new member is unreachable for this many seconds, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes.
+                      description: If a new member is unreachable once this many seconds have passed since its addition began, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. A member that responds never times out, however long its snapshot transfer takes.
                       type: integer
                       format: int32
                       minimum: 60

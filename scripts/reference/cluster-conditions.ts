@@ -130,7 +130,7 @@ const DEGRADED_AND_STALLED = {
   VolumesFull,
 };
 const JoinTimeout: ReasonText = [
-  "A new member did not join within `spec.membership.joinTimeoutSeconds`.",
+  "A new member was unreachable after `spec.membership.joinTimeoutSeconds` had passed since the operator began to add it. The operator undoes an addition, but keeps waiting for a member that replaces a lost one. A member that responds never times out, however long its snapshot transfer takes.",
   "Correct the cause in the message, such as a pod that cannot be scheduled. The operator retries an addition after 10 minutes, and doubles that pause up to 6 hours. Any change of the spec makes it retry at once.",
 ];
 const StaleVolume: ReasonText = [
@@ -197,6 +197,10 @@ export const CLUSTER_CONDITIONS: {
     reasons: {
       True: {
         ...DEGRADED_AND_STALLED,
+        MemberDamaged: [
+          "A member's volume is damaged beyond repair, and something keeps the operator from replacing the member.",
+          "[Remove the obstacle](../operating/troubleshooting.md#a-damaged-member-is-not-replaced) that the message names.",
+        ],
         PodStuckTerminating,
         PodRefused: [
           "Kubernetes refuses to create a member's pod, usually because of a ResourceQuota, a LimitRange or an admission policy.",
@@ -412,7 +416,7 @@ export const CLUSTER_CONDITIONS: {
     reasons: {
       True: {
         InForce: [
-          "The message shows the TLS mode for clients, and whether members use TLS with each other.",
+          "TLS is on, as the spec asks. The message shows the TLS mode for clients, and whether members use TLS with each other.",
         ],
       },
       False: {
@@ -430,7 +434,7 @@ export const CLUSTER_CONDITIONS: {
         ],
         Starting,
         InForce: [
-          "The spec's settings are in force, but they turn TLS off for both clients and members.",
+          "TLS is off for both clients and members, as the spec asks. This reason only says that the spec has been applied, so read the condition's status to learn whether TLS is on.",
         ],
       },
     },

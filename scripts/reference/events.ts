@@ -100,7 +100,7 @@ export const EVENTS: {
         "An addition was undone, because the member is no longer needed, its volume is lost or damaged, or a repair has to come first.",
       ],
       JoinTimeout: [
-        "An addition was undone, because the new member did not join in time.",
+        "An addition was undone, because the new member was unreachable after the join timeout.",
         "See the same reason under [`Stalled`](#stalled).",
       ],
       RemovingMember: ["The operator begins to remove a member."],

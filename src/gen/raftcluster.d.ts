@@ -393,7 +393,7 @@ export interface SpecFields {
   readonly membership: {
     /** A new member gets its vote once it lacks at most this number of log entries. */
     readonly promotionMaxLagEntries: number;
-    /** If the pod of a new member is unreachable for this many seconds, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. */
+    /** If a new member is unreachable once this many seconds have passed since its addition began, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. A member that responds never times out, however long its snapshot transfer takes. */
     readonly joinTimeoutSeconds: number;
     /** If true, each volume in status.abandoned.volumes gets a pod, so that you can read its data with `kubectl raft member read`. These pods serve no clients and never become ready. A change restarts nothing. */
     readonly runAbandonedMembers?: boolean;

@@ -184,7 +184,7 @@ const SPECS = {
   "moved-volume": {
     placeholder: "start|refuse",
     default: "start",
-    help: "whether to start on a volume that the cluster knows under another peer address; even with start, a pod refuses the volume of another RaftCluster, unless that cluster had only one member",
+    help: "what to do if this member's peer address differs from the one on its volume, which may then be a copy. The volume of a cluster with one member is always accepted. Any other volume is always refused in a pod of a different RaftCluster",
   },
   "state-machine": {
     placeholder: "kv|MODULE",

@@ -176,7 +176,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   login: {
     type: "string",
     placeholder: "NAME[:PASSWORD]",
-    help: "the user to log in as (default: the admin token for a local cluster or one in Kubernetes, otherwise $ETCDCTL_USER)",
+    help: "the user to log in as (default: the admin token for a local cluster or one in Kubernetes; $ETCDCTL_USER for any other cluster, with --endpoint, or after local env --user)",
   },
   password: {
     type: "string",
