@@ -29,8 +29,7 @@ export type Runner = "local" | "kubernetes" | "clients" | "package" | "nobody";
 
 /** Why blocks that are marked `by-hand` are run by nobody, by a part of their text. */
 export const BY_HAND: Readonly<Record<string, string>> = {
-  "etcdctl user add root":
-    "asks for a password; test/integration/server/users.test.ts does the same",
+  "etcdctl user add root": "asks for passwords; a scenario runs it in a terminal and types them",
   "generic old-etcd":
     "needs an etcd at the example's addresses; a scenario migrates one in this way",
   "promote move --dry-run": "the same",
@@ -71,7 +70,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "ssh -L": "needs another machine",
   '"type": "LoadBalancer"': "the tests have no load balancer; a scenario uses the node port",
   "tenant restore": "needs a tenant; a scenario has one, and runs the commands that use files",
-  "tenant delete": "needs a deleted tenant; test/integration/tenants/retained.test.ts has one",
+  "tenant delete": "asks for confirmation; a scenario runs it in a terminal and confirms",
   "raft top shared": "needs busy tenants; test/integration/tenants/top.test.ts has them",
   "slow request": "needs such calls; test/integration/tenants/request-logs.test.ts makes them",
   '"msg":"audit"': "the same",

@@ -49,9 +49,10 @@ import { ORPHANS } from "./scenarios/orphans.ts";
 import { OWN_STATE_MACHINE } from "./scenarios/own-state-machine.ts";
 import { POD_FIELDS } from "./scenarios/pod-fields.ts";
 import { OTHER_ARCHITECTURE } from "./scenarios/other-architecture.ts";
+import { GITOPS_PAGE } from "./scenarios/gitops-page.ts";
 import { INSTALL_PAGES } from "./scenarios/install-pages.ts";
 import { PRODUCTION } from "./scenarios/production.ts";
-import { USERS_PAGE } from "./scenarios/users-page.ts";
+import { USERS_BY_ETCDCTL, USERS_PAGE } from "./scenarios/users-page.ts";
 import { README } from "./scenarios/readme.ts";
 import { RECOVERY_TO_THE_END } from "./scenarios/recovery-to-the-end.ts";
 import { REFUSALS } from "./scenarios/refusals.ts";
@@ -117,6 +118,7 @@ const SCENARIOS: readonly Scenario[] = [
   FULL_SAMPLE,
   PRODUCTION,
   USERS_PAGE,
+  USERS_BY_ETCDCTL,
   OWN_STATE_MACHINE,
   JOB_QUEUE,
   REFUSED_FIELDS,
@@ -181,6 +183,7 @@ const SCENARIOS: readonly Scenario[] = [
   INSTALL_BY_MANIFEST,
   README,
   INSTALL_PAGES,
+  GITOPS_PAGE,
 ];
 
 function findTool(name: string, folder: string | null): string | null {

@@ -1,8 +1,9 @@
 import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { quoteWord } from "../../../src/cli/raftctl/shell/invocation.ts";
 import { readCommands } from "../../support/manual.ts";
 import { mustRun } from "./command.ts";
-import type { ScenarioContext } from "./scenario.ts";
+import { check, type ScenarioContext } from "./scenario.ts";
 import { runInShell } from "./shell.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -80,4 +81,12 @@ export function runManual(
   const { folder, namespace, cwd = context.root } = facts;
   const script = `PATH="${folder}/bin:$PATH"\n${facts.script}`;
   return runInShell(context, { script, folder: cwd, namespace });
+}
+
+/** Returns a script that runs a page's interactive block in a terminal, and types the answers. */
+export function answering(page: string, part: string, answers: readonly string[]): string {
+  const block = readCommands(page, "nobody").find(({ text }) => text.includes(part));
+  check(block !== undefined, `${page} has no block with ${part}`);
+  const commands = quoteWord(`set -e\n${block.text}`);
+  return `printf '%s\\n' ${answers.join(" ")} | script --quiet --return --command ${commands} /dev/null`;
 }

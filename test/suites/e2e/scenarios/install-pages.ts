@@ -11,6 +11,7 @@ import {
   unableToFollow,
 } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
+import { runInShell } from "../shell.ts";
 import { secretOf } from "../user-secrets.ts";
 
 const [, INSTALL_PAGE, UPGRADE_PAGE] = PAGES.nothing;
@@ -33,23 +34,42 @@ const BLOCKS = {
 export const INSTALL_PAGES: Scenario = {
   name: "the manual's commands to install, upgrade and remove the operator",
   smoke: false,
-  unable: (context) =>
-    context.testCluster === null
-      ? "the uninstall deletes clusters and volumes in all namespaces, so it needs the test cluster"
-      : unableToFollow(context),
-  run: async (context) => {
-    try {
-      await inManualFolder(context, (folder) => followPages(context, folder));
-    } finally {
-      await context.kubernetes.try(["delete", "namespace", "raft-system", "--timeout=60s"]);
-      // The suite needs an operator to delete what a failed step has left.
-      await context.operator.applyManifest();
-    }
-  },
+  unable: unableToUninstall,
+  run: (context) =>
+    withoutOperator(context, () =>
+      inManualFolder(context, (folder) => followPages(context, folder)),
+    ),
 };
 
+export function unableToUninstall(context: ScenarioContext): string | null {
+  return context.testCluster === null
+    ? "the uninstall deletes clusters and volumes in all namespaces, so it needs the test cluster"
+    : unableToFollow(context);
+}
+
+/** Removes all clusters, the operator and its CRDs, so that `work` can install them afresh. */
+export async function withoutOperator(
+  context: ScenarioContext,
+  work: () => Promise<void>,
+): Promise<void> {
+  const { kubernetes, operator, root, step } = context;
+  try {
+    await step("Kubernetes without the operator and its CRDs", async () => {
+      const script = `${blockText("deleteResources")}${blockText("deleteVolumes")}`;
+      await runInShell(context, { script, folder: root, namespace: "default" });
+      await operator.remove();
+      await kubernetes.kubectl(["delete", "--filename", `${root}/crds`]);
+    });
+    await work();
+  } finally {
+    await kubernetes.try(["delete", "namespace", "raft-system", "--timeout=60s"]);
+    // The suite needs an operator to delete what a failed step has left.
+    await operator.applyManifest();
+  }
+}
+
 async function followPages(context: ScenarioContext, folder: string): Promise<void> {
-  const { operator, step } = context;
+  const { step } = context;
   const namespace = await context.createNamespace("install");
   const demo = { namespace, name: "demo" };
   const run = (script: string): Promise<string> =>
@@ -57,12 +77,7 @@ async function followPages(context: ScenarioContext, folder: string): Promise<vo
   const follow = (...names: readonly (keyof typeof BLOCKS)[]): Promise<string> =>
     run(forThisCluster(context, names.map(blockText).join(""), namespace));
 
-  const before = await step("Kubernetes without the operator and its CRDs", async () => {
-    await follow("deleteResources", "deleteVolumes");
-    await operator.remove();
-    await run("kubectl delete -f crds/");
-    return await allObjects(context);
-  });
+  const before = await allObjects(context);
   await step("install with Helm, and use the plugin", async () => {
     await follow("installByHelm");
     await createResources(context, demo);

@@ -10,7 +10,7 @@ import { waitReady } from "../clients.ts";
 import { checkSeparate, flood } from "../flooded-tenants.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
-import { inManualFolder, runManual } from "../manual-shell.ts";
+import { answering, inManualFolder, runManual } from "../manual-shell.ts";
 import { runInShell } from "../shell.ts";
 import { apiServerProgram, whyNoApiServer } from "../control-plane.ts";
 import { PAGES } from "../manual-pages.ts";
@@ -31,6 +31,7 @@ export const TENANTS: Scenario = {
       await context.step(PAGE, () => followPage(context));
       await context.step(PLATFORMS_PAGE, () => followPlatforms(context));
       await shareCluster(context);
+      await context.step("the keys of a deleted tenant are deleted", () => deleteRetained(context));
     } finally {
       const namespaces = [TEAM, CLUSTER.namespace];
       await context.kubernetes.try(["delete", "namespace", ...namespaces, "--timeout=120s"]);
@@ -128,6 +129,17 @@ async function followPage(context: ScenarioContext): Promise<void> {
   await untilPutGets("database space exceeded");
   await runBlocks(context, blocks.slice(atLimit));
   await untilPutGets("OK");
+}
+
+async function deleteRetained(context: ScenarioContext): Promise<void> {
+  await context.kubernetes.kubectl(["delete", "raftuser", "vc1", "--namespace", TEAM]);
+  await inManualFolder(context, async (folder) => {
+    const run = (script: string) => runManual(context, { ...CLUSTER, script, folder });
+    const before = await run(answering(PAGE, "tenant delete", ["yes"]));
+    check(/vc1 .*retained/.test(before), before);
+    const after = await run(`kubectl raft tenant list --cluster ${CLUSTER.name}`);
+    check(after.includes("vc2") && !after.includes("vc1"), after);
+  });
 }
 
 async function followPlatforms(context: ScenarioContext): Promise<void> {
