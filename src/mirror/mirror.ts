@@ -90,9 +90,7 @@ export class Mirror {
   async run(stop: AbortSignal): Promise<void> {
     while (!stop.aborted) {
       try {
-        using life = new RunLife();
-        using _stopping = onAbort(stop, () => life.end(stop.reason));
-        await this.#runOnce(life);
+        await this.#runOnce(stop);
       } catch (error) {
         if (error instanceof MirrorProblem) {
           this.#board.problem = error;
@@ -104,7 +102,9 @@ export class Mirror {
     }
   }
 
-  async #runOnce(life: RunLife): Promise<void> {
+  async #runOnce(stop: AbortSignal): Promise<void> {
+    using life = new RunLife();
+    using _stopping = onAbort(stop, () => life.end(stop.reason));
     const { signal } = life;
     const { connectTarget, clock } = this.#dependencies;
     this.#runs += 1;

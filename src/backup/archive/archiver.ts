@@ -231,11 +231,14 @@ export class Archiver {
     if (recorder === null) {
       return;
     }
+    const attempt = async (): Promise<void> => {
+      using connection = await source.connect(signal);
+      await recorder.record(connection, stop);
+    };
     for (let failures = 0; !signal.aborted; failures += 1) {
       const isLastAttempt = stop.aborted;
       try {
-        using connection = await source.connect(signal);
-        await recorder.record(connection, stop);
+        await attempt();
         return;
       } catch (error) {
         if (!(error instanceof SourceError || signal.aborted)) {
