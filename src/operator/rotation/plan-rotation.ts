@@ -195,7 +195,7 @@ function adviceOf(facts: RotationFacts): string {
       : `. These RaftUsers still have their old Secrets, and will be locked out until they are ready: ${listOf(behind)}`;
   return facts.request?.skipsWait === true
     ? `the wait for clients is skipped${warning}`
-    : `the old credentials stay valid until you restart the clients and run rotate --continue${warning}`;
+    : `the old credentials stay valid until you prepare the clients and run rotate --continue${warning}`;
 }
 
 function usersBehind(facts: RotationFacts): readonly UserProgress[] {

@@ -80,7 +80,7 @@ it.each([{ token: NEW }, { key: "another/" }])(
     await takeOver(successor);
 
     expect(await disk.list("")).toEqual([]);
-    expect(notes).toEqual([expect.stringContaining("nothing is taken over")]);
+    expect(notes).toEqual([expect.stringContaining("skipping an address")]);
   },
 );
 

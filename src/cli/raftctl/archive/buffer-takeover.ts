@@ -107,7 +107,7 @@ async function findOffers(
       if (!(error instanceof BackupError)) {
         throw error;
       }
-      terminal.note(`nothing is taken over, because ${error.message}`);
+      terminal.note(`skipping an address that may be this pod's own, because ${error.message}`);
     }
   }
   return offers;

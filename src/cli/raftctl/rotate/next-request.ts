@@ -102,7 +102,7 @@ function answerOf(
   }
   if (rotation?.phase !== "WaitingForClients") {
     throw refusal(
-      "the new credentials are not in all Secrets yet: run rotate without --continue, and restart the clients when it says so",
+      "the new credentials are not in all Secrets yet: run rotate without --continue, and prepare the clients when it says so",
     );
   }
   return { ...open, confirmed: rotation.since };

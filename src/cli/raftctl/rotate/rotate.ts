@@ -56,8 +56,11 @@ export async function rotate(context: CommandContext): Promise<ExitCode> {
     }
   }
   if (planned !== null && wish.action === "skip-client-wait") {
+    const restart = planned.credentials.includes("members-ca")
+      ? ", and kube-apiserver must be restarted"
+      : "";
     terminal.note(
-      `Clients of ${before.metadata.name} will fail until they load the new credentials, and kube-apiserver must be restarted after a rotation of members-ca.`,
+      `Clients of ${before.metadata.name} that use the old credentials will fail until they load the new ones${restart}.`,
     );
     if (!(await confirm(context, "Skip the wait for clients?"))) {
       terminal.note("nothing was changed");
