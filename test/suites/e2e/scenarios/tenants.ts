@@ -136,7 +136,7 @@ async function deleteRetained(context: ScenarioContext): Promise<void> {
   await inManualFolder(context, async (folder) => {
     const run = (script: string) => runManual(context, { ...CLUSTER, script, folder });
     const before = await run(answering(PAGE, "tenant delete", ["yes"]));
-    check(/vc1 .*retained/.test(before), before);
+    check(/team-a\/vc1\/ +retained/.test(before), before);
     const after = await run(`kubectl raft tenant list --cluster ${CLUSTER.name}`);
     check(after.includes("vc2") && !after.includes("vc1"), after);
   });
