@@ -61,7 +61,11 @@ def transactions(client):
 def leases(client):
     lease = answered(lambda: client.lease(3600))
     answered(lambda: client.put("leased", "here", lease=lease))
-    expect("the time after a refresh", answered(lease.refresh), 3600)
+    # A member subtracts the delay of a late renewal, so only that much may be missing.
+    started = time.monotonic()
+    left = answered(lease.refresh)
+    least = int(3600 - (time.monotonic() - started))
+    expect(f"a refresh leaves {left} s, which is {least} to 3600", least <= left <= 3600, True)
     expect("its keys", answered(lease.keys), [b"leased"])
     answered(lease.revoke)
     expect("its key after that", answered(lambda: client.get("leased")), [])
