@@ -1,9 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { freePort } from "../../support/free-port.ts";
+import { killedOnDispose } from "./command.ts";
 import type { ScenarioContext } from "./scenario.ts";
 
 export const ARGO_NAMESPACE = "argocd";
@@ -33,7 +31,7 @@ export async function withArgoCd(
     PATH: kubernetes.searchPath,
     HOME: folder,
     TMPDIR: folder,
-    KUBECONFIG: join(folder, "kubeconfig"),
+    ...kubernetes.command.environment,
     // This makes the destination https://kubernetes.default.svc mean the cluster of KUBECONFIG.
     ARGOCD_FAKE_IN_CLUSTER: "true",
     ARGOCD_GPG_ENABLED: "false",
@@ -47,20 +45,10 @@ export async function withArgoCd(
       stdio: ["ignore", "ignore", "pipe"],
     });
     child.stderr.on("data", (text) => (log = `${log}${text}`.slice(-LOG_TAIL_LENGTH)));
-    const exited = once(child, "exit");
-    return {
-      [Symbol.asyncDispose]: async () => {
-        child.kill("SIGKILL");
-        await exited;
-      },
-    };
+    return killedOnDispose(child);
   };
   try {
     await createObjects(context, settings);
-    await writeFile(
-      environment.KUBECONFIG,
-      await kubernetes.kubectl(["config", "view", "--raw", "--flatten"]),
-    );
     const [redisPort, repoPort] = [await freePort(), await freePort()];
     const common = [`--redis=127.0.0.1:${redisPort}`, "--metrics-port=0", "--loglevel=warn"];
     await using _redis = start("redis-server", "", [

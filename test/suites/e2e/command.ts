@@ -1,4 +1,5 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 
 export interface CommandResult {
   readonly code: number;
@@ -58,4 +59,15 @@ export async function mustRun(
     throw new Error(`${line}: exit code ${code}\n${stderr.trim()}\n${stdout.trim()}`.trim());
   }
   return command.withErrors === true ? stdout + stderr : stdout;
+}
+
+/** Returns a handle that kills a newly started process, and waits for its exit, on disposal. */
+export function killedOnDispose(child: ChildProcess): AsyncDisposable {
+  const exited = once(child, "exit");
+  return {
+    [Symbol.asyncDispose]: async () => {
+      child.kill("SIGKILL");
+      await exited;
+    },
+  };
 }

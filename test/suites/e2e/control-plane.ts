@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { killedOnDispose } from "./command.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 
 /** Returns the path of one of the test cluster's programs, such as etcd. */
@@ -36,11 +37,5 @@ export async function startControllers(
     stdio: "ignore",
   });
   await once(child, "spawn");
-  const exited = once(child, "exit");
-  return {
-    [Symbol.asyncDispose]: async () => {
-      child.kill("SIGKILL");
-      await exited;
-    },
-  };
+  return killedOnDispose(child);
 }

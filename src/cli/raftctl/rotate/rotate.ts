@@ -72,7 +72,7 @@ export async function rotate(context: CommandContext): Promise<ExitCode> {
   const rotation = after.status?.rotation ?? null;
   const lines = command.flags.has("json")
     ? [JSON.stringify({ cluster: before.metadata.name, rotation })]
-    : describe(context, after, rotation);
+    : describe(context, after);
   for (const line of lines) {
     terminal.out(line);
   }
@@ -149,12 +149,9 @@ function stepLine({ phase, message }: RotationStatus): string {
   return `[${ROTATION_STEPS.indexOf(phase) + 1}/${ROTATION_STEPS.length}] ${phase}: ${message}`;
 }
 
-function describe(
-  context: CommandContext,
-  cluster: RaftCluster,
-  rotation: RotationStatus | null,
-): readonly string[] {
-  if (rotation === null) {
+function describe(context: CommandContext, cluster: RaftCluster): readonly string[] {
+  const rotation = cluster.status?.rotation;
+  if (rotation === undefined) {
     return [
       `The credentials of ${cluster.metadata.name} have never been rotated. To begin, name ${CREDENTIALS.join(", ")} or all.`,
     ];
