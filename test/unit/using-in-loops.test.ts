@@ -38,11 +38,11 @@ it.each([
   expect(isMiscompiled(parseAst(code))).toBe(expected);
 });
 
-it("has no retry loop that the build would miscompile", () => {
-  const affected = readdirSync("src", { recursive: true, encoding: "utf8" })
+it.each(["src", "test", "scripts"])("%s has no retry loop that esbuild miscompiles", (folder) => {
+  const affected = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".ts"))
     .filter((file) => {
-      const code = readFileSync(`src/${file}`, "utf8");
+      const code = readFileSync(`${folder}/${file}`, "utf8");
       return code.includes("using ") && isMiscompiled(parseAst(code, { lang: "ts" }));
     });
 
