@@ -15,7 +15,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 # Generated from src/operator/crd/raftcluster.yaml by scripts/gen-definition.mjs: change that and run npm run gen.
@@ -2701,7 +2701,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -2716,7 +2716,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -2734,7 +2734,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [raft.crabmq.io]
@@ -2829,7 +2829,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -2848,7 +2848,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   # The permission to create cannot be limited to a name.
@@ -2873,7 +2873,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -2893,7 +2893,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
     raft.crabmq.io/operator: "raft-operator"
 spec:
@@ -2916,7 +2916,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 2
@@ -2932,7 +2932,7 @@ spec:
         app.kubernetes.io/instance: raft-operator
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: raft-operator
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
     spec:
       serviceAccountName: "raft-operator"
       enableServiceLinks: false
@@ -2948,11 +2948,11 @@ spec:
       terminationGracePeriodSeconds: 45
       containers:
         - name: operator
-          image: "raftcluster:0.4.0"
+          image: "raftcluster:0.5.0"
           imagePullPolicy: IfNotPresent
           command: [raft-operator]
           args:
-            - --default-node-image=raftcluster:0.4.0
+            - --default-node-image=raftcluster:0.5.0
             - --lease-name=raft-operator
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080

@@ -99,7 +99,7 @@ const EXIT_SKIPPED = 77;
 const ON_RAFT = "--on-raft";
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 /** The image that manifests/install.yaml and the chart name by default. */
-const RAFT_IMAGE_NAME = "docker.io/library/raftcluster:0.4.0";
+const RAFT_IMAGE_NAME = "docker.io/library/raftcluster:0.5.0";
 const ETCDCTL_IMAGE_NAME = "localhost/raft-e2e-etcdctl:1";
 
 /**

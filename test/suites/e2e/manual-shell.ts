@@ -8,7 +8,7 @@ import { runInShell } from "./shell.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** The image that the README, the manual, the chart and the manifest name. */
-const IMAGE = "docker.io/library/raftcluster:0.4.0";
+const IMAGE = "docker.io/library/raftcluster:0.5.0";
 const ETCDCTL_IMAGE = /gcr\.io\/etcd-development\/etcd:\S+/g;
 
 /** Why the manual's commands cannot be run as they are printed; else null. */
@@ -41,7 +41,7 @@ export function forThisCluster(
     .replaceAll(/^docker build .*\n/gm, "")
     .replaceAll(/oci:\S+\/charts\/raft-operator --version \S+/g, "charts/raft-operator")
     .replaceAll("REGISTRY/", "docker.io/library/")
-    .replaceAll(/(?<=[:=])NEW\b/g, "0.4.0")
+    .replaceAll(/(?<=[:=])NEW\b/g, "0.5.0")
     .replaceAll(/\bNAMESPACE\b/g, namespace)
     .replaceAll(ETCDCTL_IMAGE, images.etcdctl);
 }

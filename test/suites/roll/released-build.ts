@@ -26,6 +26,7 @@ export const RELEASES: readonly Release[] = [
   { commit: "df0e41b843a3c75b0814f3addd2811f7ef4eb42b", formatVersionMax: 6, backups: "snapshot" },
   { commit: "69a77b2320b4101a3214d0d641d9e55bed663e0c", formatVersionMax: 7, backups: "snapshot" },
   { commit: "c12098344e395c20e6688057d8ea4ddf7c050057", formatVersionMax: 13, backups: "archive" },
+  { commit: "fca20b86ea85ce1fcd72b6aa6cfeb96009a55949", formatVersionMax: 15, backups: "archive" },
 ];
 
 /**

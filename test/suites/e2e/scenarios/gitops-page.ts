@@ -78,7 +78,7 @@ async function followPage(context: ScenarioContext, folder: string): Promise<voi
   });
   const first = await commit(home, cluster(false), user);
   await run(
-    `mkdir raftcluster.git\ncd raftcluster.git\ncp -r "${root}/charts" .\n${COMMIT}\ngit tag v0.4.0`,
+    `mkdir raftcluster.git\ncd raftcluster.git\ncp -r "${root}/charts" .\n${COMMIT}\ngit tag v0.5.0`,
   );
 
   await step("both Applications are applied at once, and become healthy", async () => {
