@@ -1,6 +1,7 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { SystemClock } from "../utils/clock.ts";
+import { finishLogs } from "../utils/log-output.ts";
 import { type Logger, createLogger } from "../utils/logger.ts";
 import { NATIVE_CHECKSUMS } from "../utils/native-checksums.ts";
 import { AdminToken } from "../api/admin-token.ts";
@@ -98,6 +99,7 @@ export async function runNode(options: NodeProcessOptions): Promise<ProcessOutco
   // If the node has shut down in order to restart, the process now starts itself again, unless
   // SIGTERM or SIGINT has arrived meanwhile and asked it to stop for good.
   if (outcome.kind === "restarting" && signals === 0) {
+    finishLogs();
     startAgain(process);
   }
   return outcome;

@@ -1,5 +1,7 @@
+import { createRequire } from "node:module";
 import { pino } from "pino";
-import { LogOutput } from "./log-output.ts";
+import type PinoPretty from "pino-pretty";
+import { type LineFormat, logOutputOf } from "./log-output.ts";
 import { CONTROL, escapeControls } from "./printable.ts";
 import { errorText } from "./thrown.ts";
 
@@ -50,7 +52,7 @@ export function keepEscapes(line: string): string {
 
 /**
  * Logs to standard error: readable lines on a terminal, else JSON lines. Never throws, because the
- * caller may be handling a more important error.
+ * caller may be handling a more important error, and never waits for the reader of the log.
  */
 export function createLogger(options: { readonly level: LogLevel; readonly name: string }): Logger {
   const base = {
@@ -58,26 +60,31 @@ export function createLogger(options: { readonly level: LogLevel; readonly name:
     name: options.name,
     serializers: { error: pino.stdSerializers.err },
   };
-  return process.stderr.isTTY
-    ? wrap(
-        pino({
-          ...base,
-          hooks: { streamWrite: keepEscapes },
-          transport: { target: "pino-pretty", options: { destination: 2, sync: true } },
-        }),
-      )
-    : wrap(
-        pino(
-          {
-            ...base,
-            // Level names and UTC times, for people who read the log without a tool.
-            formatters: { level: (label) => ({ level: label }) },
-            timestamp: pino.stdTimeFunctions.isoTime,
-            hooks: { streamWrite: escapeControls },
-          },
-          new LogOutput(),
-        ),
-      );
+  const output = logOutputOf("stderr");
+  if (process.stderr.isTTY) {
+    const format = loadReadableFormat();
+    output.noticeFormat = format;
+    return wrap(pino({ ...base, hooks: { streamWrite: format } }, output));
+  }
+  return wrap(
+    pino(
+      {
+        ...base,
+        // Level names and UTC times, for people who read the log without a tool.
+        formatters: { level: (label) => ({ level: label }) },
+        timestamp: pino.stdTimeFunctions.isoTime,
+        hooks: { streamWrite: escapeControls },
+      },
+      output,
+    ),
+  );
+}
+
+/** Loads pino-pretty only for a terminal, so that other processes do not spend memory on it. */
+function loadReadableFormat(): LineFormat {
+  const load: (name: "pino-pretty") => typeof PinoPretty = createRequire(import.meta.url);
+  const prettify = load("pino-pretty").prettyFactory({});
+  return (line) => prettify(keepEscapes(line));
 }
 
 export const SILENT_LOGGER: Logger = {

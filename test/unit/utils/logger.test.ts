@@ -2,6 +2,7 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { afterEach, describe, expect, it } from "vitest";
 import { createLogger } from "../../../src/utils/logger.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const STANDARD_ERROR = 2;
 const { writeSync } = fs;
@@ -79,14 +80,14 @@ describe("the logger", () => {
     expect(messages.length).toBeLessThan(15);
   });
 
-  it("waits for the reader of a full pipe, and writes the rest of a line that was cut", () => {
+  it("writes a line once a full pipe has room, and the rest of a line that was cut", async () => {
     const file = new LogFile();
     file.failure = "EAGAIN";
     file.bytesPerWriteMax = 7;
 
     createLogger({ level: "info", name: "test" }).info("stopped");
 
-    expect(file.messages()).toEqual(["stopped"]);
+    await eventually(() => expect(file.messages()).toEqual(["stopped"]));
   });
 
   it("writes the message even if a field cannot be serialized", () => {

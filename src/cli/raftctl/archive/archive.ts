@@ -16,6 +16,7 @@ import { removeLeftovers } from "../../../backup/archive/leftovers.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { FolderDestination } from "../../../backup/folder-destination.ts";
 import { errorText } from "../../../utils/thrown.ts";
+import { registerLogMetrics } from "../../../utils/log-metrics.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { checkedForWriting } from "./archive-encryption.ts";
 import { statusOf } from "./archive-pages.ts";
@@ -72,6 +73,8 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
     using _offered = await takeOverBuffers(context, { disk, folder });
     buffer = await FileBuffer.open(disk, bytesMax);
     const registry = new Registry();
+    registerLogMetrics(registry);
+    terminal.beginLog?.();
     const metrics = new ArchiveMetrics({ registry });
     const archiver = new Archiver(options, {
       source,

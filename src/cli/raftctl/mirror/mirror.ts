@@ -7,6 +7,7 @@ import { MirrorMetrics } from "../../../mirror/mirror-metrics.ts";
 import type { MirrorStatus } from "../../../mirror/mirror-status.ts";
 import { Mirror, type MirrorOptions } from "../../../mirror/mirror.ts";
 import { MIB } from "../../../utils/byte-units.ts";
+import { registerLogMetrics } from "../../../utils/log-metrics.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { type Command, integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -38,6 +39,8 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
   const target = await targetSide(context);
   const parent = command.values.get("data-dir") ?? tmpdir();
   const registry = new Registry();
+  registerLogMetrics(registry);
+  terminal.beginLog?.();
   const metrics = new MirrorMetrics({ registry });
   const running: Mirror = new Mirror(options, {
     connectSource: (signal) => connectSource(new MemberLink(source, signal), prefix),

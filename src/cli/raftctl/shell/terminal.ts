@@ -4,6 +4,8 @@ import type { Readable, Writable } from "node:stream";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
 import { onAbort } from "../../../utils/on-abort.ts";
+import { logOutputOf } from "../../../utils/log-output.ts";
+import type { StandardStream } from "../../../utils/standard-streams.ts";
 import { escapeControls } from "../../../utils/printable.ts";
 
 const HIDE_CURSOR = "\u001B[?25l";
@@ -25,6 +27,11 @@ export interface Terminal {
   outBytes(bytes: Uint8Array): void;
   /** Prints a line that is not part of the result, such as progress or a problem. */
   note(line: string): void;
+  /**
+   * Makes `out` and `note` the log of a command that runs unattended. They then never wait for their
+   * reader, and they drop lines if it stays away.
+   */
+  beginLog?(): void;
   /** Reads all of standard input. Rejects with the signal's reason when it aborts. */
   readInput(signal: AbortSignal): Promise<Uint8Array>;
   /** Standard input as a stream, for data that is too large for `readInput`. */
@@ -83,15 +90,22 @@ export interface Screen {
 export function processTerminal(
   environment: Readonly<Record<string, string | undefined>>,
 ): Terminal {
+  let isLog = false;
+  const print = (stream: StandardStream, line: string): void => {
+    (isLog ? logOutputOf(stream) : process[stream]).write(`${line}\n`);
+  };
   return {
+    beginLog: () => {
+      isLog = true;
+    },
     out: (line) => {
-      process.stdout.write(`${line}\n`);
+      print("stdout", line);
     },
     outBytes: (bytes) => {
       process.stdout.write(bytes);
     },
     note: (line) => {
-      process.stderr.write(`${line}\n`);
+      print("stderr", line);
     },
     readInput: (signal) => readAll(process.stdin, signal),
     openInput: () => process.stdin,
