@@ -30,11 +30,12 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       ],
     },
     RaftMemberDown: {
-      when: "a member is unreachable for all other members",
+      when: "a member is unreachable for all other members, or it is running but cannot serve although the cluster has a leader",
       meaning:
         "The cluster tolerates one failure less than usual. With three members, the next failure stops it.",
       steps: [
-        "The label `peer` is the member's node id. `kubectl raft status NAME` shows which pod has that id.",
+        "If the alert has the label `peer`, the member with that node id is unreachable. `kubectl raft status NAME` shows which pod has that id.",
+        "If it has the label `pod` instead, that member cannot serve, and `kubectl raft status NAME` names the cause. For example, its disk hangs, or it hears the leader but cannot answer. A member that is cut off in both directions raises both forms of the alert.",
         "[Find out why the member is down](../operating/troubleshooting.md#a-member-is-down-or-behind). Do not restart or drain another member meanwhile.",
       ],
     },
@@ -86,6 +87,18 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
     },
   },
   Volumes: {
+    RaftDiskSlow: {
+      when: "a tenth of a member's writes within the last 5 minutes took more than 0.25 seconds, or its current write has taken more than 5 seconds, or it has handed over the leadership because of its disk twice within the last hour",
+      numbers: "0.9 5m 0.25 5 1h 2",
+      meaning:
+        "Every write waits for the disks of a majority. One slow disk delays the clients of its own member, and all clients once another member fails. A leader whose disk is much slower than its followers' disks hands the leadership over by itself.",
+      steps: [
+        "Compare `raft_persist_duration_seconds` among the members. A disk that hangs finishes no write, so it shows only in `raft_disk_wait_seconds`, which then keeps rising.",
+        "If all members are slow, raise the volumes' limits of IOPS and throughput, or [use faster disks](../operating/sizing.md#disk). A member with too little CPU also measures slow writes, and its `raft_ticks_missed_total` rises.",
+        "If one member is slow, look for other programs that use its disk, and for I/O errors in the kernel log of its Kubernetes node.",
+        "If its disk does not recover, [replace the member](../operating/something-is-lost.md#replace-a-member) while the others are healthy.",
+      ],
+    },
     RaftVolumeFull: {
       when: "a member has raised the alarm `NOSPACE`",
       meaning:

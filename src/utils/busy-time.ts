@@ -16,6 +16,11 @@ export class BusyTime {
 
   /** The total includes the running operation, so that one that hangs shows before it ends. */
   totalMs(nowMs: number): number {
-    return this.#finishedMs + (this.#isBusy ? nowMs - this.#sinceMs : 0);
+    return this.#finishedMs + this.runningMs(nowMs);
+  }
+
+  /** How long the running operation has taken so far; 0 between operations. */
+  runningMs(nowMs: number): number {
+    return this.#isBusy ? nowMs - this.#sinceMs : 0;
   }
 }

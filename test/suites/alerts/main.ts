@@ -37,9 +37,14 @@ import {
 import { WatchedOperator } from "./watched-operator.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
-const RULE_TESTS = ["rules", "user-rules", "archive-rules", "damage-rules", "mirror-rules"].map(
-  (name) => join(import.meta.dirname, `${name}.test.yaml`),
-);
+const RULE_TESTS = [
+  "rules",
+  "user-rules",
+  "archive-rules",
+  "damage-rules",
+  "mirror-rules",
+  "gray-rules",
+].map((name) => join(import.meta.dirname, `${name}.test.yaml`));
 
 let failed = 0;
 

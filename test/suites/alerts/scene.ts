@@ -7,7 +7,7 @@ const NAMESPACE = "default";
 /** What the alerts without a cluster are about. */
 export const OPERATOR = "operator";
 
-/** Etcd's alerts that a machine without enough CPU raises by itself. */
+/** The alerts that a machine without enough CPU raises by itself. */
 const NEED_ONLY_LOAD = /Slow$|Durations$/;
 
 /** By node id, which is one more than the ordinal of the pod. */
@@ -76,7 +76,7 @@ export class Scene {
     const { ours = [], etcds = [], sustain } = expectation;
     const names = [...ours, ...etcds];
     const mayAlsoFire = (name: string): boolean =>
-      !isOwn(name) && (names.length > 0 || NEED_ONLY_LOAD.test(name));
+      NEED_ONLY_LOAD.test(name) || (!isOwn(name) && names.length > 0);
     const expected = this.#rules.filter(({ alert }) => names.includes(alert));
     let firing: readonly FiringAlert[] = [];
     await waitUntil(

@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { slowDisk } from "../chaos/hanging-disk.ts";
+import { hangDisk, slowDisk } from "../chaos/hanging-disk.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { closing, type Fault, tryPuts, startCluster } from "./member-faults.ts";
 
@@ -9,7 +9,7 @@ const NETWORK_DELAY_MS = 200;
 /** etcd's alerts begin at 250 ms for writes, and at a second for syncs. */
 const SLOW_DISK = { writeMs: 300, syncMs: 1200 };
 
-/** Which only etcd has alerts for. Each has a cluster of its own. */
+/** Each fault has a cluster of its own. */
 export const SLOW_FAULTS: readonly Fault[] = [
   {
     name: "the network between members is slow",
@@ -41,10 +41,32 @@ export const SLOW_FAULTS: readonly Fault[] = [
         throw new Error("a slow disk needs Linux and strace, which delays its calls");
       }
       await scene.expectAlerts("worn", {
+        ours: ["RaftDiskSlow"],
         etcds: ["etcdHighFsyncDurations", "etcdHighCommitDurations"],
         sustain: () => tryPuts(worn, 1),
       });
       await disk.release();
+    },
+  },
+  {
+    name: "a follower's disk hangs",
+    run: async (scene) => {
+      const hung = await startCluster();
+      await using _closing = closing(scene, "hung", hung);
+      await scene.follow("hung", hung);
+      const leader = await hung.leader();
+      const disk = await hangDisk(hung.node((leader % 3) + 1).pid);
+      if (disk === null) {
+        throw new Error("a hung disk needs Linux and strace, which delays its calls");
+      }
+      try {
+        await scene.expectAlerts("hung", {
+          ours: ["RaftDiskSlow", "RaftMemberBehind", "RaftMemberDown"],
+          sustain: () => tryPuts(hung, leader),
+        });
+      } finally {
+        await disk.release();
+      }
     },
   },
 ];
