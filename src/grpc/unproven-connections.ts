@@ -10,13 +10,19 @@ export const UNPROVEN_MAX = 100;
 /**
  * Tracks the connections to a token-protected port that have not presented a valid token yet.
  * Beyond their limit the oldest is closed, which is safe because real clients send the token with
- * their first request.
+ * their first request. They get at most half of the port's connections, because a full port would
+ * refuse new clients before it closes anything.
  */
 export class UnprovenConnections {
   readonly #sockets = new Set<Socket>();
+  readonly #countMax: number;
   readonly #onClosed: () => void;
 
-  constructor(dependencies: { readonly onClosed: () => void }) {
+  constructor(
+    { connectionsMax }: { readonly connectionsMax: number },
+    dependencies: { readonly onClosed: () => void },
+  ) {
+    this.#countMax = Math.min(UNPROVEN_MAX, Math.ceil(connectionsMax / 2));
     this.#onClosed = dependencies.onClosed;
   }
 
@@ -29,7 +35,7 @@ export class UnprovenConnections {
     socket.once("close", forget);
     this.#sockets.add(socket);
     const [oldest] = this.#sockets;
-    if (this.#sockets.size > UNPROVEN_MAX && oldest !== undefined) {
+    if (this.#sockets.size > this.#countMax && oldest !== undefined) {
       this.#sockets.delete(oldest);
       oldest.destroy();
       this.#onClosed();

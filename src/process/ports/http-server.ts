@@ -1,4 +1,4 @@
-import { type Server, createServer } from "node:net";
+import { type Server, type Socket, createServer } from "node:net";
 import type { Registry } from "prom-client";
 import { type Checks, type HealthAccess } from "../../api/gateway/health.ts";
 import { type Page, TEXT_FIELDS, findHealthPage, urlOf } from "../../api/gateway/health-pages.ts";
@@ -10,6 +10,7 @@ import { limitConnections } from "../../utils/connection-limit.ts";
 import type { HostPort } from "../../utils/host-port.ts";
 import { listen } from "../../utils/listen.ts";
 import type { Logger } from "../../utils/logger.ts";
+import type { OpenFilesWatch } from "../../utils/open-files.ts";
 
 /**
  * The time in which a client of the HTTP port must send its request headers. It is short, because
@@ -33,6 +34,7 @@ export interface HttpServerDependencies {
   /** The health checks that `/livez` and `/readyz` run. */
   readonly checks: Checks;
   readonly version: () => Readonly<Record<string, unknown>>;
+  readonly openFiles?: OpenFilesWatch | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -43,6 +45,8 @@ export class HttpServer {
   readonly #dependencies: HttpServerDependencies;
   readonly #listener: Server;
   readonly #http1: Http1Server;
+  /** The open connections, starting with the one that has gone longest without a request. */
+  readonly #sockets = new Set<Socket>();
 
   constructor(options: HttpServerOptions, dependencies: HttpServerDependencies) {
     const { clock, logger } = dependencies;
@@ -57,7 +61,10 @@ export class HttpServer {
       {
         clock,
         memory: new RequestMemory({ bytesMax: REQUESTS_BYTES_MAX }),
-        serve: (exchange) => {
+        serve: (exchange, socket) => {
+          if (this.#sockets.delete(socket)) {
+            this.#sockets.add(socket);
+          }
           this.#serve(exchange).catch((error: unknown) => {
             logger.warn("http request failed", { url: exchange.target, error });
             exchange.destroyConnection();
@@ -66,7 +73,7 @@ export class HttpServer {
         onClosed: () => undefined,
       },
     );
-    this.#listener = createServer((socket) => this.#http1.accept(socket));
+    this.#listener = createServer((socket) => this.#accept(socket));
     const { connectionsMax } = options;
     limitConnections(this.#listener, { port: "http", connectionsMax }, dependencies);
   }
@@ -88,6 +95,21 @@ export class HttpServer {
       this.#listener.close(() => resolve());
       this.#http1.close();
     });
+  }
+
+  /**
+   * Keeps the port's last place free by closing the idlest connection. If idle connections could
+   * fill the port, the liveness probe would fail, and Kubernetes would restart a healthy member.
+   */
+  #accept(socket: Socket): void {
+    const [idlest] = this.#sockets;
+    this.#sockets.add(socket);
+    socket.once("close", () => this.#sockets.delete(socket));
+    if (idlest !== undefined && this.#sockets.size >= this.#options.connectionsMax) {
+      this.#sockets.delete(idlest);
+      idlest.destroy();
+    }
+    this.#http1.accept(socket);
   }
 
   async #serve(exchange: HttpExchange): Promise<void> {

@@ -3,11 +3,12 @@ import type { Clock } from "../../utils/clock.ts";
 import { type HostPort, formatHostPort } from "../../utils/host-port.ts";
 import type { Logger } from "../../utils/logger.ts";
 import {
-  CONNECTIONS_MAX_DEFAULT,
   planConnections,
+  planOtherConnections,
   planTlsConnections,
   readOpenFilesMax,
 } from "../../utils/connection-limit.ts";
+import { OpenFilesWatch, WATCHED_FILES_MAX } from "../../utils/open-files.ts";
 import type { ConnectionSharesDependencies } from "../../grpc/connection-shares.ts";
 import { GrpcFront } from "../../grpc/grpc-front.ts";
 import type { HttpService } from "../../grpc/http/http-exchange.ts";
@@ -81,6 +82,9 @@ export const PEER_WINDOWS: ReceiveWindows = {
   connectionBytes: 8 * 1024 * 1024,
 };
 
+/** Besides the client port, there are the ports for peers, administration and probes. */
+const OTHER_PORTS_COUNT = 3;
+
 /** The addresses that the process really listens on, as `host:port`. */
 export interface ListeningAddresses {
   readonly client: string;
@@ -100,6 +104,7 @@ export class Ports {
   readonly #peer: GrpcFront;
   readonly #http: HttpServer;
   readonly #health: GrpcHealth;
+  readonly #openFiles: OpenFilesWatch | undefined;
   readonly #stopping = new AbortController();
   #isServing = false;
 
@@ -107,12 +112,19 @@ export class Ports {
     this.#dependencies = dependencies;
     const names = dependencies.services.client.map((service) => service.name);
     this.#health = new GrpcHealth(["", ...names]);
-    const connectionsMax = options.limits.connectionsMax ?? CONNECTIONS_MAX_DEFAULT;
     const { metrics, memoryLimitBytes, revocations } = dependencies;
-    const clientConnectionsMax = planConnections({
-      memoryLimitBytes,
-      openFilesMax: readOpenFilesMax(),
-    });
+    const openFilesMax = readOpenFilesMax();
+    const facts = { memoryLimitBytes, openFilesMax, configuredMax: options.limits.connectionsMax };
+    const clientConnectionsMax = planConnections(facts);
+    const connectionsMax = planOtherConnections(facts);
+    const openFiles =
+      openFilesMax === null || openFilesMax > WATCHED_FILES_MAX
+        ? undefined
+        : new OpenFilesWatch(
+            { openFilesMax, otherConnectionsMax: OTHER_PORTS_COUNT * connectionsMax },
+            dependencies,
+          );
+    this.#openFiles = openFiles;
     const { callers } = dependencies.health;
     const entranceOf = (guarded: EntranceOptions): Entrance => {
       const { port } = guarded;
@@ -147,10 +159,7 @@ export class Ports {
             port === "peer" ? PEER_REQUEST_BYTES_MAX : options.limits.requestBytesMax,
           ...(port === "admin" ? {} : { requestsBytesMax: requestsBytesMax[port] }),
           requestTimeoutMs: options.requestTimeoutMs,
-          connectionsMax:
-            port === "client"
-              ? (options.limits.connectionsMax ?? clientConnectionsMax)
-              : connectionsMax,
+          connectionsMax: port === "client" ? clientConnectionsMax : connectionsMax,
           connectionStreamsMax: options.limits.connectionStreamsMax,
           ...(port === "peer" ? { windows: PEER_WINDOWS } : {}),
         },
@@ -161,6 +170,7 @@ export class Ports {
             : {}),
           entrance: entrances[port],
           retiredTokens: dependencies.retiredTokens,
+          openFiles,
           extensions:
             port === "client"
               ? [this.#health.service, ...reflectionServices(names)].map((service) =>
@@ -191,6 +201,7 @@ export class Ports {
         health: dependencies.health,
         checks: probeChecks(dependencies.health, dependencies.readiness),
         version: () => ({ version: dependencies.version, node: process.version }),
+        openFiles,
         clock: dependencies.clock,
         logger: dependencies.logger,
       },
@@ -260,6 +271,7 @@ export class Ports {
 
   async close(): Promise<void> {
     this.cut();
+    this.#openFiles?.[Symbol.dispose]();
     this.#dependencies.onClosed();
     await this.#http.close();
   }
