@@ -13,6 +13,7 @@ import {
 } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { syncFolder } from "../utils/durable-file.ts";
+import { describeExhaustion } from "../utils/exhaustion.ts";
 import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
@@ -214,7 +215,8 @@ function existsAlready(path: string, cause: unknown): BackupError {
  */
 function asBackupError(error: unknown, path: string): unknown {
   if (isDiskFull(error)) {
-    return new BackupError("FULL", `${path} cannot be written: its disk is full`, { cause: error });
+    const problem = describeExhaustion(error) ?? `${path} cannot be written: its disk is full`;
+    return new BackupError("FULL", problem, { cause: error });
   }
   switch (errorCode(error)) {
     case "EEXIST":

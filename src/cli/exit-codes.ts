@@ -12,6 +12,8 @@ export const EXIT_CODE = {
   unavailable: 69,
   /** EX_SOFTWARE: a bug in this program, such as a broken invariant. */
   software: 70,
+  /** EX_OSERR: no file descriptors or no inodes are left. The disk and its data are intact. */
+  exhausted: 71,
   /** EX_IOERR: storage failed or is damaged. */
   io: 74,
   /**

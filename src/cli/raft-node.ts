@@ -9,6 +9,7 @@ import { EXIT_CODE, type ExitCode } from "./exit-codes.ts";
 const FAILURE_CODES: Readonly<Record<FailureReason, ExitCode>> = {
   software: EXIT_CODE.software,
   storage: EXIT_CODE.io,
+  exhausted: EXIT_CODE.exhausted,
   configuration: EXIT_CODE.configuration,
   unavailable: EXIT_CODE.unavailable,
   unanswered: EXIT_CODE.temporary,

@@ -9,6 +9,7 @@ import { ClientNodeTransport } from "../operator/kube-runtime/kube-transport.ts"
 import { LeaseLostError } from "../operator/kube-runtime/lease-election.ts";
 import { SystemClock } from "../utils/clock.ts";
 import { createCrashPointHook } from "../utils/crash-point.ts";
+import { describeExhaustion } from "../utils/exhaustion.ts";
 import { ListenError } from "../utils/listen.ts";
 import { createLogger, type Logger } from "../utils/logger.ts";
 import { errorText } from "../utils/thrown.ts";
@@ -16,6 +17,9 @@ import { EXIT_CODE, type ExitCode } from "./exit-codes.ts";
 import type { OperatorOptions } from "./raft-operator-options.ts";
 
 function exitCodeOf(error: unknown): ExitCode {
+  if (describeExhaustion(error) !== null) {
+    return EXIT_CODE.exhausted;
+  }
   if (error instanceof ClusterConfigError) {
     return EXIT_CODE.configuration;
   }
@@ -83,7 +87,7 @@ export async function runOperator(options: OperatorOptions): Promise<ExitCode> {
   } catch (error) {
     const exitCode = exitCodeOf(error);
     logger.error("operator failed", {
-      sentence: errorText(error),
+      sentence: describeExhaustion(error) ?? errorText(error),
       // Log the stack trace only if the operator failed because of a bug. For other failures, such
       // as a wrong kubeconfig, the message is enough.
       ...(exitCode === EXIT_CODE.software && error instanceof Error ? { stack: error.stack } : {}),

@@ -260,7 +260,7 @@ const SPECS = {
   "connections-max": {
     placeholder: "N",
     default: "",
-    help: `maximum number of connections per port; default: ${CONNECTIONS_MAX_DEFAULT}, or more on the client port if the memory limit allows it`,
+    help: `maximum number of connections per port; default: ${CONNECTIONS_MAX_DEFAULT}, or more on the client port if the memory limit allows it; a low limit of open files lowers it`,
   },
   "connection-streams-max": {
     placeholder: "N",
@@ -555,7 +555,7 @@ export function nodeOptionsHelp(): string {
     `Every option is also an environment variable: --data-dir is ${environmentName("data-dir")}. The command line takes precedence.`,
     "RAFT_CRASH_AT=POINT or POINT@N kills the process at a named point, for tests.",
     "",
-    "exit codes: 0 stopped, 64 wrong option, 69 an address to listen on is in use, 70 bug, 74 storage failed, 75 stopped before all requests were answered, 78 platform or configuration",
+    "exit codes: 0 stopped, 64 wrong option, 69 an address to listen on is in use, 70 bug, 71 no file descriptors or inodes are left, 74 storage failed, 75 stopped before all requests were answered, 78 platform or configuration",
   ].join("\n");
 }
 

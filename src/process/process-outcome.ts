@@ -1,6 +1,7 @@
 import { RaftError } from "../core/errors.ts";
 import { StateMachineError } from "../state-machine/errors.ts";
 import { StorageError, type StorageErrorCode } from "../storage/types.ts";
+import { describeExhaustion } from "../utils/exhaustion.ts";
 import { ListenError } from "../utils/listen.ts";
 import { AdminTokenError } from "../api/admin-token.ts";
 
@@ -16,6 +17,8 @@ export type FailureReason =
   /** The failure is a bug in the program. */
   | "software"
   | "storage"
+  /** No file descriptors or no inodes are left. */
+  | "exhausted"
   | "configuration"
   /** Another process holds a resource that is needed, such as a port. */
   | "unavailable"
@@ -33,6 +36,9 @@ const CONFIGURATION_CODES: readonly StorageErrorCode[] = ["UNSUPPORTED_PLATFORM"
 
 /** Classifies a fatal error; its deepest cause decides. */
 export function failureReason(error: unknown): FailureReason {
+  if (describeExhaustion(error) !== null) {
+    return "exhausted";
+  }
   if (error instanceof StorageError) {
     return CONFIGURATION_CODES.includes(error.code) ? "configuration" : "storage";
   }
@@ -79,6 +85,6 @@ export function failedOutcome(error: unknown): ProcessOutcome & { readonly kind:
   return {
     kind: "failed",
     reason: failureReason(error),
-    message: sentenceOf(error),
+    message: describeExhaustion(error) ?? sentenceOf(error),
   };
 }

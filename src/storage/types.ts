@@ -310,6 +310,8 @@ export type StorageErrorDetail =
   | { readonly code: "NEWER_FORMAT"; readonly found: number; readonly supported: number }
   | { readonly code: "IDENTITY_CONFLICT"; readonly found: StoreIdentity }
   | { readonly code: "DISK_FULL" }
+  /** The file system has free bytes, but cannot create another file. */
+  | { readonly code: "NO_INODES" }
   | { readonly code: "WRITE_FAILED" }
   | { readonly code: "READ_FAILED" }
   /** Another process has the folder open. */

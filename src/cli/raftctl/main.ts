@@ -8,6 +8,7 @@ import { CliError } from "./shell/cli-error.ts";
 import { parseCommandLine } from "./shell/command-line.ts";
 import type { OwnNode } from "./shell/own-node.ts";
 import { type Terminal, withPlainText } from "./shell/terminal.ts";
+import { describeExhaustion } from "../../utils/exhaustion.ts";
 import { isDiskFull } from "../../utils/thrown.ts";
 
 export interface ProgramInput {
@@ -56,6 +57,7 @@ export async function run(
   }
 }
 
+const LOCAL_CODES: ReadonlySet<ExitCode> = new Set([EXIT_CODE.io, EXIT_CODE.configuration]);
 const SYSTEM_CODES: ReadonlySet<unknown> = new Set(["EACCES", "EPERM", "EROFS", "ENOTDIR"]);
 
 /**
@@ -63,6 +65,12 @@ const SYSTEM_CODES: ReadonlySet<unknown> = new Set(["EACCES", "EPERM", "EROFS", 
  * a bug.
  */
 function failureOf(error: unknown): CliError | null {
+  const exhaustion = describeExhaustion(error);
+  // A command that blames the disk or a setting is mistaken then, but its other errors stand. For
+  // example, they may say that the outcome of a write is unknown.
+  if (exhaustion !== null && (!(error instanceof CliError) || LOCAL_CODES.has(error.exitCode))) {
+    return new CliError(exhaustion, EXIT_CODE.exhausted, { cause: error });
+  }
   if (error instanceof CliError) {
     return error;
   }

@@ -4,6 +4,7 @@ import { open } from "node:fs/promises";
 import { crc32 } from "../../utils/crc32.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { keptCopy } from "../../utils/bytes.ts";
+import { describeExhaustion } from "../../utils/exhaustion.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
 import { COLUMN_NAMES, type ColumnName, keyAfter, valueKey } from "../key-layout.ts";
 import { checkFilesForRestart } from "./restart-check.ts";
@@ -41,11 +42,6 @@ const VALUES_PER_LOOKUP = 128;
 const VALUE_BYTES_PER_STEP: number = 1024 * 1024;
 /** This key sorts after all keys of every RocksDB column family. */
 const AFTER_ALL_KEYS = Buffer.alloc(8, 0xff);
-/**
- * The error codes for a lack of file descriptors or memory. A repair that fails with one of them is
- * retried later.
- */
-const SHORTAGE_CODES: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
 export interface RocksDbChecksDependencies extends LogStore {
   readonly incompleteFiles: readonly number[];
@@ -118,10 +114,15 @@ export class RocksDbChecks implements StoreChecks {
     try {
       await this.#overwrite(value, copy);
     } catch (error) {
+      const exhaustion = describeExhaustion(error);
+      if (exhaustion !== null) {
+        throw new Error(exhaustion, { cause: error });
+      }
       if (isDiskFull(error)) {
         return "noSpace";
       }
-      throw SHORTAGE_CODES.has(errorCode(error)) ? error : this.#notKept(value, errorText(error));
+      // A repair that fails for a lack of memory is retried later, like those above.
+      throw errorCode(error) === "ENOMEM" ? error : this.#notKept(value, errorText(error));
     }
     // A repair writes a good copy of a damaged value into its file of large values, which may make
     // the file longer, so the size is recorded. If garbage collection deleted the file meanwhile,

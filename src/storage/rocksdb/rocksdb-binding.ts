@@ -1,7 +1,8 @@
 import type { RowRead } from "../../model/key-value.ts";
 import { assert } from "../../utils/assert.ts";
+import { lacksDescriptors } from "../../utils/exhaustion.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
-import { DISK_FULL } from "../space/full-volume.ts";
+import { noSpaceError } from "../space/full-volume.ts";
 import { LatestGaps } from "./gaps.ts";
 import { type ColumnName, SYNC_MARK_KEY } from "../key-layout.ts";
 import {
@@ -41,13 +42,11 @@ function translate(
   const code = errorCode(error);
   const where = `cannot ${attempt} the database in ${path}`;
   if (NO_SPACE.test(text)) {
-    return new StorageError(
-      `${where}: ${DISK_FULL}, then start again (${text})`,
-      { code: "DISK_FULL" },
-      { cause: error },
-    );
+    return noSpaceError(error, { where, path });
   }
-  switch (code) {
+  // RocksDB reports some files that it cannot open as corrupt, but a member that only lacks file
+  // descriptors must not be replaced.
+  switch (lacksDescriptors(error) ? null : code) {
     case "LEVEL_CORRUPTION": {
       const file = DATA_FILE.exec(text)?.[0] ?? null;
       return new StorageError(

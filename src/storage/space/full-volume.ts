@@ -1,4 +1,6 @@
-import type { StorageSpace } from "../types.ts";
+import { lacksInodes, NO_INODES } from "../../utils/exhaustion.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { StorageError, type StorageSpace } from "../types.ts";
 
 // All messages that users see about a volume without enough space.
 
@@ -33,7 +35,24 @@ export function readerEnded(space: FreeSpace, heldBytes: number): string {
 export const STATE_DELETED =
   "the volume has no space for two copies of the state: the outdated one was deleted, and the new one has not arrived yet";
 
-export const DISK_FULL = "the disk is full; free space or enlarge the volume";
+const DISK_FULL = "the disk is full; free space or enlarge the volume";
+
+/**
+ * Explains why an operation on `path` has found no space. The kernel reports a lack of bytes and a
+ * lack of inodes with the same error. `where` says what has failed.
+ */
+export function noSpaceError(
+  cause: unknown,
+  { where, path }: { readonly where: string; readonly path: string },
+): StorageError {
+  return lacksInodes(path)
+    ? new StorageError(`${where}: ${NO_INODES}, then start again`, { code: "NO_INODES" }, { cause })
+    : new StorageError(
+        `${where}: ${DISK_FULL}, then start again (${errorText(cause)})`,
+        { code: "DISK_FULL" },
+        { cause },
+      );
+}
 
 /** The log messages about a full volume. */
 export const FULL_VOLUME_EVENTS = {
@@ -44,6 +63,8 @@ export const FULL_VOLUME_EVENTS = {
   unusedFilesDeleted: "the volume is nearly full: unused value files were deleted before the start",
   unusedFilesUnknown:
     "the volume is nearly full, and its unused value files cannot be found before the start: set TMPDIR to a writable folder with free space on another volume",
+  inodesLow:
+    "the volume has few free inodes, and this member stops if it cannot create a file: delete other programs' files on it, or enlarge it",
   manifestLarge:
     "RocksDB's manifest takes much of the volume: restart this member to free that space",
   stateGivenUp:

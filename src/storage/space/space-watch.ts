@@ -68,6 +68,8 @@ const MANIFEST_PREFIX = "MANIFEST-";
  * once the file takes this share of the safety margin (the disk space kept free of new data).
  */
 const MANIFEST_SHARE_MAX = 1 / 2;
+/** With fewer free inodes than this, a few compactions could use them up, so the log warns. */
+const INODES_LOW = 100;
 
 interface Measurement {
   readonly usedBytes: number;
@@ -78,6 +80,8 @@ interface Measurement {
   readonly freeBytes: number;
   /** Free space of the file system, however much of it this folder may use. */
   readonly diskFreeBytes: number;
+  /** How many more files the file system can create; Infinity if it reports no limit. */
+  readonly freeInodes: number;
 }
 
 export interface SpaceWatchOptions {
@@ -114,6 +118,7 @@ export class SpaceWatch {
   #writtenBytes = 0;
   #isShort = false;
   #hasWarnedOfManifest = false;
+  #areInodesLow = false;
   readonly #closing = new AbortController();
 
   private constructor(
@@ -260,6 +265,7 @@ export class SpaceWatch {
       this.#writtenBytes -= writtenBefore;
       this.#judge();
       this.#checkManifest();
+      this.#checkInodes();
       await this.#releaseReserve();
       if (this.#isReserveWanted()) {
         await this.#reserve.hold(this.#closing.signal);
@@ -280,9 +286,20 @@ export class SpaceWatch {
     }
   }
 
+  #checkInodes(): void {
+    const { freeInodes } = this.#measured;
+    // Some file systems make inodes of free bytes, so a full volume has none either.
+    const areLow = !this.#isShort && freeInodes < (this.#areInodesLow ? 2 : 1) * INODES_LOW;
+    if (areLow && !this.#areInodesLow) {
+      this.#logger.warn(FULL_VOLUME_EVENTS.inodesLow, { freeInodes });
+    }
+    this.#areInodesLow = areLow;
+  }
+
   #isReserveWanted(): boolean {
     return (
       !this.#isShort &&
+      !this.#areInodesLow &&
       this.#freeBytes > this.#marginBytes + 2 * this.#reserve.bytes &&
       this.#measured.diskFreeBytes < RESERVE_BELOW_BYTES
     );
@@ -334,7 +351,7 @@ async function measure(
   { path, diskBytesMax }: SpaceWatchOptions,
   claimBytes: number | null,
 ): Promise<Measurement> {
-  const { bavail, bsize } = await statfs(path);
+  const { bavail, bsize, files, ffree } = await statfs(path);
   let usedBytes = 0;
   let writeAheadLogBytes = 0;
   let manifestBytes = 0;
@@ -349,7 +366,8 @@ async function measure(
     diskFreeBytes,
     Math.max(0, Math.min(diskBytesMax, claimBytes ?? Infinity) - usedBytes),
   );
-  return { usedBytes, writeAheadLogBytes, manifestBytes, freeBytes, diskFreeBytes };
+  const freeInodes = files > 0 ? ffree : Infinity;
+  return { usedBytes, writeAheadLogBytes, manifestBytes, freeBytes, diskFreeBytes, freeInodes };
 }
 
 /** Returns the size of a file, or 0 if RocksDB has deleted it since the folder was listed. */

@@ -2,7 +2,7 @@ import { chmod, mkdir, readdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "../../utils/logger.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
-import { DISK_FULL } from "../space/full-volume.ts";
+import { noSpaceError } from "../space/full-volume.ts";
 import { RocksDb } from "../rocksdb/rocksdb-binding.ts";
 import type { ImportBinding } from "../rocksdb/rocksdb-native.ts";
 import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
@@ -15,8 +15,8 @@ const CURRENT_FILE = "CURRENT";
 /**
  * Creates the folder, or checks its files before RocksDB reads them.
  *
- * @throws StorageError CORRUPTION, READ_FAILED, DISK_FULL, LOCKED, UNSUPPORTED_PLATFORM or
- * OPEN_FAILED.
+ * @throws StorageError CORRUPTION, READ_FAILED, DISK_FULL, NO_INODES, LOCKED, UNSUPPORTED_PLATFORM
+ * or OPEN_FAILED.
  */
 export async function prepareFolder(
   path: string,
@@ -32,11 +32,7 @@ export async function prepareFolder(
   } catch (error) {
     const reason = errorText(error);
     throw isDiskFull(error)
-      ? new StorageError(
-          `cannot make the folder ${path}: ${DISK_FULL}`,
-          { code: "DISK_FULL" },
-          { cause: error },
-        )
+      ? noSpaceError(error, { where: `cannot make the folder ${path}`, path })
       : new StorageError(
           `cannot open the folder ${path}: ${reason}; it must be a folder that this user may read and write`,
           { code: "OPEN_FAILED", path },

@@ -6,7 +6,7 @@ import { crc32 } from "../../utils/crc32.ts";
 import { readOpenFilesMax } from "../../utils/connection-limit.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
-import { DISK_FULL } from "../space/full-volume.ts";
+import { noSpaceError } from "../space/full-volume.ts";
 import { rewriteDurably } from "../files/rewrite-durably.ts";
 import { SharedDescriptor } from "../files/shared-descriptor.ts";
 import { createClosedError } from "../storage-errors.ts";
@@ -334,11 +334,7 @@ export class ValueFiles implements TailFiles {
   writeError(file: number, error: unknown): StorageError {
     const where = `cannot write to ${this.pathOf(file)}`;
     return isDiskFull(error)
-      ? new StorageError(
-          `${where}: ${DISK_FULL}, then start again`,
-          { code: "DISK_FULL" },
-          { cause: error },
-        )
+      ? noSpaceError(error, { where, path: this.#path })
       : new StorageError(
           `${where}: ${errorText(error)}`,
           { code: "WRITE_FAILED" },

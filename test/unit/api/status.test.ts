@@ -103,6 +103,7 @@ const STORAGE: readonly (readonly [StorageErrorDetail, RpcCodeName])[] = [
   [{ code: "NEWER_FORMAT", found: 2, supported: 1 }, "DATA_LOSS"],
   [{ code: "IDENTITY_CONFLICT", found: { kind: "unassigned", storeId: "s" } }, "ALREADY_EXISTS"],
   [{ code: "DISK_FULL" }, "UNKNOWN"],
+  [{ code: "NO_INODES" }, "UNKNOWN"],
   [{ code: "WRITE_FAILED" }, "UNKNOWN"],
   [{ code: "READ_FAILED" }, "INTERNAL"],
   [{ code: "LOCKED", path: "/d" }, "INTERNAL"],

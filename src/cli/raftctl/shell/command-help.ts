@@ -26,7 +26,7 @@ export function helpText({ invocation, commands }: Program, group?: string): str
     `${invocation} COMMAND --help shows a command's options${group === undefined ? `, ${invocation} --version the version` : ""}.`,
     ...(group === undefined
       ? [
-          "Exit codes: 0 done; 1 not done; 64 wrong arguments; 69 no answer; 74 a volume cannot be written, or data is damaged; 75 outcome unknown; 78 a file or setting is wrong; 130 ended by Ctrl-C.",
+          "Exit codes: 0 done; 1 not done; 64 wrong arguments; 69 no answer; 71 no file descriptors or inodes are left; 74 a volume cannot be written, or data is damaged; 75 outcome unknown; 78 a file or setting is wrong; 130 ended by Ctrl-C.",
         ]
       : []),
   ].join("\n");

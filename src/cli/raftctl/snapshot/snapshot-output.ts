@@ -161,6 +161,7 @@ export class SnapshotOutput implements Disposable {
       throw new CliError(
         `the export needs temporary space in ${parent} (${errorText(error)}): set TMPDIR to a folder with room for two copies of the data`,
         EXIT_CODE.io,
+        { cause: error },
       );
     }
   }

@@ -2,6 +2,7 @@ import { BackupError } from "../../../backup/backup-error.ts";
 import { ConfigurationError, failureReason } from "../../../process/process-outcome.ts";
 import { openOwnSnapshot, type OwnSnapshot } from "../../../snapshot-files/own-snapshot.ts";
 import type { SavedFacts, Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { describeExhaustion } from "../../../utils/exhaustion.ts";
 import { errorCode, isDiskFull } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -149,6 +150,10 @@ const TARGET_PROBLEMS: ReadonlySet<unknown> = new Set(["ENOENT", "EISDIR"]);
 export function asCliError(error: unknown, target: string): unknown {
   if (!(error instanceof Error) || error instanceof CliError) {
     return error;
+  }
+  const exhaustion = describeExhaustion(error);
+  if (exhaustion !== null) {
+    return new CliError(exhaustion, EXIT_CODE.exhausted, { cause: error });
   }
   if (error instanceof BackupError) {
     return destinationFailed(error);
