@@ -36,6 +36,7 @@ export {
   type RaftNodeOptions,
   type RemovePeerRequest,
   type RequestOptions,
+  type Serving,
   type StateHash,
   type TransferLeadershipRequest,
 } from "./node.ts";

@@ -81,8 +81,12 @@ export class RaftNode {
   async propose(data: Uint8Array, options: RequestOptions): Promise<ProposalResult> {
     this.#checkServing();
     this.#checkProposal(data);
+    this.#checkNotRefused(options);
     if (!this.#parts.spaceGate.isOpen(data)) {
-      const checkRunning = (): void => this.#checkRunning();
+      const checkRunning = (): void => {
+        this.#checkRunning();
+        this.#checkNotRefused(options);
+      };
       await this.#parts.spaceGate.pass(data, { ...options, checkRunning });
     }
     const formatVersion = this.#dependencies.stateMachine.formatVersionOf?.(data) ?? 1;
@@ -94,6 +98,7 @@ export class RaftNode {
       data,
       deadlineMs: options.deadlineMs,
       signal: options.signal,
+      failsFast: options.failsFast,
     });
     this.#parts.router.proposedBy(options.client ?? "");
     const { index, term, result } = await proposal.answer;
@@ -106,13 +111,16 @@ export class RaftNode {
    * everything that was committed before the call.
    *
    * @throws RaftError NOT_LEADER if no leader was confirmed before the deadline, PROPOSAL_DROPPED
-   * (expired: this node is behind with applying; queueFull, cancelled), STOPPED.
+   * (expired: this node is behind with applying; queueFull, cancelled; with `failsFast` also
+   * noLeader and cannotServe), STOPPED.
    */
   async read(options: RequestOptions): Promise<LogIndex> {
     this.#checkServing();
+    this.#checkNotRefused(options);
     const readPoint = this.#parts.reads.open({
       deadlineMs: options.deadlineMs,
       signal: options.signal,
+      failsFast: options.failsFast,
     });
     this.#parts.router.wake();
     return await readPoint;
@@ -269,6 +277,7 @@ export class RaftNode {
       isChangePending: status.pendingConfIndex > storage.appliedIndex(),
       incomingSnapshot: this.#parts.incoming.current,
       refusal: status.leader === null ? this.#parts.peers.refusal : null,
+      serving: this.#parts.serving.verdict,
       formats: this.#parts.formats.status(),
       pendingProposals: this.#parts.proposals.pendingCount,
       pendingProposalBytes: this.#parts.proposals.pendingBytes,
@@ -521,6 +530,12 @@ export class RaftNode {
     checkStateKept(this.#dependencies.storage);
   }
 
+  #checkNotRefused({ failsFast }: RequestOptions): void {
+    if (failsFast === true && this.#parts.serving.isRefusing) {
+      throw this.#parts.serving.createRefusal();
+    }
+  }
+
   #checkProposal(data: Uint8Array): void {
     const { proposalBytesMax } = this.#options.limits;
     if (data.length > proposalBytesMax) {
@@ -577,6 +592,7 @@ export { initialClusterState } from "./core/members/initial-cluster-state.ts";
 export { NODE_CRASH_POINTS } from "./core/crash-points.ts";
 export { checkStateKept } from "./core/snapshots/missing-state.ts";
 export type { IncomingSnapshot } from "./core/snapshots/incoming-snapshots.ts";
+export type { Serving } from "./core/serving-watch.ts";
 export type { NodePosition, NodeStatus } from "./core/node-status.ts";
 export type {
   AddLearnerRequest,

@@ -16,3 +16,27 @@ export type ServedNode = Pick<
   | "hashState"
   | "reclaimSpace"
 >;
+
+/**
+ * Returns the node as the services see it. Their proposals and reads fail at once while the member
+ * cannot serve, because a client can turn to another member. A program that embeds the node, and
+ * the member's own chores, have nowhere else to go, so their requests keep waiting.
+ */
+export function servedNodeOf(node: RaftNode): ServedNode {
+  return {
+    propose: (data, { deadlineMs, signal, client, failsFast = true }) =>
+      node.propose(data, { deadlineMs, signal, client, failsFast }),
+    read: ({ deadlineMs, signal, failsFast = true }) =>
+      node.read({ deadlineMs, signal, failsFast }),
+    status: () => node.status(),
+    position: () => node.position(),
+    appliedState: () => node.appliedState(),
+    addLearner: (request) => node.addLearner(request),
+    addPeer: (request) => node.addPeer(request),
+    removePeer: (request) => node.removePeer(request),
+    transferLeadership: (request) => node.transferLeadership(request),
+    compactLog: () => node.compactLog(),
+    hashState: (options) => node.hashState(options),
+    reclaimSpace: () => node.reclaimSpace(),
+  };
+}

@@ -61,6 +61,11 @@ export const NO_LEADER_TEXT = "etcdserver: no leader";
  */
 const OUTCOME_UNKNOWN_TEXT = "etcdserver: no answer in time, the request may still be carried out";
 const EXPIRED_TEXT = "etcdserver: no answer in time, the request was not carried out";
+/**
+ * The error text of a member that knows a leader but cannot serve. etcd's Go client repeats a write
+ * at its next endpoint only after this exact text.
+ */
+const CANNOT_SERVE_TEXT = "there is no connection available";
 
 const REJECTION_CODES: Readonly<Record<CommandRejection, RpcCode>> = {
   INVALID_ARGUMENT: RPC_CODE.INVALID_ARGUMENT,
@@ -208,6 +213,8 @@ function droppedStatus(reason: ProposalDropReason): StatusText {
   switch (reason) {
     case "noLeader":
       return { code: RPC_CODE.UNAVAILABLE, etcdText: NO_LEADER_TEXT };
+    case "cannotServe":
+      return { code: RPC_CODE.UNAVAILABLE, etcdText: CANNOT_SERVE_TEXT };
     case "queueFull":
       return {
         code: RPC_CODE.RESOURCE_EXHAUSTED,

@@ -47,6 +47,8 @@ export type RaftErrorDetail =
 
 export type ProposalDropReason =
   | "noLeader"
+  /** A leader is known, but this member cannot serve. Only requests with `failsFast` get this. */
+  | "cannotServe"
   | "queueFull"
   | "tooLarge"
   /** Proposals are refused until disk space is freed. */

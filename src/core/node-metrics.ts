@@ -54,6 +54,8 @@ export class NodeMetrics {
   readonly appliedIndex: Gauge;
   readonly isLeader: Gauge;
   readonly hasLeader: Gauge;
+  readonly canServe: Gauge;
+  readonly slowDiskHandoversTotal: Counter;
   readonly logEntries: Gauge;
   readonly logBytes: Gauge;
   readonly leaderChangesTotal: Counter;
@@ -158,6 +160,11 @@ export class NodeMetrics {
       help: "Times that this member has found a new leader or regained the same one; losing a leader does not count",
       registers,
     });
+    this.slowDiskHandoversTotal = new Counter({
+      name: "raft_slow_disk_handovers_total",
+      help: "Times that this member has handed the leadership over, because its disk was much slower than its followers' disks",
+      registers,
+    });
     const collect = (): void => this.#observe?.();
     const gauge = (name: string, help: string): Gauge =>
       new Gauge({ name, help, registers, collect });
@@ -183,6 +190,10 @@ export class NodeMetrics {
     );
     this.isLeader = gauge("raft_is_leader", "1 on the leader, else 0");
     this.hasLeader = gauge("raft_has_leader", "1 while this member knows a leader, else 0");
+    this.canServe = gauge(
+      "raft_can_serve",
+      "1 if this member has recently completed a round trip with the leader and applied what the leader had committed, else 0",
+    );
   }
 
   /**

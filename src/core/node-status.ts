@@ -1,6 +1,7 @@
 import type { ConfState, LogIndex, NodeId, ProgressStatus, RoleName, Term } from "../raft/index.ts";
 import type { MemberBook } from "../storage/types.ts";
 import type { FormatStatus } from "./members/format-agreement.ts";
+import type { Serving } from "./serving-watch.ts";
 import type { IncomingSnapshot } from "./snapshots/incoming-snapshots.ts";
 
 /** The part of a NodeStatus that is cheap to read. */
@@ -43,6 +44,8 @@ export interface NodeStatus {
    * leader is known.
    */
   readonly refusal: string | null;
+  /** Whether this node can serve requests that need the leader, and why not. */
+  readonly serving: Serving;
   readonly formats: FormatStatus;
   readonly pendingProposals: number;
   readonly pendingProposalBytes: number;

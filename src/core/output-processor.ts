@@ -26,6 +26,7 @@ import type { PeerDirectory } from "./members/peer-directory.ts";
 import type { AppliedEntry } from "./requests/proposals.ts";
 import { isPersistEmpty, type OutboundMessage, type RaftOutput } from "./raft-output.ts";
 import { LateCommits } from "./leadership/late-commits.ts";
+import type { LogSync } from "./leadership/slow-disk-handover.ts";
 import { SpareHeartbeats } from "./leadership/spare-heartbeats.ts";
 import type { StateMarks } from "./state-marks.ts";
 
@@ -56,6 +57,7 @@ export interface OutputProcessorDependencies {
    */
   readonly marks?: Pick<StateMarks, "next" | "applied">;
   readonly whyUntrusted?: (() => Error | null) | undefined;
+  readonly onLogSynced?: (sync: LogSync) => void;
   readonly clock: Clock;
   readonly metrics: NodeMetrics;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
@@ -190,6 +192,10 @@ export class OutputProcessor {
     const endMs = clock.now();
     metrics.diskTime.end(endMs);
     this.#observePersist((endMs - startMs) / 1000);
+    const last = operations.entries.at(-1);
+    if (last !== undefined) {
+      this.#dependencies.onLogSynced?.({ lastIndex: last.index, startMs, endMs });
+    }
     crashPoint("node-after-persist");
     if (operations.mustSync) {
       this.#durableTerm = operations.hardState?.term ?? this.#durableTerm;

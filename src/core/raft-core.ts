@@ -159,6 +159,11 @@ export class RaftCore {
     return this.#rawNode.transferLeader(to);
   }
 
+  stepDown(): void {
+    this.#assertStepping("stepping down");
+    this.#rawNode.stepDown();
+  }
+
   /**
    * Tells the Raft algorithm that this node is about to delete its applied state, to make space for
    * a snapshot. The call is ignored unless this node is a follower.

@@ -77,6 +77,8 @@ export interface CallServerDependencies {
    * callback, such requests fail.
    */
   readonly onOther?: (stream: ResponseStream, request: IncomingRequest) => void;
+  /** Called when a call on the connection fails with UNAVAILABLE. */
+  readonly onUnavailable?: (connection: CallerConnection) => void;
   /** Called when the last running call that a graceful stop waits for has been answered. */
   readonly onIdle: () => void;
 }
@@ -237,7 +239,7 @@ export class CallServer {
           identity: null,
         },
       );
-      call.fail(this.#failure(error, headers.path, toInternalError));
+      call.fail(this.#failure(error, call, toInternalError));
       call.close();
     }
   }
@@ -312,7 +314,7 @@ export class CallServer {
         );
       },
       failed: (call, error) => {
-        call.fail(this.#failure(error, call.path, served.toStatus));
+        call.fail(this.#failure(error, call, served.toStatus));
         call.close();
       },
     };
@@ -338,7 +340,7 @@ export class CallServer {
       try {
         response = await method.call(request, call);
       } catch (error) {
-        const failure = this.#failure(error, call.path, served.toStatus);
+        const failure = this.#failure(error, call, served.toStatus);
         served.calls.end(failure.code, (clock.now() - startedAtMs) / 1000);
         ({ code } = failure);
         call.fail(failure);
@@ -376,7 +378,7 @@ export class CallServer {
           call.trace?.end(RPC_CODE.OK);
         },
         (error: unknown) => {
-          const failure = this.#failure(error, call.path, route.toStatus);
+          const failure = this.#failure(error, call, route.toStatus);
           route.calls.end(failure.code, null);
           call.fail(failure);
           call.trace?.end(failure.code);
@@ -429,8 +431,12 @@ export class CallServer {
     call.onEnd(() => timer[Symbol.dispose]());
   }
 
-  #failure(error: unknown, path: string, toStatus: ServedMethod["toStatus"]): RpcError {
+  #failure(error: unknown, call: Http2Call, toStatus: ServedMethod["toStatus"]): RpcError {
+    const { path, connection } = call;
     const rpcError = toStatus(error);
+    if (rpcError.code === RPC_CODE.UNAVAILABLE) {
+      this.#dependencies.onUnavailable?.(connection);
+    }
     // Failures with the status INTERNAL or DATA_LOSS are logged, because they need an
     // administrator's attention and the client may not report them.
     if (rpcError.code === RPC_CODE.INTERNAL || rpcError.code === RPC_CODE.DATA_LOSS) {

@@ -13,6 +13,7 @@ import {
   type ConnectionSharesDependencies,
   unsharedConnection,
 } from "./connection-shares.ts";
+import { Dismissals } from "./dismissals.ts";
 import type { ReceiveWindows } from "./http2/frame-receiver.ts";
 import { Http2Connection } from "./http2/http2-connection.ts";
 import { SlabPool } from "./http2/slab-pool.ts";
@@ -64,6 +65,8 @@ const UNLOADED = { answersQueuedBytes: 0, unfinishedCount: 0 };
 const DISMISSAL_MS = 1000;
 /** How long the last answers may take to be sent when the process stops. */
 const FLUSH_TIMEOUT_MS = 500;
+const CANNOT_SERVE = "this member cannot serve: connect to another one";
+
 export interface GrpcFrontOptions {
   /** The port's name in logs, metrics and errors: "client" or "admin". */
   readonly port: string;
@@ -161,6 +164,7 @@ export class GrpcFront {
   readonly #revoked: RevokedConnections | null;
   readonly #tlsClients = new WeakMap<Socket, Client>();
   readonly #expelling: Disposable;
+  readonly #dismissals: Dismissals;
   readonly #unread: UnreadLimit;
   readonly #timers: DeadlineTimers;
   readonly #slabs = new SlabPool();
@@ -177,6 +181,7 @@ export class GrpcFront {
     this.#dependencies = dependencies;
     this.#timers = new DeadlineTimers({ stepMs: 20 }, dependencies);
     this.#unread = new UnreadLimit({ timers: this.#timers, logger: dependencies.logger });
+    this.#dismissals = new Dismissals(dependencies);
     const { sharing, entrance, revocations } = dependencies;
     const { connectionsMax } = options;
     const tlsConnectionsMax = entrance?.connectionsMax ?? connectionsMax;
@@ -199,6 +204,7 @@ export class GrpcFront {
         timers: this.#timers,
         unread: this.#unread,
         fairness: sharing?.fairness,
+        onUnavailable: (connection) => this.#dismissals.callFailed(connection),
         onIdle: () => this.#settleDrain(),
         ...(dependencies.http === undefined
           ? {}
@@ -237,6 +243,7 @@ export class GrpcFront {
                 );
                 void this.#serveHttp(exchange, { ...UNLOADED, ...accepted });
               },
+              isDismissing: () => this.#dismissals.isActive,
               onClosed: () => this.#settleDrain(),
             },
           );
@@ -293,6 +300,14 @@ export class GrpcFront {
       this.#timers.add(this.#dependencies.clock.now() + FLUSH_TIMEOUT_MS, resolve);
       this.#settleDrain();
     });
+  }
+
+  /**
+   * While `isRefusing`, asks clients to reconnect, without ending their calls and without closing
+   * the port. It must be called a few times a second.
+   */
+  moveClientsOn(isRefusing: boolean): void {
+    this.#dismissals.follow(isRefusing);
   }
 
   /** Closes every connection at once. Idempotent. */
@@ -501,7 +516,9 @@ export class GrpcFront {
     });
     const connection: Connection = { http2, timer };
     this.#connections.add(connection);
+    this.#dismissals.add(client.connection, () => http2.drain(CANNOT_SERVE));
     socket.once("close", () => {
+      this.#dismissals.remove(client.connection);
       connection.timer[Symbol.dispose]();
       this.#connections.delete(connection);
       this.#settleDrain();

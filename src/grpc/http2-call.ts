@@ -68,7 +68,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   caller: Caller | null = null;
   party: Party;
   trace: CallTrace | undefined = undefined;
-  readonly #connection: CallerConnection;
+  readonly connection: CallerConnection;
   readonly stream: ResponseStream;
   protected readonly messageBytesMax: number;
   readonly #headers: RequestHeaders;
@@ -104,7 +104,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.messageBytesMax = options.messageBytesMax;
     this.stopping = dependencies.stopping;
     this.identity = dependencies.identity;
-    this.#connection = dependencies.connection;
+    this.connection = dependencies.connection;
     this.party = dependencies.connection.party;
     this.stream = dependencies.stream;
     this.#headers = dependencies.headers;
@@ -129,7 +129,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   }
 
   chargeParty(options?: { readonly isExempt: boolean }): void {
-    this.#connection.assign(this.party);
+    this.connection.assign(this.party);
     if (options?.isExempt === true) {
       return;
     }

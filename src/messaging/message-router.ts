@@ -12,6 +12,9 @@ import type { Proposals } from "../core/requests/proposals.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 import type { RaftOutput } from "../core/raft-output.ts";
 import type { Reads } from "../core/requests/reads.ts";
+import type { ServingWatch } from "../core/serving-watch.ts";
+import type { SlowDiskHandover } from "../core/leadership/slow-disk-handover.ts";
+import type { StalledReplication } from "../core/leadership/stalled-replication.ts";
 import type { Message, NodeId } from "../raft/index.ts";
 import type { Storage } from "../storage/types.ts";
 import type { PeerAddress } from "../transport/types.ts";
@@ -52,6 +55,9 @@ export interface MessageRouterDependencies {
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly transfers: LeadershipTransfers;
+  readonly serving: Pick<ServingWatch, "tick" | "observe" | "received" | "verdict">;
+  readonly slowDisk: Pick<SlowDiskHandover, "received">;
+  readonly replication: Pick<StalledReplication, "tick">;
   readonly peers: PeerDirectory;
   readonly formats: FormatAgreement;
   readonly snapshots: IncomingSnapshots;
@@ -249,7 +255,7 @@ export class MessageRouter {
    * between reading and changing the algorithm's state.
    */
   routeWaiting(): void {
-    const { electionGuard, core, reads, transfers, snapshots } = this.#dependencies;
+    const { electionGuard, core, reads, transfers, snapshots, replication } = this.#dependencies;
     electionGuard.observe();
     // Reports about new peers, unreachable peers and snapshot transfers are rare, so skip this if
     // there are none: even clearing an empty map allocates a new table.
@@ -263,6 +269,7 @@ export class MessageRouter {
       if (snapshots.isIdle) {
         core.seekMissingState();
       }
+      replication.tick();
       reads.tick();
       this.#proposalRouter.tick();
     }
@@ -366,11 +373,12 @@ export class MessageRouter {
   }
 
   #finishOutput(output: RaftOutput, light: RaftOutput): null {
-    const { core, reads, storage } = this.#dependencies;
+    const { core, reads, serving, storage } = this.#dependencies;
     this.#advanceApply(light);
     core.finish();
     this.#observeLeader();
     reads.confirmed(output.readStates, storage.appliedIndex());
+    serving.observe();
     this.#proposalRouter.release();
     this.#forwarded.release();
     this.#areReadsHeld = false;
@@ -378,12 +386,13 @@ export class MessageRouter {
   }
 
   /**
-   * Wakes the run loop for a tick. The metric of missed ticks is updated here and not in the loop,
-   * because the loop stands still while a write hangs.
+   * Wakes the run loop for a tick. The metric of missed ticks and the verdict on serving are
+   * updated here and not in the loop, because the loop stands still while a write hangs.
    */
   #passTick(delayMs: number): void {
-    const { metrics } = this.#dependencies;
+    const { metrics, serving } = this.#dependencies;
     this.#writePacer.ticked(delayMs);
+    serving.tick(this.turnMs);
     if (this.#ticks.missedCount > this.#observedMissedTicks) {
       metrics.ticksMissedTotal.inc(this.#ticks.missedCount - this.#observedMissedTicks);
       this.#observedMissedTicks = this.#ticks.missedCount;
@@ -392,8 +401,10 @@ export class MessageRouter {
   }
 
   #receiveMessage(message: Message): void {
-    const { metrics } = this.#dependencies;
+    const { metrics, serving, slowDisk } = this.#dependencies;
     this.#countReceived(message.type);
+    serving.received(message);
+    slowDisk.received(message);
     if (!this.#inbox.push(message, messageBytes(message))) {
       metrics.messagesDroppedTotal.inc();
     }
@@ -473,7 +484,7 @@ export class MessageRouter {
   }
 
   #observe(): void {
-    const { core, storage, proposals, metrics } = this.#dependencies;
+    const { core, storage, proposals, serving, metrics } = this.#dependencies;
     metrics.inboxDepth.set(this.#inbox.size);
     metrics.proposalsPending.set(proposals.pendingCount);
     metrics.term.set(core.term());
@@ -483,5 +494,6 @@ export class MessageRouter {
     metrics.logBytes.set(storage.logSizes().bytes);
     metrics.isLeader.set(core.isLeader() ? 1 : 0);
     metrics.hasLeader.set(core.leader() === null ? 0 : 1);
+    metrics.canServe.set(serving.verdict.kind === "serving" ? 1 : 0);
   }
 }

@@ -15,8 +15,11 @@ import { Proposals } from "../core/requests/proposals.ts";
 import { RaftCore } from "../core/raft-core.ts";
 import { Reads } from "../core/requests/reads.ts";
 import { drawStartNonce } from "../core/requests/request-id.ts";
+import { ServingWatch } from "../core/serving-watch.ts";
+import { SlowDiskHandover } from "../core/leadership/slow-disk-handover.ts";
 import { SnapshotSpace } from "../core/snapshots/snapshot-space.ts";
 import { SpaceGate } from "../core/space/space-gate.ts";
+import { StalledReplication } from "../core/leadership/stalled-replication.ts";
 import { StateMarks } from "../core/state-marks.ts";
 import { DEFAULT_RAFT_CONFIG, type RaftConfig } from "../raft/index.ts";
 import { yieldToIo } from "../utils/clock.ts";
@@ -39,6 +42,10 @@ const LEARNER_LAG_ENTRIES_MAX = 1000;
 const TERMS_SKIPPED_MAX = 65_536;
 /** The resolution of request deadlines: a deadline may fire up to this much late. */
 const DEADLINE_STEP_MS = 10;
+/**
+ * How long a leader with a slow disk waits for its transfer, each step of which waits for a sync.
+ */
+const SLOW_TRANSFER_MS = 30_000;
 
 /** The parts of one node, already connected to each other. `RaftNode` starts and stops them. */
 export interface NodeParts {
@@ -57,6 +64,7 @@ export interface NodeParts {
   readonly compactor: LogCompactor;
   readonly loopTasks: LoopTasks;
   readonly marks: StateMarks;
+  readonly serving: ServingWatch;
   readonly router: MessageRouter;
 }
 
@@ -94,7 +102,7 @@ export function createNodeParts(
   const peers = new PeerDirectory({ nodeId }, { transport, logger, metrics });
   const formats = new FormatAgreement({ nodeId }, { storage, transport });
   const space = new ClusterSpace({ nodeId }, { storage, transport });
-  const { proposals } = requests;
+  const { proposals, reads, transfers } = requests;
   const spaceGate = new SpaceGate({ space, stateMachine, proposals, clock });
   const snapshotDependencies = { storage, stateMachine, transport, clock, logger, metrics };
   const snapshotSpace = new SnapshotSpace(
@@ -140,7 +148,38 @@ export function createNodeParts(
     },
   );
   const marks = new StateMarks();
+  const serving: ServingWatch = new ServingWatch(
+    { ...config, tickMs: options.tickMs },
+    {
+      core,
+      reads,
+      storage,
+      diskTime: metrics.diskTime,
+      peerRefusal: () => peers.refusal,
+      onRefusing: () => {
+        const refusal = serving.createRefusal();
+        proposals.turnAway(refusal);
+        reads.turnAway(refusal);
+      },
+      logger,
+    },
+  );
+  const slowDisk = new SlowDiskHandover({
+    core,
+    // This is called during a turn of the run loop, so the loop needs no waking.
+    transfer: async (to) =>
+      await transfers.open({
+        to,
+        configurationIndex: null,
+        deadlineMs: clock.now() + SLOW_TRANSFER_MS,
+        signal: undefined,
+      }),
+    clock,
+    logger,
+    metrics,
+  });
   const processor = new OutputProcessor({
+    onLogSynced: (sync) => slowDisk.synced(sync),
     marks,
     whyUntrusted: dependencies.whyUntrusted,
     storage,
@@ -172,6 +211,9 @@ export function createNodeParts(
       electionGuard,
       core,
       processor,
+      serving,
+      slowDisk,
+      replication: new StalledReplication(config, { core, storage, logger }),
       peers,
       formats,
       snapshots: incoming,
@@ -195,6 +237,7 @@ export function createNodeParts(
     outgoing,
     compactor,
     marks,
+    serving,
     router,
   };
 }

@@ -1,3 +1,5 @@
+import type { RunningNode } from "../api/node-access.ts";
+import { servedNodeOf } from "../api/served-node.ts";
 import { randomInt } from "node:crypto";
 import { createNodeLeases, type NodeLeases } from "../api/lease/node-leases.ts";
 import { DEFAULT_RAFT_NODE_LIMITS, RaftNode } from "../node.ts";
@@ -96,6 +98,8 @@ export class AssignedNode {
   readonly transport: GrpcTransport;
   /** The node's lease handling, or null if the node runs a custom state machine. */
   readonly leases: NodeLeases | null;
+  /** This node as the gRPC services see it. */
+  readonly served: RunningNode;
   /** The background tasks of this node. */
   readonly #housekeeping: readonly Disposable[];
 
@@ -113,6 +117,8 @@ export class AssignedNode {
     this.transport = parts.transport;
     this.stateMachine = parts.stateMachine;
     this.kv = parts.kv;
+    const { node, stateMachine, kv, leases } = parts;
+    this.served = { node: servedNodeOf(node), stateMachine, kv, leases };
   }
 
   /**

@@ -58,9 +58,6 @@ import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-r
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 
-/** A node is not ready for clients while it has more than this many committed entries to apply. */
-const READY_APPLY_LAG_ENTRIES_MAX = 1000;
-
 /**
  * Manages the life cycle of one node, from its open store to its shutdown. `runNode` handles the
  * signals, and process-state.ts defines how withdrawal and shutdown combine.
@@ -118,14 +115,10 @@ export class NodeProcess implements ProcessControl {
       this.#settle = resolve;
     });
     const electionTimeoutMs = options.electionTicks * options.tickMs;
-    this.#readiness = new Readiness(
-      {
-        leaderlessMaxMs: 2 * electionTimeoutMs,
-        turnMaxMs: electionTimeoutMs,
-        applyLagEntriesMax: READY_APPLY_LAG_ENTRIES_MAX,
-      },
-      { clock: dependencies.clock, condition: () => this.#condition() },
-    );
+    this.#readiness = new Readiness({
+      clock: dependencies.clock,
+      condition: () => this.#condition(),
+    });
     this.#tls = new NodeTls(
       { certificateDir: options.tlsDir, dataDir: options.dataDir },
       { ...dependencies, memberHosts: () => memberHosts(options, this.#storage) },
@@ -163,6 +156,7 @@ export class NodeProcess implements ProcessControl {
       Math.max(50, Math.floor(electionTimeoutMs / 4)),
       () => {
         this.#ports.publishReadiness();
+        this.#ports.moveClientsOn(this.#assigned?.node.status().serving.kind === "refusing");
         void this.#followMembership();
         void this.#followAbandonment();
       },

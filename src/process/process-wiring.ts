@@ -141,7 +141,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const activity = new Activity({ clock, meters, hubs: watchHubs });
   const { retiredTokens, ...logins } = createLogins(parts);
   const host: ServiceEnvironment = {
-    running,
+    running: () => running().served,
     transport: () => running().transport,
     control,
     integrity,
@@ -165,7 +165,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   // The services that read data out of a member that was taken out of service get that member's
   // node in place of a running one. They need no further guard: its Raft node is stopped, so calls
   // that need more than the stored state fail by themselves.
-  const withdrawn: ServiceEnvironment = { ...host, running: parts.withdrawnNode };
+  const withdrawn: ServiceEnvironment = { ...host, running: () => parts.withdrawnNode().served };
   const calls = new CallMetrics({ registry });
   const etcdRegistry = createEtcdRegistry(registry, calls);
   const audit = new AuditLog({ clock, logger: parts.auditLogger ?? logger });

@@ -1,5 +1,5 @@
 import type { ReadinessResult } from "../api/process-control.ts";
-import type { IncomingSnapshot, NodeStatus } from "../node.ts";
+import type { IncomingSnapshot, NodeStatus, Serving } from "../node.ts";
 import { assertNever } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
 
@@ -7,23 +7,15 @@ import type { Clock } from "../utils/clock.ts";
 export interface ReadinessFacts {
   readonly nodeId: number;
   readonly leader: number | null;
-  readonly commitIndex: number;
-  readonly appliedIndex: number;
+  readonly serving: Serving;
   /**
    * The members of the committed and applied configuration, voters and learners. Empty until a
    * leader has sent one.
    */
   readonly memberIds: readonly number[];
-  /**
-   * Says which peer refuses this node's connection, and why. It is null if no peer does, or while a
-   * leader is known.
-   */
-  readonly refusal: string | null;
   readonly incomingSnapshot: IncomingSnapshot | null;
   /** True if the applied state was deleted to free space for an incoming snapshot. */
   readonly isStateMissing: boolean;
-  /** How long the current write to disk has taken so far. */
-  readonly turnMs: number;
   /** Why damaged data keeps this node from serving. It is missing or null if nothing does. */
   readonly damage?: string | null;
 }
@@ -41,53 +33,33 @@ export type NodeCondition =
  * traffic.
  */
 export function runningCondition(status: NodeStatus, damage: string | null = null): NodeCondition {
-  const { nodeId, leader, commit, applied, confState, refusal, turnMs } = status;
+  const { nodeId, leader, serving, confState } = status;
   return {
     kind: "running",
     facts: {
       nodeId,
       leader,
-      commitIndex: commit,
-      appliedIndex: applied,
+      serving,
       memberIds: [...confState.voters, ...confState.learners, ...confState.votersOutgoing],
-      refusal,
       incomingSnapshot: status.incomingSnapshot,
       isStateMissing: status.isStateMissing,
-      turnMs,
       damage,
     },
   };
 }
 
-export interface ReadinessOptions {
-  /**
-   * How long a node stays ready without a leader. It is two election timeouts, so that an ordinary
-   * change of leader does not make a pod unready.
-   */
-  readonly leaderlessMaxMs: number;
-  /**
-   * A node is unready while a disk write takes longer than this. By then, the other members would
-   * elect another leader.
-   */
-  readonly turnMaxMs: number;
-  /** A node is unready while it has more than this many committed entries still to apply. */
-  readonly applyLagEntriesMax: number;
-}
-
-/** Decides whether this node should receive client traffic. */
+/**
+ * Decides whether this node should receive client traffic: it must be a running member with intact
+ * data, and its node must be able to serve.
+ */
 export class Readiness {
-  readonly #options: ReadinessOptions;
   readonly #clock: Clock;
   readonly #condition: () => NodeCondition;
   /** When a leader was last known; null if none was since the start. */
   #leaderSeenAtMs: number | null = null;
   readonly #startedAtMs: number;
 
-  constructor(
-    options: ReadinessOptions,
-    dependencies: { readonly clock: Clock; readonly condition: () => NodeCondition },
-  ) {
-    this.#options = options;
+  constructor(dependencies: { readonly clock: Clock; readonly condition: () => NodeCondition }) {
     this.#clock = dependencies.clock;
     this.#condition = dependencies.condition;
     this.#startedAtMs = this.#clock.now();
@@ -122,9 +94,8 @@ export class Readiness {
   }
 
   #resultWhileRunning(facts: ReadinessFacts): ReadinessResult {
-    const now = this.#clock.now();
     if (facts.leader !== null) {
-      this.#leaderSeenAtMs = now;
+      this.#leaderSeenAtMs = this.#clock.now();
     }
     const { nodeId, memberIds } = facts;
     if (memberIds.length > 0 && !memberIds.includes(nodeId)) {
@@ -135,34 +106,18 @@ export class Readiness {
     if (typeof facts.damage === "string") {
       return notReady(facts.damage);
     }
-    if (facts.turnMs > this.#options.turnMaxMs) {
-      return notReady(
-        `the disk has not finished a write for ${Math.round(facts.turnMs)} ms, ${this.#options.turnMaxMs} ms are allowed`,
-      );
+    const { serving } = facts;
+    if (serving.kind !== "serving" && facts.leader === null) {
+      return notReady(serving.reason);
     }
-    const refusal = facts.refusal === null ? "" : `; ${facts.refusal}`;
-    if (this.#leaderSeenAtMs === null) {
-      return notReady(`no leader has been seen since the start${refusal}`);
-    }
-    const leaderlessMs = now - this.#leaderSeenAtMs;
-    if (leaderlessMs > this.#options.leaderlessMaxMs) {
-      return notReady(
-        `no leader for ${Math.round(leaderlessMs)} ms, ${this.#options.leaderlessMaxMs} ms are allowed${refusal}`,
-      );
-    }
+    // Missing data explains why a node that has a leader cannot serve, so it is named first.
     if (memberIds.length === 0) {
       return notReady(waitsForConfiguration(facts));
     }
     if (facts.isStateMissing) {
       return notReady(waitsForState(facts));
     }
-    const lag = facts.commitIndex - facts.appliedIndex;
-    if (lag > this.#options.applyLagEntriesMax) {
-      return notReady(
-        `applied index ${facts.appliedIndex} is ${lag} entries behind the commit index, ${this.#options.applyLagEntriesMax} are allowed`,
-      );
-    }
-    return { ready: true };
+    return serving.kind === "serving" ? { ready: true } : notReady(serving.reason);
   }
 }
 

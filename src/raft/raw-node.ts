@@ -205,6 +205,18 @@ export class RawNode {
   }
 
   /**
+   * Makes a leader a follower. It waits one election timeout longer than the others before it
+   * campaigns, so that one of them is elected if they can do without it.
+   */
+  stepDown(): void {
+    const raft = this.#raft;
+    if (raft.role.name === "leader") {
+      raft.becomeFollower(raft.term, null);
+      raft.electionElapsed = -raft.config.electionTicks;
+    }
+  }
+
+  /**
    * Tells the algorithm that the application has deleted the state that entries are applied to, or
    * is about to. Until a snapshot replaces the state, this node votes and appends, but gets nothing
    * to apply. The application must call `requestSnapshot` repeatedly. If the node has to lead

@@ -4,6 +4,10 @@ export class BusyTime {
   #sinceMs = 0;
   #isBusy = false;
 
+  get isBusy(): boolean {
+    return this.#isBusy;
+  }
+
   begin(nowMs: number): void {
     this.#sinceMs = nowMs;
     this.#isBusy = true;

@@ -40,8 +40,8 @@ export class OpenTransport implements Transport {
   /** Replaces the chunks of each snapshot that is sent. */
   onSnapshot: (snapshot: SnapshotTransfer) => AsyncIterable<Uint8Array> = ({ chunks }) => chunks;
   readonly snapshots: SnapshotTransfer[] = [];
-  /** If true, proposals are lost after a connection has accepted them. */
-  losesProposals = false;
+  /** Returns true for the messages that are lost after a connection has accepted them. */
+  loses: (message: PeerMessage) => boolean = () => false;
   receiver: TransportReceiver | null = null;
 
   constructor(inner: Transport) {
@@ -53,7 +53,7 @@ export class OpenTransport implements Transport {
     return this.#inner.start(receiver);
   }
   send(message: PeerMessage): void {
-    if (this.losesProposals && message.type === "propose") {
+    if (this.loses(message)) {
       return;
     }
     this.#inner.send(message);

@@ -220,6 +220,7 @@ export const FAKE_STATUS: NodeStatus = {
   isStateMissing: false,
   turnMs: 0,
   refusal: null,
+  serving: { kind: "serving" },
   formats: {
     used: 1,
     knownByAll: 1,

@@ -1,5 +1,6 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcMethod, type RpcService, withSignal } from "../../grpc/rpc.ts";
+import type { NodeStatus } from "../../node.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { checkServedState } from "../served-state.ts";
@@ -11,23 +12,42 @@ import { NO_LEADER_TEXT } from "../status.ts";
  */
 const REQUIRE_LEADER_HEADER = "hasleader";
 
-/** How often a node checks that it knows a leader, while streams that require a leader are open. */
-const LOOK_INTERVAL_MS = 500;
+/** Renewals need the leader, whether or not the client says so. */
+const LEASE_STREAM = "LeaseKeepAlive";
+
+/**
+ * How often a node checks that it can serve, while streams that need a leader are open. A client
+ * with a short lease has little time left to renew it elsewhere.
+ */
+const LOOK_INTERVAL_MS = 250;
 /**
  * How long the node may know no leader before it ends the streams that require one. A normal
  * election is shorter, and ending the streams during it would only make all clients reconnect.
  */
 const LEADERLESS_MAX_MS = 3000;
+/**
+ * How long a member that knows a leader, but cannot serve, refuses watches with an error after
+ * which clients resume them elsewhere by themselves. A client that still comes here afterwards may
+ * know no other member, so it is told "no leader", which Go and Java clients pass to the
+ * application.
+ */
+const RESUMABLE_MS = 3000;
 
 export interface LeaderRequirementDependencies {
   readonly access: NodeAccess;
   readonly clock: Pick<Clock, "now" | "every">;
 }
 
+interface StreamNeeds {
+  readonly requiresLeader: boolean;
+  readonly isLease: boolean;
+}
+
 /**
  * Wraps a service so that a call that requires a leader fails at once with UNAVAILABLE while this
  * node knows no leader. An open stream that requires one is aborted when the node has known no
- * leader for some time. Other calls wait for a leader until their deadline.
+ * leader for some time. Such streams, and all lease streams, are also refused and aborted while the
+ * node refuses clients because it cannot serve.
  *
  * The wrapper also refuses all new streams while this member has not yet received the cluster's
  * data, because a client stays with the member of its stream for a long time.
@@ -48,14 +68,20 @@ export function honorLeaderRequirement(
           ...method,
           kind: "stream",
           call: (requests, context) => {
-            checkServedState(access.running().node.appliedState());
-            if (!requiresLeader(context)) {
+            const { node } = access.running();
+            checkServedState(node.appliedState());
+            const needs = {
+              requiresLeader: requiresLeader(context),
+              isLease: method.name === LEASE_STREAM,
+            };
+            if (!needs.requiresLeader && !needs.isLease) {
               return method.call(requests, context);
             }
-            if (isRefused(context)) {
-              throw noLeader();
+            const refusal = isRefused(context) ? noLeader() : whyNotStream(needs, node.status());
+            if (refusal !== null) {
+              throw refusal;
             }
-            return streams.run(context, (limited) => method.call(requests, limited));
+            return streams.run(needs, context, (limited) => method.call(requests, limited));
           },
         }
       : {
@@ -73,13 +99,26 @@ function noLeader(): RpcError {
   return new RpcError(RPC_CODE.UNAVAILABLE, NO_LEADER_TEXT);
 }
 
-/**
- * Tracks the open gRPC streams whose clients require a leader (`WithRequireLeader`), and ends them
- * if this node knows no leader for too long.
- */
+/** Returns the error for a stream that needs the leader if this member refuses clients, or null. */
+function whyNotStream(
+  { requiresLeader, isLease }: StreamNeeds,
+  { leader, serving }: Pick<NodeStatus, "leader" | "serving">,
+): RpcError | null {
+  if (serving.kind !== "refusing") {
+    return null;
+  }
+  return requiresLeader && (leader === null || (!isLease && serving.forMs >= RESUMABLE_MS))
+    ? noLeader()
+    : new RpcError(
+        RPC_CODE.UNAVAILABLE,
+        `etcdserver: this member cannot serve, so use another one: ${serving.reason}`,
+      );
+}
+
+/** Tracks the open gRPC streams that need the leader, and ends them if this node has lost it. */
 class LeaderStreams {
   readonly #dependencies: LeaderRequirementDependencies;
-  readonly #open = new Set<AbortController>();
+  readonly #open = new Map<AbortController, StreamNeeds>();
   #timer: Disposable | null = null;
   #leaderSeenMs = 0;
 
@@ -88,11 +127,12 @@ class LeaderStreams {
   }
 
   async *run(
+    needs: StreamNeeds,
     context: RpcContext,
     call: (limited: RpcContext) => AsyncIterable<Uint8Array>,
   ): AsyncIterable<Uint8Array> {
     const leaderless = new AbortController();
-    this.#add(leaderless);
+    this.#add(leaderless, needs);
     try {
       const signal = AbortSignal.any([context.signal, leaderless.signal]);
       yield* call({ ...withSignal(context, signal), serverLimit: leaderless.signal });
@@ -101,9 +141,9 @@ class LeaderStreams {
     }
   }
 
-  #add(stream: AbortController): void {
+  #add(stream: AbortController, needs: StreamNeeds): void {
     const { clock } = this.#dependencies;
-    this.#open.add(stream);
+    this.#open.set(stream, needs);
     if (this.#timer === null) {
       this.#leaderSeenMs = clock.now();
       this.#timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
@@ -120,20 +160,28 @@ class LeaderStreams {
 
   #look(): void {
     const { access, clock } = this.#dependencies;
-    let reason: unknown = null;
     try {
       const status = access.running().node.status();
       checkServedState(status);
       if (status.leader !== null) {
         this.#leaderSeenMs = clock.now();
-      } else if (clock.now() - this.#leaderSeenMs >= LEADERLESS_MAX_MS) {
-        reason = noLeader();
+      }
+      const isLeaderless = clock.now() - this.#leaderSeenMs >= LEADERLESS_MAX_MS;
+      if (isLeaderless || status.serving.kind === "refusing") {
+        this.#end((needs) =>
+          isLeaderless && needs.requiresLeader ? noLeader() : whyNotStream(needs, status),
+        );
       }
     } catch (error) {
-      reason = error;
+      this.#end(() => error);
     }
-    if (reason !== null) {
-      for (const stream of this.#open) {
+  }
+
+  /** Aborts each stream for which `reasonOf` returns a reason. */
+  #end(reasonOf: (needs: StreamNeeds) => unknown): void {
+    for (const [stream, needs] of this.#open) {
+      const reason = reasonOf(needs);
+      if (reason !== null) {
         stream.abort(reason);
       }
     }

@@ -219,7 +219,7 @@ class TenantWrites {
     this.#unknownBytes += bytes;
     // The bytes are released even if the read fails. Otherwise they would count forever.
     await Promise.allSettled([
-      this.#dependencies.node.read({ deadlineMs: Number.POSITIVE_INFINITY }),
+      this.#dependencies.node.read({ deadlineMs: Number.POSITIVE_INFINITY, failsFast: false }),
     ]);
     this.#unknownBytes -= bytes;
     this.#release(write);

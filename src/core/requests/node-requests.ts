@@ -8,12 +8,17 @@ import type { MemberAddress } from "../../storage/types.ts";
  */
 export interface RequestOptions {
   readonly deadlineMs: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * Identifies the client, for example by the address of its connection. On a nearly full volume,
    * the small writes of different clients are accepted round-robin.
    */
   readonly client?: string | undefined;
+  /**
+   * True if the caller can turn to another member. A proposal or read then fails as soon as
+   * `NodeStatus.serving` is `refusing`, instead of waiting until its deadline. Default false.
+   */
+  readonly failsFast?: boolean | undefined;
 }
 
 export interface ProposalResult {

@@ -333,18 +333,38 @@ export class Proposals {
    */
   stop(cause: Error | null): void {
     const options = cause === null ? {} : { cause };
+    const dropped = new RaftError(
+      "the node stopped before the proposal was appended",
+      { code: "STOPPED" },
+      options,
+    );
     for (const waiter of this.#waiters.values()) {
-      if (waiter.stage.kind === "queued") {
-        const error = new RaftError(
-          "the node stopped before the proposal was appended",
-          { code: "STOPPED" },
-          options,
-        );
-        this.#fail(waiter, error, "dropped");
-      } else {
-        const index = waiter.stage.kind === "appended" ? waiter.stage.entry.index : null;
-        this.#fail(waiter, createOutcomeUnknown(index, "the node stopped", options), "unknown");
+      this.#abandon(waiter, dropped, { why: "the node stopped", ...options });
+    }
+  }
+
+  /**
+   * Fails the proposals whose callers can turn to another member: those that were appended or
+   * forwarded with OUTCOME_UNKNOWN, and the queued ones with `refusal`.
+   */
+  turnAway(refusal: RaftError): void {
+    for (const waiter of this.#waiters.values()) {
+      if (waiter.caller.failsFast) {
+        this.#abandon(waiter, refusal, { why: "this member cannot serve", cause: refusal });
       }
+    }
+  }
+
+  #abandon(
+    waiter: ProposalWaiter,
+    dropped: RaftError,
+    { why, ...options }: ErrorOptions & { readonly why: string },
+  ): void {
+    if (waiter.stage.kind === "queued") {
+      this.#fail(waiter, dropped, "dropped");
+    } else {
+      const index = waiter.stage.kind === "appended" ? waiter.stage.entry.index : null;
+      this.#fail(waiter, createOutcomeUnknown(index, why, options), "unknown");
     }
   }
 

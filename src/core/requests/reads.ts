@@ -49,6 +49,9 @@ export class Reads {
   #round: number | null = null;
   #roundAgeTicks = 0;
   #unconfirmedCount = 0;
+  #isRoundRequested = false;
+  #lastBegunRound = 0;
+  readonly #lastConfirmed = { round: 0, index: 0 };
 
   constructor(options: ReadsOptions, dependencies: ReadsDependencies) {
     this.#options = options;
@@ -61,9 +64,23 @@ export class Reads {
     return this.#waiters.size;
   }
 
-  /** True if reads wait for confirmation and no ReadIndex round is in progress. */
+  /** True if a ReadIndex round is needed and none is in progress. */
   get isRoundDue(): boolean {
-    return this.#round === null && this.#unconfirmedCount > 0;
+    return this.#round === null && (this.#unconfirmedCount > 0 || this.#isRoundRequested);
+  }
+
+  /** The newest ReadIndex round that was confirmed, with its read index. Both are 0 at first. */
+  get lastConfirmed(): { readonly round: number; readonly index: LogIndex } {
+    return this.#lastConfirmed;
+  }
+
+  /**
+   * Asks for one ReadIndex round, even if no read waits. Returns the number of the latest round
+   * that has already begun.
+   */
+  requestRound(): number {
+    this.#isRoundRequested = true;
+    return this.#lastBegunRound;
   }
 
   /**
@@ -105,6 +122,8 @@ export class Reads {
   beginRound(): Uint8Array {
     const round = this.#ids.nextSequence();
     this.#round = round;
+    this.#lastBegunRound = round;
+    this.#isRoundRequested = false;
     this.#roundAgeTicks = 0;
     for (const waiter of this.#waiters.values()) {
       waiter.joinedRound ??= round;
@@ -160,6 +179,15 @@ export class Reads {
     }
   }
 
+  /** Fails the reads whose callers can turn to another member. */
+  turnAway(refusal: RaftError): void {
+    for (const waiter of this.#waiters.values()) {
+      if (waiter.caller.failsFast) {
+        this.#fail(waiter, refusal, "timedOut");
+      }
+    }
+  }
+
   stop(cause: Error | null): void {
     const options = cause === null ? {} : { cause };
     for (const waiter of this.#waiters.values()) {
@@ -174,6 +202,10 @@ export class Reads {
   #confirmRound(round: number, index: LogIndex): void {
     if (this.#round !== null && round >= this.#round) {
       this.#round = null;
+    }
+    if (round > this.#lastConfirmed.round) {
+      this.#lastConfirmed.round = round;
+      this.#lastConfirmed.index = index;
     }
     for (const waiter of this.#waiters.values()) {
       if (waiter.readIndex === null && waiter.joinedRound !== null && waiter.joinedRound <= round) {

@@ -8,6 +8,8 @@ export type GiveUpReason = "expired" | "cancelled";
 export interface WaitLimits {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
+  /** True if the caller stops waiting when this member begins to refuse clients. */
+  readonly failsFast?: boolean | undefined;
 }
 
 const ignore = (): void => undefined;
@@ -19,19 +21,21 @@ const ignore = (): void => undefined;
  */
 export class Waiter<T> {
   readonly answer: Promise<T>;
+  readonly failsFast: boolean;
   readonly #deadline: Disposable;
   readonly #listening: Disposable | null;
   #resolve: (value: T) => void = ignore;
   #reject: (error: RaftError) => void = ignore;
 
   constructor(
-    { deadlineMs, signal }: WaitLimits,
+    { deadlineMs, signal, failsFast }: WaitLimits,
     dependencies: {
       readonly deadlines: DeadlineTimers;
       readonly giveUp: (reason: GiveUpReason) => void;
     },
   ) {
     const { deadlines, giveUp } = dependencies;
+    this.failsFast = failsFast === true;
     this.answer = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.#reject = reject;

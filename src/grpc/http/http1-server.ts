@@ -34,6 +34,8 @@ export interface Http1ServerDependencies {
   readonly memory: RequestMemory;
   /** Serves one request. It must not throw. */
   readonly serve: (exchange: HttpExchange, socket: Socket) => void;
+  /** Returns true while each response should make its client reconnect. */
+  readonly isDismissing?: () => boolean;
   /** Called when a connection is closed. */
   readonly onClosed: () => void;
 }
@@ -121,7 +123,10 @@ export class Http1Server {
       return;
     }
     const exchange = new Http1Exchange(
-      { isContinueDue, isLast: () => this.#isDraining },
+      {
+        isContinueDue,
+        isLast: () => this.#isDraining || this.#dependencies.isDismissing?.() === true,
+      },
       { request, response },
     );
     response.once("finish", () => this.#limitRest(request));

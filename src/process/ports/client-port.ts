@@ -97,6 +97,11 @@ export class ClientPort {
     this.#closing.delete(front);
   }
 
+  /** See `GrpcFront.moveClientsOn`. */
+  moveClientsOn(isRefusing: boolean): void {
+    this.#open?.front.moveClientsOn(isRefusing);
+  }
+
   /** Closes the port permanently. Resolves when all open calls are answered. */
   async drain(): Promise<void> {
     this.#end();

@@ -230,6 +230,11 @@ export class Ports {
     await this.#client.close();
   }
 
+  /** Asks the clients to reconnect while `isRefusing`. The client port stays open. */
+  moveClientsOn(isRefusing: boolean): void {
+    this.#client.moveClientsOn(isRefusing);
+  }
+
   /** Updates the health service, for clients that watch it. */
   publishReadiness(): ReadinessResult {
     const result = this.#dependencies.readiness();

@@ -1,41 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { rm } from "node:fs/promises";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { hangDisk } from "../../suites/chaos/hanging-disk.ts";
-import { ChaosCluster } from "../../suites/chaos/members.ts";
-import { MembershipKeeper } from "../../suites/chaos/membership.ts";
+import type { ChaosCluster } from "../../suites/chaos/members.ts";
 import { eventually } from "../../support/eventually.ts";
-import { createNodeFolder } from "../../support/raft-node-process.ts";
 import { GrpcProbe } from "../bad-input/grpc-probe.ts";
 import { CODE, putRequest } from "../bad-input/bad-input-node.ts";
+import { startThree } from "./three-members.ts";
 
-const TICK_MS = 100;
 const canTrace = process.platform === "linux" && spawnSync("strace", ["-V"]).status === 0;
 if (!canTrace) {
   process.stderr.write("SKIPPED: a hanging disk needs Linux and strace, which delays the syncs\n");
-}
-
-async function startThree(): Promise<ChaosCluster> {
-  const folder = await createNodeFolder();
-  const cluster = new ChaosCluster({
-    folder,
-    places: 3,
-    tickMs: TICK_MS,
-    args: [],
-    environment: {},
-  });
-  onTestFinished(async () => {
-    await cluster.close();
-    await rm(folder, { recursive: true, force: true });
-  });
-  await cluster.start();
-  const keeper = new MembershipKeeper({ cluster });
-  await eventually(async () => {
-    await keeper.step();
-    const leader = await cluster.findLeader();
-    expect(leader?.status.members.filter(({ voter }) => voter)).toHaveLength(3);
-  });
-  return cluster;
 }
 
 async function put(cluster: ChaosCluster, place: number): Promise<number | null> {
@@ -61,7 +35,7 @@ describe.skipIf(!canTrace)("a leader whose disk hangs (Linux with strace)", () =
     await eventually(async () => {
       expect(await cluster.expectStatus(place)).toMatchObject({
         ready: false,
-        notReadyReason: expect.stringMatching(/^the disk has not finished a write for \d+ ms/),
+        notReadyReason: expect.stringMatching(/^the disk has not finished a write for \d+ s/),
       });
     });
     await eventually(async () => {

@@ -103,7 +103,8 @@ async function setUp(
   );
   const reads = new Reads({ ...ids, pendingMax: 10, retryTicks: 5 }, { deadlines, metrics });
   const peers = new PeerDirectory({ nodeId: 1 }, { transport, logger: SILENT_LOGGER, metrics });
-  const crashPoint = (): void => undefined;
+  const ignore = (): void => undefined;
+  const crashPoint = ignore;
   const logger = SILENT_LOGGER;
   const snapshotDependencies = { storage, stateMachine, transport, clock, logger, metrics };
   const snapshots = new IncomingSnapshots({
@@ -146,6 +147,9 @@ async function setUp(
       ),
       core,
       processor,
+      serving: { tick: ignore, observe: ignore, received: ignore, verdict: { kind: "serving" } },
+      replication: { tick: ignore },
+      slowDisk: { received: ignore },
       proposals,
       reads,
       transfers: new LeadershipTransfers({ deadlines }),

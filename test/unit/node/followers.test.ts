@@ -45,10 +45,10 @@ describe("a proposal at a follower", () => {
   it("that got lost with its leader is told to be safe to repeat as soon as another one leads", async () => {
     await startThree();
     const { node, transport } = cluster.member(2);
-    transport.losesProposals = true;
+    transport.loses = ({ type }) => type === "propose";
     const lost = rejection(node.propose(bytes("lost"), FOREVER));
     await settle();
-    transport.losesProposals = false;
+    transport.loses = () => false;
     cluster.network.cut(1, 2);
     cluster.network.cut(1, 3);
 
@@ -64,11 +64,11 @@ describe("a proposal at a follower", () => {
   it("that got lost while its leader went on has an unknown outcome at its deadline", async () => {
     await startThree();
     const { node, transport } = cluster.member(2);
-    transport.losesProposals = true;
+    transport.loses = ({ type }) => type === "propose";
 
     const lost = rejection(node.propose(bytes("lost"), { deadlineMs: cluster.clock.now() + 500 }));
     await settle();
-    transport.losesProposals = false;
+    transport.loses = () => false;
 
     expect(await cluster.during(lost)).toMatchObject({ code: "OUTCOME_UNKNOWN" });
   });

@@ -8,13 +8,10 @@ import {
 const FACTS: ReadinessFacts = {
   nodeId: 1,
   leader: 1,
-  commitIndex: 10,
-  appliedIndex: 10,
+  serving: { kind: "serving" },
   memberIds: [1],
-  refusal: null,
   incomingSnapshot: null,
   isStateMissing: false,
-  turnMs: 0,
 };
 
 function setup() {
@@ -25,12 +22,10 @@ function setup() {
     every: () => ({ [Symbol.dispose]: () => undefined }),
     after: () => ({ [Symbol.dispose]: () => undefined }),
   };
-  const readiness = new Readiness(
-    { leaderlessMaxMs: 2000, turnMaxMs: 1000, applyLagEntriesMax: 100 },
-    { clock, condition: () => condition },
-  );
+  const readiness = new Readiness({ clock, condition: () => condition });
   return {
     check: () => readiness.check(),
+    leaderlessMs: () => readiness.leaderlessMs(),
     at: (timeMs: number) => {
       nowMs = timeMs;
     },
@@ -55,40 +50,24 @@ describe("readiness", () => {
     expect(node.check().ready).toBe(false);
   });
 
-  it("is refused while the disk is at one write for longer than an election takes", () => {
+  it.each([
+    { kind: "waiting", reason: "the disk has not finished a write for 3 s" },
+    { kind: "refusing", reason: "no leader for 4 s", forMs: 0 },
+  ] as const)("names the cause while the node cannot serve and is $kind", (serving) => {
     const node = setup();
-    node.become({ turnMs: 1000 });
-    expect(node.check().ready).toBe(true);
+    node.become({ serving });
 
-    node.become({ turnMs: 1001 });
-
-    expect(node.check()).toEqual({
-      ready: false,
-      reason: "the disk has not finished a write for 1001 ms, 1000 ms are allowed",
-    });
+    expect(node.check()).toEqual({ ready: false, reason: serving.reason });
   });
 
-  it("is refused until a leader was seen", () => {
-    const node = setup();
-    node.become({ leader: null });
-
-    expect(node.check()).toMatchObject({
-      ready: false,
-      reason: expect.stringContaining("no leader"),
-    });
-  });
-
-  it("outlives a change of leaders but not two leaderless election timeouts", () => {
+  it("outlives a change of leaders, and measures the time without one", () => {
     const node = setup();
     node.check();
     node.become({ leader: null });
-
     node.at(2000);
+
     expect(node.check().ready).toBe(true);
-    node.at(2001);
-    expect(node.check().ready).toBe(false);
-    node.become({ leader: 2 });
-    expect(node.check().ready).toBe(true);
+    expect(node.leaderlessMs()).toBe(2000);
   });
 
   it("is refused outside of the committed configuration", () => {
@@ -130,33 +109,6 @@ describe("readiness", () => {
     expect(node.check()).toMatchObject({
       ready: false,
       reason: expect.stringMatching(/index 70 by node 2, 4096 bytes/),
-    });
-  });
-
-  it("tells what a peer says that refuses a node without a leader", () => {
-    const node = setup();
-    const refusal = "node 2 refuses this node: node 1 was removed";
-    node.become({ leader: null, refusal });
-    const reason = expect.stringContaining(refusal);
-    expect(node.check()).toMatchObject({ ready: false, reason });
-
-    node.become({});
-    node.check();
-    node.become({ leader: null, refusal });
-    node.at(2001);
-    expect(node.check()).toMatchObject({ ready: false, reason });
-  });
-
-  it("is refused while applying lags behind", () => {
-    const node = setup();
-    node.become({ commitIndex: 110 });
-    expect(node.check().ready).toBe(true);
-
-    node.become({ commitIndex: 111 });
-
-    expect(node.check()).toMatchObject({
-      ready: false,
-      reason: expect.stringContaining("101 entries"),
     });
   });
 });

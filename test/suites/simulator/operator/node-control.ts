@@ -36,8 +36,6 @@ import type { OperatorChecks } from "./operator-checks.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { wholeAnswer } from "../../../support/whole-answer.ts";
 
-const READY_APPLY_LAG_ENTRIES_MAX = 1000;
-
 /**
  * What a node process wires around its node, without its ports: the admin service of one life, and
  * how it stops.
@@ -60,14 +58,7 @@ export class NodeControl implements ProcessControl {
     this.#life = life;
     this.#simulation = simulation;
     this.#checks = dependencies.checks;
-    this.#readiness = new Readiness(
-      {
-        leaderlessMaxMs: 2 * this.#electionMs,
-        turnMaxMs: this.#electionMs,
-        applyLagEntriesMax: READY_APPLY_LAG_ENTRIES_MAX,
-      },
-      { clock: life.clock, condition: () => this.#condition() },
-    );
+    this.#readiness = new Readiness({ clock: life.clock, condition: () => this.#condition() });
     this.#service = createAdminService(
       { version: "0.1.0", formatVersions: { min: 1, max: 1 }, advertisePeerAddress: null },
       { control: this, access: { ...fakeAccess({}), running: () => this.#running() } },

@@ -9,6 +9,10 @@ import { callUnary, FAKE_STATUS, FakeClock, fakeContext } from "../../../support
 const REQUEST = new Uint8Array(0);
 const ANSWER = Uint8Array.of(7);
 
+async function* answerOnce(): AsyncIterable<Uint8Array> {
+  yield ANSWER;
+}
+
 function serviceOf(
   leader: number | null,
   status: Partial<NodeStatus> = {},
@@ -19,13 +23,8 @@ function serviceOf(
       toStatus: toEtcdStatus,
       methods: [
         { kind: "unary", name: "Put", call: async () => ANSWER },
-        {
-          kind: "stream",
-          name: "Watch",
-          call: async function* watch() {
-            yield ANSWER;
-          },
-        },
+        { kind: "stream", name: "Watch", call: answerOnce },
+        { kind: "stream", name: "LeaseKeepAlive", call: answerOnce },
       ],
     },
     {
@@ -69,4 +68,32 @@ describe("a stream at a member without a state", () => {
       expect(await callUnary(serviceOf(null), "Watch", REQUEST)).toBe(ANSWER);
     },
   );
+});
+
+describe("a new stream at a member that knows a leader but refuses clients", () => {
+  const refusing = (forMs: number) =>
+    serviceOf(3, { serving: { kind: "refusing", reason: "the disk hangs", forMs } });
+  const resumable = {
+    code: RPC_CODE.UNAVAILABLE,
+    message: "etcdserver: this member cannot serve, so use another one: the disk hangs",
+  };
+
+  it("is sent elsewhere if it requires a leader, and later told that there is none", async () => {
+    const watchAfter = (ms: number) => callUnary(refusing(ms), "Watch", REQUEST, requiring);
+
+    await expect(watchAfter(2900)).rejects.toMatchObject(resumable);
+    await expect(watchAfter(3000)).rejects.toMatchObject({ message: "etcdserver: no leader" });
+  });
+
+  it("is always sent elsewhere if it renews leases, which `no leader` would give up", async () => {
+    for (const context of [fakeContext({}), requiring]) {
+      const renewal = callUnary(refusing(60_000), "LeaseKeepAlive", REQUEST, context);
+
+      await expect(renewal).rejects.toMatchObject(resumable);
+    }
+  });
+
+  it("is accepted if it does not need the leader", async () => {
+    expect(await callUnary(refusing(0), "Watch", REQUEST)).toBe(ANSWER);
+  });
 });

@@ -1,0 +1,64 @@
+import { expect, it } from "vitest";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
+import { eventually } from "../../support/eventually.ts";
+import { GrpcChannel } from "../../support/grpc-channel.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { startThree } from "./three-members.ts";
+
+const { LeaseKeepAliveRequest, PutRequest, RangeRequest, WatchRequest } = etcdserverpb;
+const key = Buffer.from("key");
+const PUT = ["/etcdserverpb.KV/Put", PutRequest.encode({ key }).finish()] as const;
+const PATIENT = { timeoutMs: WAIT_MAX_MS };
+
+it("a follower that cannot dial its peers sends its clients away, and returns by itself", async () => {
+  const cluster = await startThree();
+  const place = (((await cluster.findLeader())?.place ?? 0) + 1) % 3;
+  const address = cluster.clientAddress(place) ?? "";
+  const once = async (path: string, request: Uint8Array) => {
+    const channel = GrpcChannel.open(address);
+    return await channel.unary(path, request, PATIENT).finally(() => channel.close());
+  };
+  const get = async (serializable: boolean) =>
+    await once("/etcdserverpb.KV/Range", RangeRequest.encode({ key, serializable }).finish());
+  const statusOf = async (path: string) => (await fetch(`http://${address}${path}`)).status;
+  await eventually(async () => expect(await once(...PUT)).toMatchObject({ kind: "answered" }));
+  const plain = GrpcChannel.open(address);
+  const requiring = GrpcChannel.open(address, { headers: { hasleader: "true" } });
+  let answers = 0;
+  const open = { isOnlyRequest: false, onMessage: () => void (answers += 1) };
+  const create = WatchRequest.encode({ createRequest: { key } }).finish();
+  const renew = LeaseKeepAliveRequest.encode({ ID: 7 }).finish();
+  const watch = requiring.stream("/etcdserverpb.Watch/Watch", create, open);
+  const renewals = plain.stream("/etcdserverpb.Lease/LeaseKeepAlive", renew, open);
+  await eventually(() => expect(answers).toBe(2));
+
+  for (const peer of [0, 1, 2]) {
+    cluster.network.link(place, peer).pause();
+  }
+
+  const cause = expect.stringMatching(/the leader, node \d, has not answered this member/);
+  expect(await Promise.all([watch.ended, renewals.ended])).toEqual([cause, cause]);
+  expect(await cluster.expectStatus(place)).toMatchObject({ ready: false, notReadyReason: cause });
+  // Nothing but a GOAWAY closes these idle connections.
+  await eventually(() => expect([plain.isClosed, requiring.isClosed]).toEqual([true, true]));
+  const refused = {
+    kind: "failed",
+    code: RPC_CODE.UNAVAILABLE,
+    message: "there is no connection available",
+    trailers: { "raft-not-done": "true" },
+  };
+  expect([await once(...PUT), await get(false)]).toMatchObject([refused, refused]);
+  expect(await get(true)).toMatchObject({ kind: "answered" });
+  const pages = ["/livez", "/health?serializable=true", "/readyz"];
+  expect(await Promise.all(pages.map(statusOf))).toEqual([200, 200, 503]);
+  expect((await fetch(`http://${address}/livez`)).headers.get("connection")).toBe("close");
+  const returned = GrpcChannel.open(address);
+  expect(await returned.unary(...PUT, PATIENT)).toMatchObject(refused);
+  await eventually(() => expect(returned.isClosed).toBe(true));
+
+  cluster.network.heal();
+
+  await eventually(async () => expect((await cluster.expectStatus(place)).ready).toBe(true));
+  expect(await once(...PUT)).toMatchObject({ kind: "answered" });
+});
