@@ -35,6 +35,13 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "Yes, preferably at another member.",
     },
     {
+      text: "there is no connection available",
+      code: "UNAVAILABLE",
+      meaning:
+        "This member knows a leader, but [cannot serve](../operating/gray-failures.md). Its log and `raftctl status` name the cause.",
+      retry: "Yes, at another member. etcd's Go client does that by itself after this text.",
+    },
+    {
       text: "etcdserver: leader changed",
       code: "UNAVAILABLE",
       meaning: "The request was dropped during a change of leader.",

@@ -73,3 +73,6 @@ export class RaftError extends Error {
     return this.detail.code;
   }
 }
+
+/** A request with `failsFast` had no effect, because this member cannot serve. */
+export class RefusalError extends RaftError {}

@@ -1,7 +1,7 @@
 import type { LogIndex, Message, NodeId, Term } from "../raft/index.ts";
 import type { BusyTime } from "../utils/busy-time.ts";
 import type { Logger } from "../utils/logger.ts";
-import { RaftError } from "./errors.ts";
+import { RefusalError } from "./errors.ts";
 import type { RaftCore } from "./raft-core.ts";
 import type { Reads } from "./requests/reads.ts";
 
@@ -127,9 +127,9 @@ export class ServingWatch {
   }
 
   /** Returns the error for a request that is refused, and so has certainly had no effect. */
-  createRefusal(): RaftError {
+  createRefusal(): RefusalError {
     const reason = this.#dependencies.core.leader() === null ? "noLeader" : "cannotServe";
-    return new RaftError(`this member cannot serve, so use another one: ${this.#reason()}`, {
+    return new RefusalError(`this member cannot serve, so use another one: ${this.#reason()}`, {
       code: "PROPOSAL_DROPPED",
       reason,
     });

@@ -1,4 +1,4 @@
-import { RaftError } from "../../core/errors.ts";
+import { RaftError, RefusalError } from "../../core/errors.ts";
 import { raft } from "../../gen/proto.js";
 import {
   checkInteger,
@@ -170,7 +170,7 @@ function proposeStream(
   },
 ): AsyncIterable<raft.v1.ProposeResponse.$Shape> {
   const { options, dependencies } = service;
-  return new ProposalStream<raft.v1.ProposeRequest, raft.v1.ProposeResponse.$Shape>(
+  const stream = new ProposalStream<raft.v1.ProposeRequest, raft.v1.ProposeResponse.$Shape>(
     { inFlightMax: options.streamProposalsMax },
     {
       requests,
@@ -184,11 +184,17 @@ function proposeStream(
             dependencies,
           );
         } catch (error) {
+          // An open stream would keep its client at a member that refuses all proposals.
+          if (error instanceof RefusalError) {
+            const sentence = `${error.message}; only the answered proposals were accepted`;
+            stream.endWith(new RpcError(RPC_CODE.UNAVAILABLE, sentence));
+          }
           return failedOnStream(request, error);
         }
       },
     },
-  ).answers();
+  );
+  return stream.answers();
 }
 
 /**

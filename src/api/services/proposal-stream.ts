@@ -1,6 +1,9 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 
+const STOPPING =
+  "this node is stopping: proposals answered on this stream are done, no others were accepted";
+
 export interface ProposalStreamOptions {
   /**
    * The most proposals that may be in flight or have an unread response. At this limit, no further
@@ -53,6 +56,7 @@ export class ProposalStream<Request, Response> {
   #untaken = 0;
   #requestsEnded = false;
   #failure: { readonly error: unknown } | null = null;
+  #ending: RpcError | null = null;
   #isAbandoned = false;
   #wakers: (() => void)[] = [];
 
@@ -62,6 +66,12 @@ export class ProposalStream<Request, Response> {
   ) {
     this.#options = options;
     this.#dependencies = dependencies;
+  }
+
+  /** Accepts no more requests, and ends the stream with `status` once all others are answered. */
+  endWith(status: RpcError): void {
+    this.#ending ??= status;
+    this.#wake();
   }
 
   /** Starts reading requests and yields their responses. Call this only once. */
@@ -82,17 +92,14 @@ export class ProposalStream<Request, Response> {
           this.#wake();
         } else if (this.#failure !== null) {
           throw this.#failure.error;
-        } else if (this.#inFlight === 0 && (this.#requestsEnded || stopping.aborted)) {
+        } else if (this.#inFlight === 0 && (this.#requestsEnded || this.#isClosed())) {
           break;
         } else {
           await this.#change();
         }
       }
       if (!this.#requestsEnded) {
-        throw new RpcError(
-          RPC_CODE.UNAVAILABLE,
-          "this node is stopping: proposals answered on this stream are done, no others were accepted",
-        );
+        throw this.#ending ?? new RpcError(RPC_CODE.UNAVAILABLE, STOPPING);
       }
     } finally {
       this.#isAbandoned = true;
@@ -118,7 +125,8 @@ export class ProposalStream<Request, Response> {
   }
 
   #isClosed(): boolean {
-    return this.#isAbandoned || this.#failure !== null || this.#dependencies.stopping.aborted;
+    const isEnding = this.#ending !== null || this.#dependencies.stopping.aborted;
+    return this.#isAbandoned || this.#failure !== null || isEnding;
   }
 
   #start(request: Request): void {

@@ -1,6 +1,6 @@
 import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { describe, expect, it } from "vitest";
-import { RaftError } from "../../../../src/core/errors.ts";
+import { RaftError, RefusalError } from "../../../../src/core/errors.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import { createClientService } from "../../../../src/api/services/client-service.ts";
 import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
@@ -267,7 +267,11 @@ describe("client Propose with require_leader", () => {
 });
 
 describe("client ProposeStream", () => {
-  async function run(node: FakeNode, requests: readonly raft.v1.ProposeRequest.$Shape[]) {
+  async function run(
+    node: FakeNode,
+    requests: readonly raft.v1.ProposeRequest.$Shape[],
+    answers: raft.v1.ProposeResponse[] = [],
+  ) {
     const method = setup(node).service.methods.find(({ name }) => name === "ProposeStream");
     if (method?.kind !== "stream") {
       throw new Error("no stream");
@@ -275,7 +279,6 @@ describe("client ProposeStream", () => {
     async function* input() {
       yield* requests.map((request) => ProposeRequest.encode(request).finish());
     }
-    const answers: raft.v1.ProposeResponse[] = [];
     for await (const answer of method.call(input(), fakeContext({ deadlineMs: Infinity }))) {
       answers.push(ProposeResponse.decode(answer));
     }
@@ -302,6 +305,24 @@ describe("client ProposeStream", () => {
       [2, RPC_CODE.RESOURCE_EXHAUSTED],
       [3, 0],
     ]);
+  });
+
+  it("ends once the member cannot serve, after answering every proposal that it accepted", async () => {
+    const refusal = new RefusalError("cut off", {
+      code: "PROPOSAL_DROPPED",
+      reason: "cannotServe",
+    });
+    const node = fakeNode({ propose: async () => await Promise.reject(refusal) });
+    const requests = Array.from({ length: 50 }, (_, sequence) => ({ sequence, data: bytes("a") }));
+    const answers: raft.v1.ProposeResponse[] = [];
+
+    await expect(run(node, requests, answers)).rejects.toMatchObject({
+      code: RPC_CODE.UNAVAILABLE,
+      message: "cut off; only the answered proposals were accepted",
+    });
+
+    expect(answers.map(({ code }) => code)).toEqual(node.proposed.map(() => RPC_CODE.UNAVAILABLE));
+    expect(answers).not.toEqual([]);
   });
 
   it("gives each proposal the request timeout, not the stream's endless one", async () => {
