@@ -47,6 +47,8 @@ export type RaftErrorDetail =
 
 export type ProposalDropReason =
   | "noLeader"
+  /** A leader is known, but this member cannot serve. Only requests with `failsFast` get this. */
+  | "cannotServe"
   | "queueFull"
   | "tooLarge"
   /** Proposals are refused until disk space is freed. */
@@ -71,3 +73,6 @@ export class RaftError extends Error {
     return this.detail.code;
   }
 }
+
+/** A request with `failsFast` had no effect, because this member cannot serve. */
+export class RefusalError extends RaftError {}
