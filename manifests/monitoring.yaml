@@ -1289,18 +1289,34 @@ spec:
               {{ $labels.namespace }}`.
             runbook_url: docs/reference/alerts.md#raftclusterunavailable
         - alert: RaftMemberDown
-          expr: max by (namespace, raftcluster, peer) (raft_peer_connected) == 0
+          # The second half sees a member that others can connect to, but that cannot serve. Without
+          # any leader no member can, and RaftClusterUnavailable says so once. Diverged and damaged
+          # members have alerts of their own.
+          expr: |
+            max by (namespace, raftcluster, peer) (raft_peer_connected) == 0
+              or
+            (
+              max by (namespace, raftcluster, pod) (raft_can_serve) == 0
+                and on (namespace, raftcluster)
+              raft_has_leader == 1
+                unless on (namespace, raftcluster, pod)
+              (raft_alarm{alarm="CORRUPT"} == 1 or raft_storage_damage_permanent == 1)
+            )
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: A member is down
+            summary: A member is down or cannot serve
             description: >-
-              No other member of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} can
+              {{ if $labels.peer }}No other member of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} can
               connect to the member with node id {{ $labels.peer }}. `kubectl describe raft {{ $labels.raftcluster }}
               --namespace {{ $labels.namespace }}` names its pod and the cause. If you are sure that
               its Kubernetes node is switched off, give that node the taint
-              node.kubernetes.io/out-of-service=nodeshutdown:NoExecute.
+              node.kubernetes.io/out-of-service=nodeshutdown:NoExecute.{{ else }}Member {{ $labels.pod }}
+              of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} is running, but cannot
+              serve. `kubectl raft status {{ $labels.raftcluster }} --namespace
+              {{ $labels.namespace }}` names the cause. Check its disk, and its network in both
+              directions. Do not restart another member meanwhile.{{ end }}
             runbook_url: docs/reference/alerts.md#raftmemberdown
         - alert: RaftMemberBehind
           # Compares with the past, because the members are scraped at different moments.
@@ -1334,6 +1350,29 @@ spec:
               raft_ticks_missed_total for too little CPU, and raft_peer_round_trip_seconds for a slow
               network.
             runbook_url: docs/reference/alerts.md#raftleaderchangesoften
+        - alert: RaftDiskSlow
+          # A disk that hangs finishes no write, so the histogram does not show it. Nor does it show
+          # a disk that is slow only under the load of a leader, once that leader has handed over.
+          expr: |
+            max by (namespace, raftcluster, pod) (
+              histogram_quantile(0.9, rate(raft_persist_duration_seconds_bucket[5m])) > 0.25
+                or
+              raft_disk_wait_seconds > 5
+                or
+              increase(raft_slow_disk_handovers_total[1h]) >= 2
+            )
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: A member's disk is slow or hangs
+            description: >-
+              The disk of {{ $labels.pod }} in RaftCluster
+              {{ $labels.namespace }}/{{ $labels.raftcluster }} is slow or hangs. Check the volume's
+              limits of IOPS and throughput, and what else uses its disk. If `kubectl raft status
+              {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` shows that the other
+              members are healthy, you can replace this one.
+            runbook_url: docs/reference/alerts.md#raftdiskslow
         - alert: RaftVolumeFull
           expr: raft_alarm{alarm="NOSPACE"} == 1
           for: 1m

@@ -55,7 +55,7 @@ export function lacksDescriptors(error: unknown): boolean {
 
 /**
  * Returns a sentence with the remedy if a lack of inodes or of file descriptors has caused the
- * error, and null otherwise. It quotes only the deepest cause, because the others may guess wrongly.
+ * error, and null otherwise. It quotes only the deepest cause, because others may guess wrongly.
  */
 export function describeExhaustion(error: unknown): string | null {
   const causes = causesOf(error);

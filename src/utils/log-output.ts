@@ -47,7 +47,7 @@ export class LogOutput {
   }
 
   write(line: string): void {
-    // A small Buffer is part of a shared slab, and a line that has to wait must not retain all of it.
+    // A small Buffer is part of a shared slab, which a line that has to wait must not retain.
     const bytes = this.#waiting.count === 0 ? Buffer.from(line) : ENCODER.encode(line);
     const hasRoom =
       this.#latest.count === 0 && this.#waiting.bytes + bytes.length <= WAITING_BYTES_MAX;

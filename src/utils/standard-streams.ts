@@ -6,8 +6,8 @@ export type StandardStream = "stdout" | "stderr";
 const DESCRIPTORS: Readonly<Record<StandardStream, number>> = { stdout: 1, stderr: 2 };
 
 /**
- * The number of bytes that one write has written, or why it wrote none. "busy" means that the reader
- * has not made room yet, and "failed" that the disk is full or the reader is gone, for example.
+ * The number of bytes that one write has written, or why it wrote none. "busy" means that the
+ * reader has not made room yet. "failed" means, for example, that the disk is full.
  */
 export type Attempt = number | "busy" | "failed";
 

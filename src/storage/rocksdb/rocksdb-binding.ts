@@ -44,7 +44,7 @@ function translate(
   if (NO_SPACE.test(text)) {
     return noSpaceError(error, { where, path });
   }
-  // RocksDB reports some files that it cannot open as corrupt, but a member that only lacks file
+  // RocksDB can report a folder that it cannot list as corrupt, but a member that only lacks file
   // descriptors must not be replaced.
   switch (lacksDescriptors(error) ? null : code) {
     case "LEVEL_CORRUPTION": {

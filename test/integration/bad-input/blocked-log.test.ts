@@ -20,14 +20,14 @@ const LOGS = {
     const log = (line) => terminal.out(line);`,
 };
 
-/** Shell commands that run `$PROGRAM` with each kind of output. What they print ends in a socket. */
+/** Shell commands that run `$PROGRAM` with each kind of output, which they pass on to a socket. */
 const OUTPUTS = {
   socket: 'exec node --import tsx --input-type=module -e "$PROGRAM" 2>&1',
   pipe: 'set -o pipefail; node --import tsx --input-type=module -e "$PROGRAM" 2>&1 | cat',
   terminal: `exec script -qec 'node --import tsx --input-type=module -e "$PROGRAM"' /dev/null`,
 };
 
-/** Resolves once a program has logged 4 MB that nobody reads, and has begun to exit with code 70. */
+/** Resolves once a program has logged 4 MB that nobody reads, and is about to exit with 70. */
 async function logUnread(log: keyof typeof LOGS, output: keyof typeof OUTPUTS) {
   const marker = join(await newFolder(), "logged");
   const PROGRAM = `const src = ${JSON.stringify(new URL("../../../src/", import.meta.url))};

@@ -28,8 +28,8 @@ export interface Terminal {
   /** Prints a line that is not part of the result, such as progress or a problem. */
   note(line: string): void;
   /**
-   * Makes `out` and `note` the log of a command that runs unattended. They then never wait for their
-   * reader, and they drop lines if it stays away.
+   * Makes `out` and `note` the log of a command that runs unattended. They then never wait for
+   * their reader, and they drop lines if it stays away.
    */
   beginLog?(): void;
   /** Reads all of standard input. Rejects with the signal's reason when it aborts. */
