@@ -1,10 +1,13 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { closeSync, constants, openSync, writeSync } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { freePort } from "../../support/free-port.ts";
+import { commandOf } from "../../support/programs.ts";
 import { AcknowledgedPuts, ServingNode, newFolder } from "./bad-input-node.ts";
 
 const NOTICE = "log lines were dropped";
@@ -54,6 +57,18 @@ async function logUnread(log: keyof typeof LOGS, output: keyof typeof OUTPUTS) {
   return { stdout: child.stdout, exited };
 }
 
+function openFullPipe(path: string): number {
+  expect(spawnSync("mkfifo", [path]).status).toBe(0);
+  const pipe = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
+  onTestFinished(() => closeSync(pipe));
+  expect(() => {
+    for (;;) {
+      writeSync(pipe, "x".repeat(4096));
+    }
+  }).toThrow("EAGAIN");
+  return pipe;
+}
+
 describe.skipIf(process.platform !== "linux")("a log that nobody reads", () => {
   it.each([
     ["logger", "socket"],
@@ -81,6 +96,32 @@ describe.skipIf(process.platform !== "linux")("a log that nobody reads", () => {
 
     expect(await exited).toBe(70);
   });
+
+  it.each(["archive", "mirror"])(
+    "does not keep raftctl %s from running or ending",
+    async (name) => {
+      const folder = await newFolder();
+      const { client } = (await ServingNode.startLeading(folder)).process.addresses;
+      const address = `127.0.0.1:${await freePort()}`;
+      const words = name === "archive" ? [`${folder}/archive/`] : [`--from=${client}`];
+      const [program, ...args] = commandOf("raftctl");
+      const pipe = openFullPipe(join(folder, "pipe"));
+      const options = [`--endpoint=${client}`, `--listen=${address}`, `--dir=${folder}`];
+      const child = spawn(program, [...args, name, ...words, ...options], {
+        stdio: ["ignore", pipe, pipe],
+      });
+      onTestFinished(() => void child.kill("SIGKILL"));
+      const exited = once(child, "exit");
+
+      await eventually(async () => {
+        const metrics = await (await fetch(`http://${address}/metrics`)).text();
+        expect(metrics).toContain("raft_log_lines_dropped_total 0");
+      });
+      child.kill("SIGTERM");
+
+      expect((await exited)[1]).toBeNull();
+    },
+  );
 
   it("does not stop a member, which counts the audit lines that it drops", async () => {
     const node = await ServingNode.startLeading(await newFolder(), {
