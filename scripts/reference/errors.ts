@@ -42,6 +42,12 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "Yes, at another member. etcd's Go client does that by itself after this text.",
     },
     {
+      text: "etcdserver: this member cannot serve, so use another one: …",
+      code: "UNAVAILABLE",
+      meaning: "The member has ended a watch or a lease stream, and names the cause.",
+      retry: "Resume the stream at another member.",
+    },
+    {
       text: "etcdserver: leader changed",
       code: "UNAVAILABLE",
       meaning: "The request was dropped during a change of leader.",
