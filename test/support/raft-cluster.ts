@@ -190,16 +190,13 @@ export class RaftCluster {
 
   /**
    * Writes through this member until it is acknowledged, because the leader may change meanwhile.
+   * Each attempt has its own connection, since a member that cannot serve yet closes connections.
    */
   async put(nodeId: number, key: string, value: string): Promise<void> {
-    const connection = await this.node(nodeId).connectClient();
-    try {
-      await this.until(`${key} is acknowledged`, async () => {
-        return (await putKey(connection, { key, value })) !== null;
-      });
-    } finally {
-      connection.close();
-    }
+    await this.until(`${key} is acknowledged`, async () => {
+      const connection = await this.node(nodeId).connectClient();
+      return (await putKey(connection, { key, value }).finally(() => connection.close())) !== null;
+    });
   }
 
   /** From the member's own state, which may be behind. Null where there is no such key. */
