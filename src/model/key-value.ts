@@ -51,9 +51,15 @@ export function splitPut(key: Uint8Array, split: SplitValue): KeyValueWrite {
   };
 }
 
-export interface KeyValue {
-  readonly key: Uint8Array;
+/** A row's value, or only its first bytes if the reader has said that those are enough. */
+export interface RowHead {
   readonly value: Uint8Array;
+  /** The length of the part of a large value that was left out, if any. */
+  readonly tailBytes?: number;
+}
+
+export interface KeyValue extends RowHead {
+  readonly key: Uint8Array;
 }
 
 /**
@@ -119,6 +125,8 @@ export interface Postponed<Result> {
  */
 export interface KeyValueView {
   get(key: Uint8Array): Uint8Array | null;
+  /** Like `get`, but leaves out the part of a large value that is stored in a separate file. */
+  readonly getHead?: (key: Uint8Array) => RowHead | null;
   /**
    * Reads rows that were written once and never changed, faster than `get` does. A row that was
    * deleted after the view was opened may be missing from the result. If a view lacks this method,
@@ -136,6 +144,18 @@ export interface KeyValueView {
   scan(range: ScanRange): readonly KeyValue[];
   /** Releases what the view holds open. Idempotent. The view must not be read afterwards. */
   close(): void;
+}
+
+/**
+ * Reads a row without the part of its value that is stored in a separate file. If the view does not
+ * support that, the whole row is read.
+ */
+export function getHead(view: KeyValueView, key: Uint8Array): RowHead | null {
+  if (view.getHead !== undefined) {
+    return view.getHead(key);
+  }
+  const value = view.get(key);
+  return value === null ? null : { value };
 }
 
 /**

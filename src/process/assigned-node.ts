@@ -143,6 +143,7 @@ export class AssignedNode {
       store,
       memory,
       formatUsed: () => storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min,
+      hasOlderMembers: (): boolean => node.status().formats.knownByAll < FORMAT_VERSIONS.max,
       sessionMetrics,
       repairs: dependencies.repairs,
       logger: dependencies.logger,

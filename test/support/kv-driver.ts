@@ -98,6 +98,11 @@ export class CountingStore implements StateStore {
         this.valueBytes += value?.length ?? 0;
         return value;
       },
+      getHead: (key) => {
+        this.gets += 1;
+        const value = view.get(key);
+        return value === null ? null : { value };
+      },
       scan: (range) => {
         this.scans += 1;
         const rows = view.scan(range);

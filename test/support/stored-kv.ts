@@ -1,4 +1,4 @@
-import { readdir, rm, stat } from "node:fs/promises";
+import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { initialClusterState } from "../../src/core/members/initial-cluster-state.ts";
 import { decodeKvResult, encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
@@ -106,7 +106,7 @@ export class StoredKv {
   }
 
   /** The stored rows as they are now. The caller must close the view. */
-  view(): KeyValueView {
+  view(): KeyValueView & { readonly appliedIndex: number } {
     return this.#storage.stateView();
   }
 
@@ -152,6 +152,21 @@ export class StoredKv {
       sizes.set(name, (await stat(join(path, name))).size);
     }
     return sizes;
+  }
+
+  /** Flips a bit in the copy of this large value that a value file has. */
+  async damage(value: Uint8Array): Promise<void> {
+    for (const name of (await this.valueFiles()).keys()) {
+      const file = join(this.#folder, "data", name);
+      const bytes = await readFile(file);
+      const at = bytes.indexOf(value);
+      if (at >= 0) {
+        bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+        await writeFile(file, bytes, { flag: "r+" });
+        return;
+      }
+    }
+    throw new Error("no value file has the value that is to be damaged");
   }
 
   /** Frees some space, as a node does in each turn. */

@@ -1,7 +1,7 @@
 import { checkStateKept } from "../../node.ts";
 import type { StateStore } from "../../state-machine/types.ts";
 import { StorageError, type Storage, type StorageErrorCode } from "../../storage/types.ts";
-import { type KeyValueView, postponeTails } from "../../model/key-value.ts";
+import { getHead, type KeyValueView, postponeTails } from "../../model/key-value.ts";
 
 /**
  * The storage errors that affect only one read and are not reported to the process. `CLOSED` means
@@ -56,6 +56,7 @@ export function guardStateStore(dependencies: {
       return {
         appliedIndex: view.appliedIndex,
         get: (key) => guard(() => view.get(key)),
+        getHead: (key) => guard(() => getHead(view, key)),
         getWrittenOnce:
           getWrittenOnce && ((request) => guard(() => getWrittenOnce.call(view, request))),
         postponeTails: (read) => {

@@ -37,6 +37,8 @@ export async function createHostedStateMachine(
     readonly memory: Pick<MemoryPlan, "recordCacheBytes" | "rangeBytes">;
     /** Returns the newest storage format version that the cluster uses. */
     readonly formatUsed: () => number;
+    /** Returns true unless every member is known to support this program's newest format. */
+    readonly hasOlderMembers?: () => boolean;
     readonly sessionMetrics: SessionMetrics;
     readonly repairs?: ValueRepairs | null;
     readonly logger?: Logger;
@@ -55,6 +57,7 @@ export async function createHostedStateMachine(
         cacheBytesMax: memory.recordCacheBytes,
         rangeBytesMax: rangeAnswerBytesMax,
         mayStoreOnce: () => formatUsed() >= FORMAT_VERSION_VALUES_ONCE,
+        hasOlderMembers: dependencies.hasOlderMembers ?? (() => false),
       },
       { store: own, repairs: dependencies.repairs ?? null },
     );

@@ -13,6 +13,11 @@ export interface KvStateMachineOptions {
    */
   readonly mayStoreOnce?: () => boolean;
   /**
+   * Returns true if a member may run an older release, which loads more values when it applies a
+   * command. It is called only while a damaged value is unrepaired. Default: no member does.
+   */
+  readonly hasOlderMembers?: () => boolean;
+  /**
    * In the layout that stores each value once, values up to this size are still copied into the row
    * of the key's latest record. Default 512.
    */
@@ -34,6 +39,7 @@ export function withDefaults(options: KvStateMachineOptions): Required<KvStateMa
     rangeBytesMax: checkBytes("rangeBytesMax", options.rangeBytesMax ?? RANGE_BYTES_MAX),
     cacheBytesMax: checkBytes("cacheBytesMax", options.cacheBytesMax ?? CACHE_BYTES_MAX),
     mayStoreOnce: options.mayStoreOnce ?? (() => false),
+    hasOlderMembers: options.hasOlderMembers ?? (() => false),
     latestValueBytesMax: options.latestValueBytesMax ?? LATEST_VALUE_BYTES_MAX,
   };
 }

@@ -126,6 +126,7 @@ export class KvStateMachine implements StateMachine {
   readonly #cache: RecordCache;
   readonly #leases = new LeaseTable();
   readonly #mayStoreOnce: () => boolean;
+  readonly #hasOlderMembers: () => boolean;
   readonly #latestValueBytesMax: number;
   #storesOnce: boolean;
   /** The store's revision after the last batch of log entries that is known to be written. */
@@ -158,6 +159,7 @@ export class KvStateMachine implements StateMachine {
     this.#latestValueBytesMax = all.latestValueBytesMax;
     this.#cache = new RecordCache({ bytesMax: all.cacheBytesMax });
     this.#mayStoreOnce = all.mayStoreOnce;
+    this.#hasOlderMembers = all.hasOlderMembers;
     this.#store = dependencies.store;
     this.repairs = dependencies.repairs ?? null;
     this.#views = new StoreViews({
@@ -351,7 +353,9 @@ export class KvStateMachine implements StateMachine {
     const lost = this.repairs?.unrepairedValues() ?? [];
     return lost.length === 0
       ? null
-      : this.#read((view) => whyNotWithLostValues(command, { lost, view }));
+      : this.readRows((source) =>
+          whyNotWithLostValues(command, { lost, source, hasOlderMembers: this.#hasOlderMembers }),
+        );
   }
 
   /**

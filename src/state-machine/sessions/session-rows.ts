@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { assertNever } from "../../utils/assert.ts";
 import {
+  getHead,
   type KeyValue,
   type KeyValueView,
   type KeyValueWrite,
@@ -170,6 +171,7 @@ export function hideSessionRows(store: StateStore): StateStore {
           ((request) => withoutSessions(request, getWrittenOnce.call(view, request))),
         appliedIndex: view.appliedIndex,
         get: (key) => (isSessionKey(key) ? null : view.get(key)),
+        getHead: (key) => (isSessionKey(key) ? null : getHead(view, key)),
         scan: (range) => {
           if (isSessionKey(range.start)) {
             return [];

@@ -141,10 +141,13 @@ export class FrozenRows {
   }
 
   /**
-   * Returns the rows of a range. `valueOf` converts each stored value to the one that is returned
+   * Returns the rows of a range. `rowOf` converts each stored row to the one that is returned
    * and counted towards `bytesMax`.
    */
-  scan(range: ScanRange, valueOf: (stored: Uint8Array) => Uint8Array): readonly KeyValue[] {
+  scan(
+    range: ScanRange,
+    rowOf: (key: Uint8Array, stored: Uint8Array) => KeyValue,
+  ): readonly KeyValue[] {
     this.#checkOpen();
     const { limit, bytesMax = Number.POSITIVE_INFINITY, reverse = false } = range;
     const rows: KeyValue[] = [];
@@ -152,7 +155,7 @@ export class FrozenRows {
     const sink = {
       wanted: limit,
       take: ({ key, value }: StoredRow): void => {
-        const row = { key: fromRowKey(key), value: valueOf(value) };
+        const row = rowOf(fromRowKey(key), value);
         rows.push(row);
         bytes += row.key.length + row.value.length;
         sink.wanted = bytes >= bytesMax ? 0 : sink.wanted - 1;

@@ -4,6 +4,7 @@ import type {
   KeyValue,
   KeyValueView,
   Postponed,
+  RowHead,
   RowRead,
   RowsRequest,
   ScanRange,
@@ -171,6 +172,12 @@ export class FrozenState implements Reader {
     return whole;
   }
 
+  getHead(key: Uint8Array): RowHead | null {
+    const row = this.#open().get(key);
+    this.#readBytes += row?.byteLength ?? 0;
+    return row === null ? null : rowHead(row, this.#files);
+  }
+
   getWrittenOnce(request: RowsRequest, postponed: Tail[] | null): readonly RowRead[] {
     const { bytesMax } = request;
     const rows = wholeRows(this.#open().getWrittenOnce(request), {
@@ -190,8 +197,10 @@ export class FrozenState implements Reader {
       range.mayShareMemory === true
         ? { files, postponed, allocate: sharedMemory() }
         : { files, postponed };
-    const rows = this.#open().scan(range, (row) =>
-      range.areHeadsEnough === true ? rowHead(row, files) : wholeRow(row, source),
+    const rows = this.#open().scan(range, (key, row) =>
+      range.areHeadsEnough === true
+        ? { key, ...rowHead(row, files) }
+        : { key, value: wholeRow(row, source) },
     );
     for (const { key, value } of rows) {
       this.#readBytes += key.byteLength + value.byteLength;
@@ -248,6 +257,10 @@ export class RocksDbStateView implements KeyValueView {
 
   get(key: Uint8Array): Uint8Array | null {
     return this.#open().get(key, this.#postponed);
+  }
+
+  getHead(key: Uint8Array): RowHead | null {
+    return this.#open().getHead(key);
   }
 
   getWrittenOnce(request: RowsRequest): readonly RowRead[] {

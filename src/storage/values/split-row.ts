@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { KeyValueWrite, RowRead } from "../../model/key-value.ts";
+import type { KeyValueWrite, RowHead, RowRead } from "../../model/key-value.ts";
 import { rowKey, valueKey } from "../key-layout.ts";
 import type { WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 import type { Tail } from "./tail-runs.ts";
@@ -46,8 +46,9 @@ export function headOfRow(row: Uint8Array): Uint8Array {
  * Returns the part of a row's value that is in the database: its first bytes if the rest is in a
  * separate file, or else all of it.
  */
-export function rowHead(row: Uint8Array, files: ValueFiles): Uint8Array {
-  return files.hasRows && row[0] === MARK ? headOfRow(row) : row;
+export function rowHead(row: Uint8Array, files: ValueFiles): RowHead {
+  const place = files.hasRows ? placeOfRow(row) : null;
+  return place === null ? { value: row } : { value: headOfRow(row), tailBytes: place.length };
 }
 
 /**

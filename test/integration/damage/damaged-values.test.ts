@@ -257,6 +257,36 @@ describe("a damaged value on a single member", () => {
     expect((await cluster.integrity(1)).damage).toBeNull();
   });
 
+  it("fails no call that does not need it, and such a call does not halt the member", async () => {
+    const cluster = await DamagedCluster.start(1);
+    await cluster.write(["a", "bad", "c"]);
+    await cluster.damage(1, "bad");
+    await cluster.scrub(1);
+    await cluster.untilDamage(1, "NoGoodCopy");
+    const key = Buffer.from("bad");
+    const all = { key: Buffer.from("a"), rangeEnd: Buffer.from("z") };
+    const requestPut = { key: Buffer.from("other"), value: Buffer.from("1") };
+    const writeAndRead = (requestRange: etcdserverpb.RangeRequest.$Shape): Promise<unknown> => {
+      const success = [{ requestPut }, { requestRange }];
+      return cluster.call(1, "Txn", etcdserverpb.TxnRequest.encode({ success }).finish());
+    };
+
+    expect(await writeAndRead({ key })).toMatchObject({ code: RPC_CODE.FAILED_PRECONDITION });
+    for (const range of [
+      { key, countOnly: true },
+      { ...all, keysOnly: true },
+      { ...all, minModRevision: 4 },
+    ]) {
+      expect(await writeAndRead(range)).toMatchObject({ kind: "answered" });
+    }
+    await cluster.write(["bad"], " again");
+    // This count passes the damaged value on its way back through the history.
+    expect(await writeAndRead({ ...all, countOnly: true, revision: 3 })).toMatchObject({
+      kind: "answered",
+    });
+    expect((await cluster.put(1, requestPut)).kind).toBe("answered");
+  });
+
   it("refuses a wrong id and a wrong schedule", async () => {
     const cluster = await DamagedCluster.start(1);
     const checkSchedule = { intervalSeconds: 5 };

@@ -74,7 +74,7 @@ function shown(rows: readonly KeyValue[]): string {
 
 function keysOf(rows: FrozenRows, range: Partial<ScanRange> = {}): readonly string[] {
   return rows
-    .scan({ start: Buffer.of(), end: null, limit: 100, ...range }, (value) => value)
+    .scan({ start: Buffer.of(), end: null, limit: 100, ...range }, (key, value) => ({ key, value }))
     .map(({ key }) => Buffer.from(key).toString());
 }
 
@@ -119,7 +119,7 @@ function expectSameReads(random: Random, rows: FrozenRows, model: KeyValueView):
   const key = randomKey(random);
   expect(hex(rows.get(key))).toBe(hex(model.get(key)));
   const range = randomRange(random);
-  expect(shown(rows.scan(range, (value) => value))).toBe(shown(model.scan(range)));
+  expect(shown(rows.scan(range, (key, value) => ({ key, value })))).toBe(shown(model.scan(range)));
 }
 
 describe("frozen rows", () => {

@@ -1,8 +1,7 @@
 import { Buffer } from "node:buffer";
-import { postponeTails } from "../../../model/key-value.ts";
 import { type ChangePosition, changeKey, decodeChange, isAfter } from "../rows/change-rows.ts";
 import { scanPages } from "../rows/pages.ts";
-import { replacedRecord } from "../rows/record-rows.ts";
+import { replacedHead } from "../rows/record-rows.ts";
 import { latestRows, type PastRecords } from "../rows/records-at.ts";
 import { CHANGES_AT_ONCE, deletionSize, sizeOf } from "./stored-bytes.ts";
 
@@ -41,8 +40,7 @@ export function censusStep(
   let next: CensusPosition | null = null;
   for (const change of page.map(decodeChange)) {
     const { key, kind, revision, sub } = change;
-    // Only the length matters, so the large part of the value is never loaded.
-    const { result: replaced } = postponeTails(view, () => replacedRecord(view, change));
+    const replaced = replacedHead(view, change);
     count(key, sizeOf(key, replaced) + (kind === "delete" ? deletionSize(key) : 0), 0);
     next = { ...position, start: { revision, sub: sub + 1 } };
   }

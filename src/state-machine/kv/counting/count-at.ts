@@ -6,9 +6,9 @@ import { TABLE_CHANGES } from "../rows/layout.ts";
 import { keyOfLeaseKey, leaseKeyBounds, leaseKeyKey } from "../rows/lease-rows.ts";
 import { scanPages } from "../rows/pages.ts";
 import {
+  headAt,
   latestRows,
   type PastRecords,
-  recordAt,
   recordsAt,
   SOUGHT_PAGE_KEYS,
 } from "../rows/records-at.ts";
@@ -132,7 +132,7 @@ export function* countAt(
     return latest - increase;
   }
   let count = 0;
-  for (const page of recordsAt(records, { bounds, revision, areHeadsEnough: true })) {
+  for (const page of recordsAt(records, { bounds, revision })) {
     count += page.length;
     if (count > max) {
       return count;
@@ -162,7 +162,7 @@ export function* countSince(
   let increase = 0;
   let sought = 0;
   for (const [keyString, kind] of changed) {
-    const existedBefore = recordAt(records, { key: fromByteString(keyString), revision }) !== null;
+    const existedBefore = headAt(records, { key: fromByteString(keyString), revision }) !== null;
     increase += Number(kind === "put") - Number(existedBefore);
     sought += 1;
     if (sought % SOUGHT_PAGE_KEYS === 0) {

@@ -5,7 +5,7 @@ import { toByteString } from "../../bytes.ts";
 import { changeKey, type ChangePosition, decodeChange, isAfter } from "../rows/change-rows.ts";
 import { prefixBounds, toKeyBounds } from "../rows/key-bounds.ts";
 import { scanPages } from "../rows/pages.ts";
-import { replacedRecord } from "../rows/record-rows.ts";
+import { replacedHead } from "../rows/record-rows.ts";
 import { latestRows } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 import { HistoryBytes } from "./history-bytes.ts";
@@ -203,7 +203,7 @@ export class StoredBytes {
           continue;
         }
         const own = change.kind === "delete" ? deletionSize(key) : 0;
-        const bytes = own + sizeOf(key, replacedRecord(view, change));
+        const bytes = own + sizeOf(key, replacedHead(view, change));
         account.earlier.add(bytes, { revision, compacted });
       }
     }

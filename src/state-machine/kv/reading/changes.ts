@@ -12,9 +12,10 @@ import { scanPages } from "../rows/pages.ts";
 import {
   findChange,
   followTogether,
-  recordValidAt,
+  headValidAt,
   replacedHead,
   replacedRecord,
+  wholeRecord,
 } from "../rows/record-rows.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
@@ -208,12 +209,13 @@ export class ChangeReader {
     if (kind === "delete") {
       return { record: null, previous: previous() };
     }
-    const record =
-      change?.record ?? recordValidAt(this.#view, { key: fromByteString(key), revision });
-    const head = record === null ? null : decodeHead(record);
-    if (record === null || head?.modRevision !== revision) {
+    const keyBytes = fromByteString(key);
+    const found = change?.record ?? headValidAt(this.#view, { key: keyBytes, revision });
+    const head = found === null ? null : decodeHead(found);
+    if (found === null || head?.modRevision !== revision) {
       return null;
     }
+    const record = wholeRecord(this.#view, { key: keyBytes, record: found });
     return { record, previous: head.createRevision === revision ? null : previous() };
   }
 }

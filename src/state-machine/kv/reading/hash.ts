@@ -3,7 +3,7 @@ import { crc32c } from "../../../utils/crc32c.ts";
 import { COMPACTED_REVISION, FUTURE_REVISION } from "../commands/etcd-errors.ts";
 import type { KvRefusal } from "../commands/operations.ts";
 import { ALL_KEYS } from "../rows/key-bounds.ts";
-import { type LocatedRecord, recordsAt } from "../rows/records-at.ts";
+import { type LocatedRecord, recordsAt, recordsOf } from "../rows/records-at.ts";
 import { plainRecord } from "../rows/stored-record.ts";
 import type { RangeSource } from "./range.ts";
 
@@ -45,14 +45,16 @@ export function* hashSteps(
   const hashRevision = revision === 0 ? current : revision;
   const pages: Iterable<readonly LocatedRecord[]> =
     hashRevision === current
-      ? source.latest.within(ALL_KEYS)
+      ? source.latest.headsWithin(ALL_KEYS)
       : recordsAt(source.past(), { bounds: ALL_KEYS, revision: hashRevision });
   let hash: number | null = null;
-  for (const page of pages) {
-    for (const { key, record } of page) {
-      hash = crc32c(plainRecord(record), { seed: crc32c(key, { seed: hash ?? 0 }) });
+  for (const heads of pages) {
+    for (const page of recordsOf(source.past().view, heads)) {
+      for (const { key, record } of page) {
+        hash = crc32c(plainRecord(record), { seed: crc32c(key, { seed: hash ?? 0 }) });
+      }
+      yield;
     }
-    yield;
   }
   return {
     type: "hash",

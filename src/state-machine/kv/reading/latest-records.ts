@@ -3,27 +3,26 @@ import type { KeyBounds } from "../rows/key-bounds.ts";
 import type { LargeDeletions } from "../rows/large-deletions.ts";
 import { latestKey } from "../rows/layout.ts";
 import { recordOf } from "../rows/record-rows.ts";
-import { latestRecords, latestRows, type LocatedRecord } from "../rows/records-at.ts";
+import { latestRows, type LocatedRecord, recordsOf } from "../rows/records-at.ts";
 
-/** Reads the latest record of each key, including the writes of a batch that is not stored yet. */
+/**
+ * Reads the latest record of each key, including the writes of a batch that is not stored yet. Keys
+ * are found as heads, so that only the values that a caller asks for are loaded.
+ */
 export interface LatestRecords {
-  /** Returns the key's latest record; null if the key does not exist. */
-  get(key: Uint8Array): Uint8Array | null;
-  /**
-   * Returns the key's latest record for callers that need no value; null if the key does not exist.
-   * The record may be only a reference, which has the metadata and the location of the value.
-   */
+  /** Returns the head of the key's latest record; null if the key does not exist. */
   head(key: Uint8Array): Uint8Array | null;
-  /**
-   * Returns the records within `bounds` in key order, in pages. `expected` is a hint of how many
-   * records the caller needs.
-   */
-  within(bounds: KeyBounds, expected?: number): Iterable<readonly LocatedRecord[]>;
-  /**
-   * Returns the records within `bounds` in key order and in pages, for callers that need no value.
-   * A record may be only a reference, which has the metadata and the location of the value.
-   */
+  /** Returns the heads of the records within `bounds` in key order, in pages. */
   headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]>;
+  /**
+   * Like `headsWithin`, for a client's list, which may be worth caching. `expected` is a hint of
+   * how many records the caller needs.
+   */
+  list(bounds: KeyBounds, expected?: number): Iterable<readonly LocatedRecord[]>;
+  /** Returns the whole record for a head that this reader has returned. */
+  whole(head: Uint8Array): Uint8Array;
+  /** Like `whole` for many heads, which is faster. It returns the records in pages. */
+  wholePages(heads: readonly LocatedRecord[]): Iterable<readonly LocatedRecord[]>;
   /**
    * Counts the keys of a range. The generator yields after each page of rows that it has to read.
    */
@@ -40,28 +39,16 @@ export function storedRecords(records: CountedRecords): LatestRecords {
     const row = view.get(latestKey(key));
     return row === null || deletions.deletionOf(key, row) === null ? row : null;
   };
+  const headsWithin = (bounds: KeyBounds, expected?: number): Iterable<readonly LocatedRecord[]> =>
+    existing(occupiedRows(records, bounds, expected), deletions);
   return {
     count: (request) => countLatest(records, request),
     head,
-    get: (key) => {
-      const row = head(key);
-      return row === null ? null : recordOf(view, row);
-    },
-    headsWithin: (bounds) => storedRows(records, bounds),
-    within: (bounds, expected) =>
-      existing(
-        occupiedRows(records, bounds, (part) => latestRecords(view, part, expected)),
-        deletions,
-      ),
+    headsWithin,
+    list: headsWithin,
+    whole: (record) => recordOf(view, record),
+    wholePages: (heads) => recordsOf(view, heads),
   };
-}
-
-function storedRows(
-  records: CountedRecords,
-  bounds: KeyBounds,
-): Iterable<readonly LocatedRecord[]> {
-  const rows = occupiedRows(records, bounds, (part) => latestRows(records.view, part));
-  return existing(rows, records.deletions);
 }
 
 /**
@@ -84,11 +71,11 @@ export function* existing(
  * deletion is known to have emptied. Some rows of deleted keys may still be returned.
  */
 function* occupiedRows(
-  { deletions, counts }: CountedRecords,
+  { view, deletions, counts }: CountedRecords,
   bounds: KeyBounds,
-  read: (part: KeyBounds) => Iterable<readonly LocatedRecord[]>,
+  expected: number | undefined,
 ): Generator<readonly LocatedRecord[], void, void> {
   for (const part of deletions.ranges.length === 0 ? [bounds] : counts.occupied(bounds)) {
-    yield* read(part);
+    yield* latestRows(view, part, expected);
   }
 }

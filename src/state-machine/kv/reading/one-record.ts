@@ -2,7 +2,8 @@ import type { KeyValueView } from "../../../model/key-value.ts";
 import { toByteString } from "../../bytes.ts";
 import type { KvRange, KvRangeRequest } from "../commands/query.ts";
 import type { LargeDeletions } from "../rows/large-deletions.ts";
-import { latestRecord, recordOf } from "../rows/record-rows.ts";
+import { latestKey } from "../rows/layout.ts";
+import { recordOf } from "../rows/record-rows.ts";
 import { decodeRecord, isReference, toKvRecord } from "../rows/stored-record.ts";
 import { hasBounds, recordBytes } from "./range.ts";
 import type { RecordCache } from "./record-cache.ts";
@@ -39,13 +40,16 @@ export function readOneRecord(
 ): KvRange | null {
   const { cache } = source;
   const keyString = toByteString(key);
-  let record = cache.get(keyString);
-  if (record === null || isReference(record)) {
-    record = record === null ? latestRecord(view, key) : recordOf(view, record);
-    if (record !== null) {
-      cache.keep(keyString, record);
-    }
+  const cached = cache.get(keyString);
+  if (cached !== null && !isReference(cached)) {
+    return resultOf(key, cached, source);
   }
+  const head = cached ?? view.get(latestKey(key));
+  if (head === null || source.deletions.deletionOf(key, head) !== null) {
+    return resultOf(key, null, source);
+  }
+  const record = recordOf(view, head);
+  cache.keep(keyString, record);
   return resultOf(key, record, source);
 }
 

@@ -49,14 +49,12 @@ export async function openRange(
       throw new StateMachineError(message, { code: "REJECTED", rejection: code });
     }
     await views.finishInTurns(renewListed(request, source), signal);
-    const hasValues = !request.keysOnly;
     return {
       revision: counted.revision,
       count: isWhole ? null : counted.count,
       pages: (limit) =>
-        views.inLine(recordPages({ ...request, limit }, source), { view, hasValues }),
-      heads: (limit) =>
-        views.inLine(headPages({ ...request, limit }, source), { view, hasValues: false }),
+        views.inLine(recordPages({ ...request, limit }, source, request.limit), view),
+      heads: (limit) => views.inLine(headPages({ ...request, limit }, source), view),
       close: release,
     };
   } catch (error) {

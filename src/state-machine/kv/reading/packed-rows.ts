@@ -9,8 +9,7 @@ const HEADER_BYTES = 8;
 
 /**
  * Returns the size that `packRows` needs, or null if the rows cannot be packed. That is the case
- * for a large record in the format of the first release: it has no reference, and its value may not
- * have been read from its file yet.
+ * for a large record in the format of the first release: it has no reference.
  */
 export function packedBytes(rows: readonly LocatedRecord[]): number | null {
   let bytes = 0;

@@ -7,14 +7,23 @@ import type { KvRangeRequest, KvRangeResult } from "../commands/query.ts";
 import type { KvRecord } from "../commands/record.ts";
 import { countAt, type CountedRecords } from "../counting/count-at.ts";
 import { keyAfter, type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
+import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../rows/pages.ts";
+import { wholeRecord } from "../rows/record-rows.ts";
 import {
+  headAt,
   latestRows,
   type LocatedRecord,
-  recordAt,
   recordsAt,
   recordsOf,
 } from "../rows/records-at.ts";
-import { decodeHead, decodeRecord, toKvRecord } from "../rows/stored-record.ts";
+import {
+  decodeHead,
+  decodeRecord,
+  isReference,
+  type RecordHead,
+  type StoredRecord,
+  toKvRecord,
+} from "../rows/stored-record.ts";
 import type { LatestRecords } from "./latest-records.ts";
 import type { ListedRows } from "./listed-rows.ts";
 import { type Order, placeIn, sortSteps } from "./sort-steps.ts";
@@ -27,7 +36,10 @@ export interface OpenRange {
    * the request has neither, because the reader then gets every key and can count them itself.
    */
   readonly count: number | null;
-  /** Reads at most `limit` records, or all if `limit` is 0. It may be called more than once. */
+  /**
+   * Reads at most `limit` records, or all if `limit` is 0. It may be called more than once. Records
+   * beyond the request's own limit only show that there are more, so they may lack their values.
+   */
   pages(limit: number): AsyncIterable<readonly KvRecord[]>;
   /** Like `pages`, but without the values, which is much faster if the values are long. */
   heads(limit: number): AsyncIterable<readonly KvHead[]>;
@@ -106,17 +118,52 @@ export interface LongRangeSource extends RangeSource {
   readonly listed: ListedRows | null;
 }
 
+/** A record of a range's result whose value has not been loaded yet. `record` is its reference. */
+interface UnloadedRecord extends LocatedRecord, Omit<KvRecord, "lease"> {
+  readonly valueBytes: number;
+}
+
+type KeptRecord = KvRecord | UnloadedRecord;
+
+interface CollectedRange {
+  readonly kind: "collected";
+  readonly kept: readonly KeptRecord[];
+  readonly more: boolean;
+  readonly count: number;
+}
+
+type RejectedRange = Extract<KvRangeResult, { readonly kind: "rejected" }>;
+
 /**
  * Executes a range query on one view, as etcd does. It yields after each page of rows, so that a
  * caller that must not block can pause.
  *
- * etcd reports the number of all keys in the range. Keys after the last record that the result
- * needs are counted without being read.
+ * The records of the result are chosen by their heads, and only then are their values loaded. So a
+ * damaged value fails only the ranges that return it or sort by it.
  */
 export function* rangeSteps(
   request: KvRangeRequest,
   source: RangeSource,
 ): Generator<void, KvRangeResult, void> {
+  const collected = yield* collectSteps(request, source);
+  if (collected.kind === "rejected") {
+    return collected;
+  }
+  const { kept, more, count: keys } = collected;
+  const kvs = isWithValues(kept) ? kept : yield* loadValues(kept, { request, source });
+  return { kind: "range", revision: source.revision, kvs, more, count: keys };
+}
+
+/**
+ * Does all the work of a range query except loading the values of its result.
+ *
+ * etcd reports the number of all keys in the range. Keys after the last record that the result
+ * needs are counted without being read.
+ */
+export function* collectSteps(
+  request: KvRangeRequest,
+  source: RangeSource,
+): Generator<void, CollectedRange | RejectedRange, void> {
   const { revision: current, resultBytesMax } = source;
   const refusal = whyNotValidKey(request.key);
   if (refusal !== null) {
@@ -128,11 +175,12 @@ export function* rangeSteps(
   if (request.revision > 0 && request.revision < source.compactedRevision) {
     return { kind: "rejected", code: "OUT_OF_RANGE", message: COMPACTED_REVISION };
   }
-  const collector = new RangeCollector(request, resultBytesMax);
+  const collector = new RangeCollector(request, source);
   const charge = source.charge ?? (() => true);
   let others = collector.isComplete ? keyBounds(request) : null;
   if (others === null) {
-    for (const page of locate(request, source)) {
+    const pages = locate(request, source);
+    for (const page of request.sortTarget === "value" ? byValueBytes(pages) : pages) {
       const read = collector.add(page);
       if (!charge(read, "read")) {
         return tooManyKeys();
@@ -154,7 +202,53 @@ export function* rangeSteps(
   if (!charge(uncollected, countingOf(request, source))) {
     return tooManyKeys();
   }
-  return { kind: "range", revision: current, ...(yield* collector.finish(uncollected)) };
+  return yield* collector.finish(uncollected);
+}
+
+/** Divides pages of heads, so that the values of each page can be loaded without a long pause. */
+function* byValueBytes(
+  pages: Iterable<readonly LocatedRecord[]>,
+): Generator<readonly LocatedRecord[], void, void> {
+  for (const page of pages) {
+    let [start, bytes] = [0, 0];
+    for (const [at, { record }] of page.entries()) {
+      if (bytes >= PAGE_BYTES_MAX) {
+        yield page.slice(start, at);
+        [start, bytes] = [at, 0];
+      }
+      bytes += decodeHead(record).valueBytes;
+    }
+    yield page.slice(start);
+  }
+}
+
+function isWithValues(kept: readonly KeptRecord[]): kept is readonly KvRecord[] {
+  return !kept.some(isUnloaded);
+}
+
+/** Returns the records of a result with their values. It yields after each page of values. */
+function* loadValues(
+  kept: readonly KeptRecord[],
+  { request, source }: { readonly request: KvRangeRequest; readonly source: RangeSource },
+): Generator<void, readonly KvRecord[], void> {
+  const unloaded = kept.filter(isUnloaded);
+  const loaded: KvRecord[] = [];
+  for (let at = 0; at < unloaded.length; at += PAGE_ROWS_MAX) {
+    const heads = unloaded.slice(at, at + PAGE_ROWS_MAX);
+    const pages = isLatest(request, source)
+      ? source.latest.wholePages(heads)
+      : recordsOf(source.past().view, heads);
+    for (const page of pages) {
+      for (const { key, record } of page) {
+        loaded.push(toKvRecord(key, decodeRecord(record)));
+      }
+      yield;
+    }
+  }
+  loaded.reverse();
+  return kept
+    .map((one) => (isUnloaded(one) ? loaded.pop() : one))
+    .filter((one) => one !== undefined);
 }
 
 /** True if the request filters the records by their mod or create revision. */
@@ -192,17 +286,21 @@ export function isInKeyOrder(request: KvRangeRequest): boolean {
   return orderOf(request) === null;
 }
 
-/** Returns the records of a range in key order, in pages. Some pages may be empty. */
+/**
+ * Returns the records of a range in key order, in pages. Some pages may be empty. Unless
+ * `valuesMax` is 0, the values of later records are not loaded.
+ */
 export function recordPages(
   request: KvRangeRequest,
   source: LongRangeSource,
+  valuesMax: number,
 ): IterableIterator<readonly KvRecord[]> {
+  const withoutValue = ({ key, record }: LocatedRecord): KvRecord =>
+    toKvRecord(key, { ...decodeHead(record), value: EMPTY });
   return request.keysOnly
-    ? matching(rowsOf(request, source), request, ({ key, record }) =>
-        toKvRecord(key, { ...decodeHead(record), value: EMPTY }),
-      )
-    : matching(wholeRecordsOf(request, source), request, ({ key, record }) =>
-        toKvRecord(key, decodeRecord(record)),
+    ? matching(rowsOf(request, source), request, withoutValue)
+    : matching(wholeRecordsOf(request, source, valuesMax), request, (row) =>
+        isReference(row.record) ? withoutValue(row) : toKvRecord(row.key, decodeRecord(row.record)),
       );
 }
 
@@ -246,20 +344,27 @@ function rowsOf(
   const read = (part: KeyBounds): Iterable<readonly LocatedRecord[]> =>
     isLatest(request, source)
       ? source.latest.headsWithin(part)
-      : recordsAt(source.past(), { bounds: part, revision, areHeadsEnough: true });
+      : recordsAt(source.past(), { bounds: part, revision });
   return source.listed?.rows({ bounds, revision, read }) ?? read(bounds);
 }
 
-/** Like `rowsOf`, but follows the references, except those beyond the request's limit. */
+/** Like `rowsOf`, but applies the request's filters, and follows the references of the result. */
 function* wholeRecordsOf(
   request: KvRangeRequest,
   source: LongRangeSource,
+  valuesMax: number,
 ): Generator<readonly LocatedRecord[], void, void> {
-  let left = rowsMaxOf(request);
-  for (const rows of rowsOf(request, source)) {
+  let left = Math.min(...[request.limit, valuesMax].filter((max) => max > 0));
+  for (const all of rowsOf(request, source)) {
+    const rows = hasBounds(request)
+      ? all.filter(({ record }) => isWithinBounds(decodeHead(record), request))
+      : all;
     const needed = rows.slice(0, left);
     left -= needed.length;
     yield* recordsOf(source.past().view, needed);
+    if (needed.length < rows.length) {
+      yield rows.slice(needed.length);
+    }
   }
 }
 
@@ -307,7 +412,7 @@ function* matching<Item extends Pick<KvRecord, "modRevision" | "createRevision">
   yield joined;
 }
 
-function tooManyKeys(): KvRangeResult {
+function tooManyKeys(): RejectedRange {
   const message = "the range holds too many keys: ask for a smaller range";
   return { kind: "rejected", code: "RESOURCE_EXHAUSTED", message };
 }
@@ -331,7 +436,7 @@ function* count(
     : yield* countAt(source.past(), { bounds, max, revision: request.revision });
 }
 
-/** All keys of the range with their records at the requested revision. */
+/** All keys of the range with the heads of their records at the requested revision. */
 function* locate(
   request: KvRangeRequest,
   source: RangeSource,
@@ -340,13 +445,13 @@ function* locate(
   if (request.rangeEnd.length > 0) {
     const bounds = keyBounds(request);
     yield* isLatest(request, source)
-      ? source.latest.within(bounds, request.limit > 0 ? request.limit + 1 : undefined)
+      ? source.latest.list(bounds, request.limit > 0 ? request.limit + 1 : undefined)
       : recordsAt(source.past(), { bounds, revision });
     return;
   }
   const record = isLatest(request, source)
-    ? source.latest.get(key)
-    : recordAt(source.past(), { key, revision });
+    ? source.latest.head(key)
+    : headAt(source.past(), { key, revision });
   if (record !== null) {
     yield [{ key, record }];
   }
@@ -355,9 +460,10 @@ function* locate(
 /** Counts, filters, sorts and limits the records of a range, which must be added in key order. */
 class RangeCollector {
   readonly #request: KvRangeRequest;
+  readonly #source: RangeSource;
   readonly #bytesMax: number;
   /** The sort order of the result; null for ascending key order. */
-  readonly #order: Order<KvRecord> | null;
+  readonly #order: Order<KeptRecord> | null;
   /** The maximum number of records in the result; Infinity if the request has no limit. */
   readonly #limit: number;
   /**
@@ -368,7 +474,7 @@ class RangeCollector {
   readonly #isCopied: boolean;
   #count = 0;
   #matched = 0;
-  #kept: KvRecord[] = [];
+  #kept: KeptRecord[] = [];
   /**
    * How many records at the start of the list collected for the response are already in the
    * requested sort order.
@@ -376,9 +482,10 @@ class RangeCollector {
   #sortedCount = 0;
   #keptBytes = 0;
 
-  constructor(request: KvRangeRequest, bytesMax: number) {
+  constructor(request: KvRangeRequest, source: RangeSource) {
     this.#request = request;
-    this.#bytesMax = bytesMax;
+    this.#source = source;
+    this.#bytesMax = source.resultBytesMax;
     this.#order = orderOf(request);
     this.#limit = request.limit > 0 ? request.limit : Number.POSITIVE_INFINITY;
     const isBounded = hasBounds(request);
@@ -429,7 +536,7 @@ class RangeCollector {
     if (this.#request.countOnly || this.#count > this.#fetchedMax || this.isOverLimit) {
       return;
     }
-    const stored = decodeRecord(record);
+    const stored = isReference(record) ? decodeHead(record) : decodeRecord(record);
     if (!isWithinBounds(stored, this.#request)) {
       return;
     }
@@ -437,17 +544,42 @@ class RangeCollector {
     if (this.#order === null && this.#kept.length >= this.#limit) {
       return;
     }
-    const isValueNeeded = !this.#request.keysOnly || this.#request.sortTarget === "value";
-    const value = isValueNeeded ? stored.value : EMPTY;
-    const kept = this.#isCopied
-      ? toKvRecord(new Uint8Array(key), { ...stored, value: new Uint8Array(value) })
-      : toKvRecord(key, stored);
+    const kept =
+      "value" in stored ? this.#toKept(key, stored) : this.#fromReference({ key, record }, stored);
     this.#kept.push(kept);
-    this.#keptBytes += recordBytes(kept);
+    this.#keptBytes += keptBytes(kept);
     if (this.isOverLimit) {
       this.#sortNow();
       this.#cut();
     }
+  }
+
+  #toKept(key: Uint8Array, stored: StoredRecord): KvRecord {
+    const isValueNeeded = !this.#request.keysOnly || this.#request.sortTarget === "value";
+    const value = isValueNeeded ? stored.value : EMPTY;
+    return this.#isCopied
+      ? toKvRecord(new Uint8Array(key), { ...stored, value: new Uint8Array(value) })
+      : toKvRecord(key, stored);
+  }
+
+  #fromReference(located: LocatedRecord, head: RecordHead): KeptRecord {
+    const { key, record } = located;
+    if (this.#request.sortTarget === "value") {
+      return this.#toKept(key, decodeRecord(wholeRecord(this.#source.past().view, located)));
+    }
+    if (this.#request.keysOnly) {
+      return this.#toKept(key, { ...head, value: EMPTY });
+    }
+    const { createRevision, modRevision, version, valueBytes } = head;
+    return {
+      key: this.#isCopied ? new Uint8Array(key) : key,
+      record: this.#isCopied ? new Uint8Array(record) : record,
+      value: EMPTY,
+      createRevision,
+      modRevision,
+      version,
+      valueBytes,
+    };
   }
 
   /**
@@ -465,21 +597,14 @@ class RangeCollector {
    * Returns the range response from the collected records. `uncollected` is the number of further
    * keys in the range, which were counted without being read.
    */
-  *finish(uncollected: number): Generator<
-    void,
-    {
-      readonly kvs: readonly KvRecord[];
-      readonly more: boolean;
-      readonly count: number;
-    },
-    void
-  > {
+  *finish(uncollected: number): Generator<void, CollectedRange, void> {
     yield* this.#sort();
     this.#cut();
-    const kvs = this.#request.keysOnly
+    const kept = this.#request.keysOnly
       ? this.#kept.map((record) => ({ ...record, value: EMPTY }))
       : this.#kept;
-    return { kvs, more: this.#matched > this.#limit, count: this.#count + uncollected };
+    const more = this.#matched > this.#limit;
+    return { kind: "collected", kept, more, count: this.#count + uncollected };
   }
 
   *#sort(): Generator<void, void, void> {
@@ -516,18 +641,28 @@ class RangeCollector {
    */
   #cut(): void {
     for (const dropped of this.#kept.splice(this.#limit)) {
-      this.#keptBytes -= recordBytes(dropped);
+      this.#keptBytes -= keptBytes(dropped);
     }
     this.#sortedCount = Math.min(this.#sortedCount, this.#kept.length);
   }
 }
 
 /** Returns the approximate memory that a record in a response needs. */
-export function recordBytes(record: KvRecord): number {
+export function recordBytes(record: Pick<KvRecord, "key" | "value">): number {
   return record.key.length + record.value.length + RECORD_OVERHEAD_BYTES;
 }
 
-function isWithinBounds(
+function isUnloaded(kept: KeptRecord): kept is UnloadedRecord {
+  return "record" in kept;
+}
+
+/** Returns the `recordBytes` that a record will have once its value is loaded. */
+function keptBytes(kept: KeptRecord): number {
+  return recordBytes(kept) + (isUnloaded(kept) ? kept.valueBytes : 0);
+}
+
+/** True if a record passes the request's filters on its mod and create revision. */
+export function isWithinBounds(
   record: { readonly modRevision: number; readonly createRevision: number },
   request: KvRangeRequest,
 ): boolean {
@@ -544,7 +679,7 @@ function isWithinBounds(
  * Returns the comparison function for a request, or null for ascending key order. A sort target
  * without a sort order is sorted in ascending order. Equal records always stay in key order.
  */
-function orderOf({ sortOrder, sortTarget }: KvRangeRequest): Order<KvRecord> | null {
+function orderOf({ sortOrder, sortTarget }: KvRangeRequest): Order<KeptRecord> | null {
   if (sortTarget === "key" && sortOrder !== "descend") {
     return null;
   }
@@ -553,7 +688,7 @@ function orderOf({ sortOrder, sortTarget }: KvRangeRequest): Order<KvRecord> | n
   return (left, right) => direction * ascending(left, right) || compareBytes(left.key, right.key);
 }
 
-function ascendingBy(sortTarget: KvRangeRequest["sortTarget"]): Order<KvRecord> {
+function ascendingBy(sortTarget: KvRangeRequest["sortTarget"]): Order<KeptRecord> {
   switch (sortTarget) {
     case "key":
       return (left, right) => compareBytes(left.key, right.key);

@@ -8,8 +8,7 @@ import {
   toStringBounds,
 } from "../rows/key-bounds.ts";
 import { PAGE_ROWS_MAX } from "../rows/pages.ts";
-import { latestRecords, latestRows, type LocatedRecord, recordsOf } from "../rows/records-at.ts";
-import { recordSize } from "../rows/stored-record.ts";
+import { latestRows, type LocatedRecord, recordsOf } from "../rows/records-at.ts";
 import { type LatestRecords, storedRecords } from "./latest-records.ts";
 import type { RecordCache } from "./record-cache.ts";
 
@@ -37,18 +36,22 @@ type RecordPages<Result> = Generator<readonly LocatedRecord[], Result, void>;
 export function recentRecords(source: RecentRecordsSource): LatestRecords {
   const stored = storedRecords(source);
   return source.deletions.isEmpty
-    ? { ...stored, within: (bounds, expected) => listRecords(source, { bounds, expected }) }
+    ? {
+        ...stored,
+        list: (bounds, expected) => listRecords(source, { bounds, expected }),
+        wholePages: (heads) => loadValues(heads, source),
+      }
     : stored;
 }
 
 /**
- * Lists the records of a range, one block (a run of consecutive keys) at a time. When clients list
- * a range
+ * Lists the heads of a range's records, one block (a run of consecutive keys) at a time. When
+ * clients list a range
  *
  * - for the first time, its rows are read from the store;
- * - for the second time, whole blocks are read: the keys are kept in `counts`, the records in the
+ * - for the second time, whole blocks are read: the keys are kept in `counts`, the heads in the
  *   cache;
- * - after that, keys and records come from memory.
+ * - after that, keys and heads come from memory.
  */
 function* listRecords(
   source: RecentRecordsSource,
@@ -74,7 +77,7 @@ function* listRecords(
       continue;
     }
     if (keys === null) {
-      yield* latestRecords(view, toKeyBounds(part), limit);
+      yield* latestRows(view, toKeyBounds(part), limit);
       start = next;
     } else {
       const listedTo: string | null = yield* listKeys(keys, part, source);
@@ -83,7 +86,7 @@ function* listRecords(
     limit = PAGE_ROWS_MAX;
   }
   if (start !== null) {
-    yield* latestRecords(view, toKeyBounds({ start, end }), limit);
+    yield* latestRows(view, toKeyBounds({ start, end }), limit);
   }
 }
 
@@ -111,20 +114,18 @@ function* listKeys(
 }
 
 /**
- * Reads a block (a run of consecutive keys) to cache its keys and records. It yields only empty
+ * Reads a block (a run of consecutive keys) to cache its keys and heads. It yields only empty
  * pages, which let the caller pause, because the list request itself may need only a part of the
  * block.
  */
 function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
   const pages: (readonly LocatedRecord[])[] = [];
   let bytes = 0;
-  // First add up the size of the key range that is to be cached. The rows of the current records
-  // state the sizes of their values, so no value has to be read if the range turns out to be too
-  // large.
+  // Nothing is cached before it is known that the whole block fits.
   for (const rows of latestRows(source.view, block)) {
     pages.push(rows);
     for (const { key, record } of rows) {
-      bytes += key.length + recordSize(record);
+      bytes += key.length + record.length;
     }
     if (bytes > BLOCK_BYTES_MAX) {
       source.counts.dismiss(block);
@@ -133,10 +134,8 @@ function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<
     yield [];
   }
   for (const rows of pages) {
-    for (const page of recordsOf(source.view, rows)) {
-      keep(page, source);
-      yield [];
-    }
+    keep(rows, source);
+    yield [];
   }
   source.counts.learn(
     block,
@@ -145,12 +144,25 @@ function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<
 }
 
 /**
- * Yields the latest records within `bounds` from the store, in pages, and adds them to the record
- * cache.
+ * Yields the heads of the latest records within `bounds` from the store, in pages, and adds them to
+ * the record cache.
  */
 function* readRows(bounds: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
-  for (const page of latestRecords(source.view, bounds)) {
+  for (const page of latestRows(source.view, bounds)) {
     keep(page, source);
+    yield page;
+  }
+}
+
+/** Loads the values of listed records, and adds them to the heads that the cache already has. */
+function* loadValues(
+  heads: readonly LocatedRecord[],
+  { view, cache, isCurrent }: RecentRecordsSource,
+): RecordPages<void> {
+  for (const page of recordsOf(view, heads)) {
+    for (const { key, record } of isCurrent() ? page : []) {
+      cache.complete(toByteString(key), record);
+    }
     yield page;
   }
 }

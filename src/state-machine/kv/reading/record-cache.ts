@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { LARGE_VALUE_BYTES } from "../../../model/key-value.ts";
 import { PAGE_BYTES_MAX } from "../rows/pages.ts";
 import type { LocatedRecord } from "../rows/records-at.ts";
-import { isReference, referenceTo } from "../rows/stored-record.ts";
+import { referenceTo } from "../rows/stored-record.ts";
 
 /**
  * The record cache has two halves (generations). The hash table of each has one slot for this many
@@ -66,7 +66,7 @@ export class RecordCache {
 
   /**
    * Returns copies of the cached records of `keys`, at most about a page. It stops at the first key
-   * that is not cached, or is cached without its value.
+   * that is not cached.
    */
   rows(keys: readonly string[]): readonly LocatedRecord[] {
     const rows: LocatedRecord[] = [];
@@ -76,11 +76,7 @@ export class RecordCache {
       if (row === null || bytes > PAGE_BYTES_MAX) {
         break;
       }
-      const record = row.subarray(key.length);
-      if (isReference(record)) {
-        break;
-      }
-      rows.push({ key: row.subarray(0, key.length), record });
+      rows.push({ key: row.subarray(0, key.length), record: row.subarray(key.length) });
       bytes += row.length;
     }
     return rows;
@@ -104,6 +100,16 @@ export class RecordCache {
     const kept = cachedForm(record);
     if (kept.length <= READ_BYTES_MAX) {
       this.set(key, kept);
+    }
+  }
+
+  /**
+   * Replaces the cached reference of a key with its whole record, if the cache keeps records of
+   * that size whole. A key that is not cached stays so.
+   */
+  complete(key: string, record: Uint8Array): void {
+    if (record.length < LARGE_VALUE_BYTES && this.get(key) !== null) {
+      this.set(key, record);
     }
   }
 

@@ -99,7 +99,7 @@ export class StoreViews {
    */
   async *inLine<Page>(
     pages: Iterator<Page, void>,
-    { view, hasValues }: { readonly view: StoreView; readonly hasValues: boolean },
+    view: StoreView,
   ): AsyncGenerator<Page, void, void> {
     for (;;) {
       this.assertOpen();
@@ -107,7 +107,7 @@ export class StoreViews {
       if (page.done === true) {
         return;
       }
-      await (hasValues ? readTails() : null);
+      await readTails();
       yield page.value;
       this.#line = this.#line.then(() => this.#yieldToIo());
       await this.#line;

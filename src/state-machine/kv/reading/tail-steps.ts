@@ -1,6 +1,5 @@
 import { type KeyValueView, postponeTails } from "../../../model/key-value.ts";
 import type { KvRangeRequest } from "../commands/query.ts";
-import { hasBounds, isInKeyOrder } from "./range.ts";
 import type { ReadSteps } from "./read-pacer.ts";
 
 /**
@@ -11,15 +10,14 @@ export function* withTailsLater<Answer>(
   steps: Generator<void, Answer, void>,
   { request, view }: { readonly request: KvRangeRequest; readonly view: KeyValueView },
 ): ReadSteps<Answer> {
-  const areNeeded = !request.countOnly && (!request.keysOnly || request.sortTarget === "value");
-  // A filtered or sorted range compares or copies values as it collects them, so large values
-  // cannot be loaded asynchronously afterwards.
-  if (areNeeded && (hasBounds(request) || !isInKeyOrder(request))) {
+  // A range that is sorted by value compares the values as it collects them, so they cannot be
+  // loaded asynchronously afterwards.
+  if (request.sortTarget === "value") {
     return yield* steps;
   }
   for (;;) {
     const { result: step, readTails } = postponeTails(view, () => steps.next());
-    const reading = areNeeded ? readTails() : null;
+    const reading = readTails();
     if (reading !== null) {
       yield reading;
     }

@@ -33,8 +33,7 @@ export function areUnchanged(
   }
   let pages = 0;
   let keys = 0;
-  const request = { bounds, revision: compaction.revision, areHeadsEnough: true };
-  for (const page of recordsAt(state, request)) {
+  for (const page of recordsAt(state, { bounds, revision: compaction.revision })) {
     pages += 1;
     keys += page.length;
     if (

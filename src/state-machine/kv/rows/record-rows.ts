@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../model/key-value.ts";
+import { getHead, type KeyValueView } from "../../../model/key-value.ts";
 import {
   type ChangeHead,
   changeKey,
@@ -6,18 +6,27 @@ import {
   type ChangeRow,
   decodeChange,
 } from "./change-rows.ts";
-import { keyAfter } from "./key-bounds.ts";
 import { corruptRow, historyKey, historyKeyAfter, latestKey } from "./layout.ts";
 import { PAGE_BYTES_MAX } from "./pages.ts";
-import { decodeHead, isReference, changeOf } from "./stored-record.ts";
+import { changeOf, decodeHead, isReference, referenceIfCut } from "./stored-record.ts";
 
-/**
- * Returns the latest stored record of `key`, even if the key is deleted and its row only awaits
- * background removal; null if there is none.
- */
-export function latestRecord(view: KeyValueView, key: Uint8Array): Uint8Array | null {
-  const row = view.get(latestKey(key));
-  return row === null ? null : recordOf(view, row);
+/** A key with its stored record. */
+export interface LocatedRecord {
+  readonly key: Uint8Array;
+  readonly record: Uint8Array;
+}
+
+/** Returns the whole record for the head of a key's record, wherever its value is stored. */
+export function wholeRecord(view: KeyValueView, { key, record }: LocatedRecord): Uint8Array {
+  if (!isReference(record) || changeOf(record) !== null) {
+    return recordOf(view, record);
+  }
+  const start = historyKey(key, decodeHead(record).modRevision + 1);
+  const [row] = view.scan({ start, end: historyKeyAfter(key), limit: 1 });
+  if (row === undefined) {
+    throw corruptRow("a record is missing from the history");
+  }
+  return row.value;
 }
 
 /**
@@ -72,8 +81,20 @@ export function followTogether(
   };
 }
 
-/** Returns the record that `key` had at `revision`; null if the key did not exist then. */
-export function recordValidAt(
+/** Returns the head of the record that `key` had at `revision`; null if it did not exist then. */
+export function headValidAt(
+  view: KeyValueView,
+  at: { readonly key: Uint8Array; readonly revision: number },
+): Uint8Array | null {
+  const newest = nextLinkedHead(view, at);
+  return newest === null ? null : olderHead(view, newest, at.revision);
+}
+
+/**
+ * Returns the head of the first record in the HISTORY table that was replaced after `revision`, or
+ * else that of the key's latest record. The record at `revision` is found from there.
+ */
+export function nextLinkedHead(
   view: KeyValueView,
   { key, revision }: { readonly key: Uint8Array; readonly revision: number },
 ): Uint8Array | null {
@@ -81,27 +102,30 @@ export function recordValidAt(
     start: historyKey(key, revision + 1),
     end: historyKeyAfter(key),
     limit: 1,
+    areHeadsEnough: true,
   });
-  const newest = replaced?.value ?? view.get(latestKey(key));
-  return newest === null ? null : olderRecord(view, newest, revision);
+  return replaced === undefined
+    ? view.get(latestKey(key))
+    : referenceIfCut(replaced.value, replaced.tailBytes);
 }
 
 /**
- * Returns the record that a key had at `revision`. It starts at a newer record of the key, and
- * follows each record back to the one that it replaced. Returns null if the key did not exist then.
+ * Returns the head of the record that a key had at `revision`. It starts at a newer record of the
+ * key, and follows each record back to the one that it replaced. Returns null if the key did not
+ * exist then.
  */
-export function olderRecord(
+export function olderHead(
   view: KeyValueView,
   newest: Uint8Array,
   revision: number,
 ): Uint8Array | null {
   const { modRevision, createRevision } = decodeHead(newest);
   if (modRevision <= revision) {
-    return recordOf(view, newest);
+    return newest;
   }
   let next = createRevision > revision ? null : changeOf(newest);
   while (next !== null) {
-    const change = changeAt(view, next);
+    const change = changeHeadAt(view, next);
     if (change.revision <= revision) {
       return recordIn(change);
     }
@@ -119,24 +143,13 @@ export function replacedRecord(view: KeyValueView, change: ChangeRow): Uint8Arra
   return row === null ? null : recordOf(view, row);
 }
 
-/**
- * Returns the record that a change has replaced, or null if the key did not exist before. A large
- * value is not read, so only the result's metadata is valid.
- */
-export function replacedHead(view: KeyValueView, change: ChangeRow): Uint8Array | null {
-  if (change.replaced === null && !change.hasHistory) {
-    return null;
+/** Like `replacedRecord`, but returns only the record's head. */
+export function replacedHead(view: KeyValueView, change: ChangeHead): Uint8Array | null {
+  if (change.replaced !== null) {
+    return recordIn(changeHeadAt(view, change.replaced));
   }
-  const start =
-    change.replaced === null ? historyKey(change.key, change.revision) : changeKey(change.replaced);
-  const [row] = view.scan({ start, end: keyAfter(start), limit: 1, areHeadsEnough: true });
-  if (change.replaced === null) {
-    return row?.value ?? null;
-  }
-  if (row === undefined) {
-    throw corruptRow(`change ${change.replaced.revision}/${change.replaced.sub} is missing`);
-  }
-  return recordIn(decodeChange(row));
+  const row = change.hasHistory ? getHead(view, historyKey(change.key, change.revision)) : null;
+  return row === null ? null : referenceIfCut(row.value, row.tailBytes);
 }
 
 /**
@@ -161,20 +174,23 @@ export function changeAt(view: KeyValueView, position: ChangePosition): ChangeRo
  * Reads the put or deletion at a position in the revision history, without reading a large value.
  * Returns null if compaction has removed it.
  */
-export function findChangeHead(
-  view: KeyValueView,
-  { revision, sub }: ChangePosition,
-): ChangeHead | null {
-  const [start, end] = [changeKey({ revision, sub }), changeKey({ revision, sub: sub + 1 })];
-  const [row] = view.scan({ start, end, limit: 1, areHeadsEnough: true });
-  return row === undefined ? null : decodeChange(row);
+export function findChangeHead(view: KeyValueView, position: ChangePosition): ChangeRow | null {
+  const key = changeKey(position);
+  const row = getHead(view, key);
+  if (row === null) {
+    return null;
+  }
+  const change = decodeChange({ key, value: row.value });
+  return row.tailBytes === undefined
+    ? change
+    : { ...change, record: referenceIfCut(recordIn(change), row.tailBytes) };
 }
 
 /**
  * Reads the put or deletion at a position in the revision history, without reading a large value.
  * It throws if the change is missing.
  */
-export function changeHeadAt(view: KeyValueView, position: ChangePosition): ChangeHead {
+export function changeHeadAt(view: KeyValueView, position: ChangePosition): ChangeRow {
   const change = findChangeHead(view, position);
   if (change === null) {
     throw corruptRow(`change ${position.revision}/${position.sub} is missing`);

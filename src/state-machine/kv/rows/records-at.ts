@@ -11,14 +11,16 @@ import {
   latestBounds,
 } from "./layout.ts";
 import { PAGE_BYTES_MAX, scanPages } from "./pages.ts";
-import { followTogether, olderRecord, recordValidAt } from "./record-rows.ts";
+import {
+  followTogether,
+  headValidAt,
+  type LocatedRecord,
+  olderHead,
+  wholeRecord,
+} from "./record-rows.ts";
 import { decodeHead, isReference } from "./stored-record.ts";
 
-/** A key with its stored record. */
-export interface LocatedRecord {
-  readonly key: Uint8Array;
-  readonly record: Uint8Array;
-}
+export type { LocatedRecord };
 
 /**
  * The number of keys that a read handles between two pauses when it has to look up each key
@@ -37,24 +39,19 @@ export interface PastRecords {
 
 /** The record of `key` at `revision`; null if the key did not exist then. */
 export function recordAt(
+  records: PastRecords,
+  at: { readonly key: Uint8Array; readonly revision: number },
+): Uint8Array | null {
+  const record = headAt(records, at);
+  return record === null ? null : wholeRecord(records.view, { key: at.key, record });
+}
+
+/** Like `recordAt`, but returns only the record's head. */
+export function headAt(
   { view, deletions }: PastRecords,
   at: { readonly key: Uint8Array; readonly revision: number },
 ): Uint8Array | null {
-  return recordIfValid(recordValidAt(view, at), { ...at, deletions });
-}
-
-/**
- * Yields the latest records within `bounds`, in key order and in pages. Some of these keys may
- * already be deleted, with rows that only await background removal.
- */
-export function* latestRecords(
-  view: KeyValueView,
-  bounds: KeyBounds,
-  expected?: number,
-): Generator<readonly LocatedRecord[], void, void> {
-  for (const rows of latestRows(view, bounds, expected)) {
-    yield* recordsOf(view, rows);
-  }
+  return recordIfValid(headValidAt(view, at), { ...at, deletions });
 }
 
 /**
@@ -94,10 +91,11 @@ function firstRecords(
   const page: LocatedRecord[] = [];
   let bytes = 0;
   for (const { key, record: row } of rows) {
-    const record = follow(row);
-    if (record === null) {
+    const followed = follow(row);
+    if (followed === null) {
       throw corruptRow("a record is missing from its change");
     }
+    const record = isReference(followed) ? wholeRecord(view, { key, record: row }) : followed;
     page.push({ key, record });
     bytes += key.length + record.length;
     if (bytes >= PAGE_BYTES_MAX) {
@@ -126,19 +124,14 @@ export function* latestRows(
 }
 
 /**
- * Yields the records within `bounds` at `revision`, in key order and in pages. It merges the keys
- * of the latest records with those that have a history. A key without a history needs no seek. If
- * `areHeadsEnough`, a record may have only its metadata and the location of its value.
+ * Yields the heads of the records within `bounds` at `revision`, in key order and in pages. It
+ * merges the keys of the latest records with those that have a history. A key without a history
+ * needs no seek.
  */
 export function* recordsAt(
   records: PastRecords,
-  request: {
-    readonly bounds: KeyBounds;
-    readonly revision: number;
-    readonly areHeadsEnough?: boolean;
-  },
+  { bounds, revision }: { readonly bounds: KeyBounds; readonly revision: number },
 ): Generator<readonly LocatedRecord[], void, void> {
-  const { bounds, revision, areHeadsEnough = false } = request;
   if (isEmpty(bounds)) {
     return;
   }
@@ -153,11 +146,10 @@ export function* recordsAt(
       // be searched. Its record at the requested revision is its current one, or an older one that
       // the current one points back to.
       const { key, record } = latest.head;
-      const isEnough = areHeadsEnough && decodeHead(record).modRevision <= revision;
-      const older = isEnough ? record : olderRecord(view, record, revision);
+      const older = olderHead(view, record, revision);
       addRecord(page, key, recordIfValid(older, { key, revision, deletions }));
     } else if (history.key !== null) {
-      addRecord(page, history.key, recordAt(records, { key: history.key, revision }));
+      addRecord(page, history.key, headAt(records, { key: history.key, revision }));
     }
     if (order <= 0) {
       latest.advance();
@@ -259,7 +251,7 @@ class HistoryCursor {
   }
 
   #seek(start: Uint8Array): void {
-    const [row] = this.#view.scan({ start, end: this.#end, limit: 1 });
+    const [row] = this.#view.scan({ start, end: this.#end, limit: 1, areHeadsEnough: true });
     this.#key = row === undefined ? null : decodeHistoryKey(row.key).key;
   }
 }

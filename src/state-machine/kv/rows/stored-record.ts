@@ -6,6 +6,12 @@ import { type KvRecord, leaseFields } from "../commands/record.ts";
 import type { ChangePosition } from "./change-rows.ts";
 import { KV_ROW_FORMAT_FIRST, RECORD_IN_CHANGE, RECORD_REFERENCE, rowReader } from "./layout.ts";
 
+/**
+ * The sequence number in a reference to a record of the first format, which the HISTORY table
+ * stores. No change has this number, and such a reference exists only in memory.
+ */
+const SUB_IN_HISTORY: number = 2 ** 32;
+
 /** The stored form of a key's value and metadata. The key itself is part of the row's key. */
 export interface StoredRecord {
   readonly modRevision: number;
@@ -103,7 +109,7 @@ export function changeOf(record: Uint8Array): ChangePosition | null {
     return null;
   }
   const { sub, modRevision } = decodeHead(record);
-  return sub === null ? null : { revision: modRevision, sub };
+  return sub === null || sub === SUB_IN_HISTORY ? null : { revision: modRevision, sub };
 }
 
 /**
@@ -115,11 +121,27 @@ export function referenceTo(record: Uint8Array): Uint8Array {
     return record;
   }
   const { valueBytes } = decodeHead(record);
-  const headBytes = record.length - valueBytes;
-  const reference = Buffer.allocUnsafe(headBytes + varintBytes(valueBytes));
-  reference.set(record.subarray(0, headBytes));
+  return toReference(record.subarray(0, record.length - valueBytes), valueBytes);
+}
+
+/**
+ * Returns a reference for a record that was read without its last `tailBytes`, or the record itself
+ * if nothing was left out.
+ */
+export function referenceIfCut(start: Uint8Array, tailBytes: number = 0): Uint8Array {
+  if (tailBytes === 0) {
+    return start;
+  }
+  const head = decodeHead(start);
+  const metadata = encodeRecord({ ...head, value: new Uint8Array(0) }, head.sub ?? SUB_IN_HISTORY);
+  return toReference(metadata, head.valueBytes + tailBytes);
+}
+
+function toReference(metadata: Uint8Array, valueBytes: number): Uint8Array {
+  const reference = Buffer.allocUnsafe(metadata.length + varintBytes(valueBytes));
+  reference.set(metadata);
   reference[0] = RECORD_REFERENCE;
-  writeVarint(reference, headBytes, valueBytes);
+  writeVarint(reference, metadata.length, valueBytes);
   return reference;
 }
 

@@ -1,15 +1,7 @@
 import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
 import { decodeChange } from "./change-rows.ts";
-import {
-  corruptRow,
-  decodeHistoryKey,
-  historyKey,
-  historyKeyAfter,
-  latestKey,
-  TABLE_CHANGES,
-  TABLE_HISTORY,
-} from "./layout.ts";
-import { findChangeHead, recordIn, changeAt, recordOf } from "./record-rows.ts";
+import { corruptRow, decodeHistoryKey, TABLE_CHANGES, TABLE_HISTORY } from "./layout.ts";
+import { changeAt, findChangeHead, nextLinkedHead, recordIn, wholeRecord } from "./record-rows.ts";
 import { changeOf, decodeHead, decodeRecord } from "./stored-record.ts";
 
 /**
@@ -49,17 +41,12 @@ export function findValue(
   view: KeyValueView,
   { key, modRevision }: ValueVersion,
 ): Uint8Array | null {
-  const [replaced] = view.scan({
-    start: historyKey(key, modRevision + 1),
-    end: historyKeyAfter(key),
-    limit: 1,
-  });
-  const newest = replaced?.value ?? view.get(latestKey(key));
+  const newest = nextLinkedHead(view, { key, revision: modRevision });
   if (newest === null) {
     return null;
   }
   if (decodeHead(newest).modRevision === modRevision) {
-    return decodeRecord(recordOf(view, newest)).value;
+    return decodeRecord(wholeRecord(view, { key, record: newest })).value;
   }
   let position = changeOf(newest);
   while (position !== null && position.revision > modRevision) {

@@ -10,7 +10,7 @@ import { type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
 import type { LargeDeletions } from "../rows/large-deletions.ts";
 import { latestKey } from "../rows/layout.ts";
 import { recordOf } from "../rows/record-rows.ts";
-import { latestRecords, latestRows, type LocatedRecord } from "../rows/records-at.ts";
+import { latestRows, type LocatedRecord, recordsOf } from "../rows/records-at.ts";
 import { isReference, recordSize } from "../rows/stored-record.ts";
 import type { LiveRow } from "./change-writer.ts";
 import { DELETE_BYTES_MAX, DELETE_KEYS_MAX } from "./deletion-rules.ts";
@@ -84,11 +84,6 @@ export class BatchRecords implements LatestRecords {
     });
   }
 
-  get(key: Uint8Array): Uint8Array | null {
-    const record = this.head(key);
-    return record === null ? null : this.whole(record);
-  }
-
   head(key: Uint8Array): Uint8Array | null {
     return this.latest(toByteString(key), key);
   }
@@ -128,18 +123,16 @@ export class BatchRecords implements LatestRecords {
     return this.#dependencies.cache.get(keyString) ?? this.view().get(latestKey(key));
   }
 
-  within(bounds: KeyBounds): Iterable<readonly LocatedRecord[]> {
-    return this.#afterBatch(latestRecords(this.view(), bounds), bounds);
+  wholePages(heads: readonly LocatedRecord[]): Iterable<readonly LocatedRecord[]> {
+    return recordsOf(this.view(), heads);
   }
 
-  headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]> {
-    return this.#afterBatch(latestRows(this.view(), bounds), bounds);
+  list(bounds: KeyBounds): Iterable<readonly LocatedRecord[]> {
+    return this.headsWithin(bounds);
   }
 
-  *#afterBatch(
-    stored: Iterable<readonly LocatedRecord[]>,
-    bounds: KeyBounds,
-  ): Iterable<readonly LocatedRecord[]> {
+  *headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]> {
+    const stored = latestRows(this.view(), bounds);
     const { written, leases } = this.#dependencies;
     for (const page of existing(written.merged(stored, bounds), leases.deletions)) {
       this.#rangeKeysRead += page.length;
@@ -159,8 +152,7 @@ export class BatchRecords implements LatestRecords {
     }
     const rows: LiveRow[] = [];
     let bytes = 0;
-    const bounds = keyBounds(range);
-    for (const page of range.prevKv ? this.within(bounds) : this.headsWithin(bounds)) {
+    for (const page of this.headsWithin(keyBounds(range))) {
       for (const { key, record } of page) {
         rows.push({ keyString: toByteString(key), key, record });
         bytes += key.length + recordSize(record);
@@ -169,7 +161,11 @@ export class BatchRecords implements LatestRecords {
         }
       }
     }
-    return rows;
+    return range.prevKv
+      ? [...this.wholePages(rows)]
+          .flat()
+          .map((row) => ({ ...row, keyString: toByteString(row.key) }))
+      : rows;
   }
 
   *count({ bounds, max }: CountRequest): Generator<void, number, void> {

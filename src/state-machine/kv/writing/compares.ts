@@ -4,6 +4,7 @@ import { tenantLeaseId } from "../auth/tenants.ts";
 import type { KvCompare, KvCompareOperand, LeaseId } from "../commands/operations.ts";
 import type { LatestRecords } from "../reading/latest-records.ts";
 import { type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
+import { PAGE_ROWS_MAX } from "../rows/pages.ts";
 import { SOUGHT_PAGE_KEYS } from "../rows/records-at.ts";
 import { decodeHead, decodeRecord, type StoredRecord } from "../rows/stored-record.ts";
 
@@ -51,14 +52,16 @@ export function* scanCompare(
   const needsValues = compare.operand.target === "value";
   const workOf = (record: Uint8Array | null): number =>
     needsValues && record !== null ? 1 + workOfValue(record) : 1;
+  const holdsAt = (head: Uint8Array): boolean =>
+    holdsFor(compare, needsValues ? latest.whole(head) : head);
   let workInStep = 0;
   for (const key of prefix?.doubtful ?? []) {
-    const record = needsValues ? latest.get(key) : latest.head(key);
+    const record = latest.head(key);
     const work = workOf(record);
     if (!charge(work)) {
       return { holds: null, heldBefore: key };
     }
-    if (record !== null && !holdsFor(compare, record)) {
+    if (record !== null && !holdsAt(record)) {
       return { holds: false, heldBefore: key };
     }
     workInStep += work;
@@ -71,17 +74,25 @@ export function* scanCompare(
   const rest = { start: prefix?.end ?? bounds.start, end: bounds.end };
   let heldBefore = rest.start;
   let hasKey = false;
-  for (const page of needsValues ? latest.within(rest) : latest.headsWithin(rest)) {
+  for (const page of latest.headsWithin(rest)) {
     for (const { key, record } of page) {
       hasKey = true;
       heldBefore = key;
-      if (!charge(workOf(record))) {
+      const work = workOf(record);
+      if (!charge(work)) {
         return { holds: null, heldBefore };
       }
-      if (!holdsFor(compare, record)) {
+      if (!holdsAt(record)) {
         return { holds: false, heldBefore };
       }
+      // A page of heads may stand for many pages of values.
+      workInStep += work;
+      if (workInStep > PAGE_ROWS_MAX) {
+        workInStep = 0;
+        yield;
+      }
     }
+    workInStep = 0;
     yield;
   }
   const holds =

@@ -1,17 +1,17 @@
 /**
  * Members execute the reads of a writing transaction without a pause. The limits of the command
  * format bound the result, but not what is read and dropped: sorted or filtered keys, values that
- * are not returned, and the history of deleted keys. So the proposing member first tries the reads
+ * are only compared, and the history of deleted keys. So the proposing member first tries the reads
  * with pauses. Its verdict may differ between members, and must never be used to apply an entry.
  */
-import type { KeyValueView } from "../../../model/key-value.ts";
+import { getHead, type KeyValueView } from "../../../model/key-value.ts";
 import { toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import type { KvTxnCommand } from "../commands/operations.ts";
 import { comparesOf, rangesOf } from "../commands/txn-contents.ts";
 import { LARGE_TXN_LIMITS } from "../commands/txn-limits.ts";
 import { storedRecords } from "../reading/latest-records.ts";
-import { type RangeSource, rangeSteps } from "../reading/range.ts";
+import { collectSteps, type RangeSource } from "../reading/range.ts";
 import { rowBytes } from "../rows/pages.ts";
 import { SOUGHT_PAGE_KEYS } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
@@ -34,7 +34,8 @@ export function mayReadMuch(txn: KvTxnCommand): boolean {
 
 /**
  * Tries the reads of all branches, and returns a refusal as soon as they exceed a limit. Compares
- * of ranges are left out, because they are prepared instead.
+ * of ranges are left out, because they are prepared instead. The values of the response are not
+ * loaded, because the limit on its size already bounds them.
  */
 export function* whyNotReadAtOnce(
   txn: KvTxnCommand,
@@ -54,7 +55,7 @@ export function* whyNotReadAtOnce(
     // This member may not have reached the requested revision yet.
     const revision = Math.min(request.revision, source.revision);
     cost.countsLookups = revision > 0 && request.rangeEnd.length > 0;
-    for (const _step of rangeSteps({ ...request, revision }, measured)) {
+    for (const _step of collectSteps({ ...request, revision }, measured)) {
       if (cost.refusal() !== null) {
         return cost.refusal();
       }
@@ -130,9 +131,15 @@ function measuredView(view: KeyValueView, cost: ReadCost): KeyValueView {
       cost.addLookup(value?.length ?? 0);
       return value;
     },
+    getHead: (key) => {
+      const row = getHead(view, key);
+      cost.addLookup(row?.value.length ?? 0);
+      return row;
+    },
     scan: (range) => {
       const rows = view.scan(range);
-      cost.addLookup(range.areHeadsEnough === true ? 0 : rowBytes(rows));
+      // Pages of changes are bounded by their number. A single row of the history may hold a value.
+      cost.addLookup(range.areHeadsEnough === true && range.limit > 1 ? 0 : rowBytes(rows));
       return rows;
     },
     close: () => view.close(),

@@ -246,9 +246,9 @@ class TxnRun {
       return holdsFor(compare, latest.head(key));
     }
     this.#values ??= new ComparedValues((wanted) => {
-      const record = latest.get(wanted);
-      this.#workInStep += record === null ? 0 : workOfValue(record);
-      return record;
+      const head = latest.head(wanted);
+      this.#workInStep += head === null ? 0 : workOfValue(head);
+      return head === null ? null : latest.whole(head);
     });
     const value = this.#values.start(key, operand.value.length + 1);
     return value !== null && isInOrder(compare, compareBytes(value, operand.value));
