@@ -257,13 +257,21 @@ function tryApply(machine: KvStateMachine, command: KvCommand): Promise<unknown>
   return machine.apply([{ index: 100, term: 1, data: called(command) }], { write: () => {} });
 }
 
+async function joined<Item>(pages: AsyncIterable<readonly Item[]>): Promise<readonly Item[]> {
+  const items: Item[] = [];
+  for await (const page of pages) {
+    items.push(...page);
+  }
+  return items;
+}
+
 /** Reads a range in pages, one record beyond its limit, as `RangeStream` does. */
 async function stream(machine: KvStateMachine, request: KvRangeRequest): Promise<unknown> {
   const range = await machine.openRange(request, { signal });
   try {
     const { limit } = request;
-    const heads = (await Array.fromAsync(range.heads(0))).flat();
-    const records = (await Array.fromAsync(range.pages(limit > 0 ? limit + 1 : 0))).flat();
+    const heads = await joined(range.heads(0));
+    const records = await joined(range.pages(limit > 0 ? limit + 1 : 0));
     return [range.count, heads, records.length, records.slice(0, limit > 0 ? limit : undefined)];
   } finally {
     range.close();

@@ -79,6 +79,8 @@ describe("large values on a slow disk", () => {
     ["a key", ONE],
     ["a short list", FEW],
     ["a short list at an older revision", { ...FEW, revision: 11 }],
+    ["a short list in reverse", { ...FEW, sortOrder: SortOrder.DESCEND }],
+    ["a short list of some revisions", { ...FEW, minModRevision: 3 }],
     ["a long list", ALL],
     ["a page of it", { ...ALL, limit: 450 }],
     ["a long list at an older revision", { ...ALL, revision: 11 }],
@@ -91,14 +93,13 @@ describe("large values on a slow disk", () => {
       expect((await range(onDisk, request)).equals(expected)).toBe(true);
     }
     const { kvs } = pb.RangeResponse.decode(expected);
-    expect(handedOver.mock.calls.length).toBeGreaterThan(2 * kvs.length);
+    const values = handedOver.mock.calls.flatMap(([run]) => run);
+    expect(values.length).toBeGreaterThan(2 * kvs.length);
   });
 
   it.each([
     ["sorted by value", { ...FEW, sortTarget: SortTarget.VALUE, sortOrder: SortOrder.ASCEND }],
     ["of keys, sorted by value", { ...FEW, sortTarget: SortTarget.VALUE, keysOnly: true }],
-    ["in reverse", { ...FEW, sortOrder: SortOrder.DESCEND }],
-    ["of some revisions", { ...FEW, minModRevision: 3 }],
     ["of some revisions, and long", { ...ALL, minModRevision: 3 }],
     ["of one key at an older revision", { ...ONE, revision: 11 }],
   ])("are right in a list %s", async (_, request) => {

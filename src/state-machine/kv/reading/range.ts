@@ -232,6 +232,11 @@ function* loadValues(
   { request, source }: { readonly request: KvRangeRequest; readonly source: RangeSource },
 ): Generator<void, readonly KvRecord[], void> {
   const unloaded = kept.filter(isUnloaded);
+  if (request.rangeEnd.length === 0) {
+    // A single key is common in transactions, and is loaded faster without batching.
+    const { view } = source.past();
+    return unloaded.map((one) => toKvRecord(one.key, decodeRecord(wholeRecord(view, one))));
+  }
   const loaded: KvRecord[] = [];
   for (let at = 0; at < unloaded.length; at += PAGE_ROWS_MAX) {
     const heads = unloaded.slice(at, at + PAGE_ROWS_MAX);
