@@ -251,8 +251,14 @@ function fromStorageError(error: StorageError, dialect: ErrorDialect): RpcError 
         dialect === "etcd" ? "etcdserver: server stopped" : error.message,
         { cause: error },
       );
-    case "READER_ENDED":
     case "VALUE_DAMAGED":
+      // The place of the value is logged instead, because it shows how much others have written.
+      return new RpcError(
+        RPC_CODE.UNAVAILABLE,
+        "a stored value is damaged: this member repairs it if another member has a good copy, so try again or use another member",
+        { cause: error },
+      );
+    case "READER_ENDED":
       return new RpcError(RPC_CODE.UNAVAILABLE, error.message, { cause: error });
     case "IDENTITY_CONFLICT":
       return new RpcError(RPC_CODE.ALREADY_EXISTS, error.message, { cause: error });

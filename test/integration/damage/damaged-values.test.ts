@@ -224,6 +224,7 @@ describe("a damaged value on a single member", () => {
     expect(await cluster.get(1, "bad")).toMatchObject({
       kind: "failed",
       code: RPC_CODE.UNAVAILABLE,
+      message: expect.stringMatching(/^a stored value is damaged: \D+$/),
     });
     expect(await cluster.scrub(1)).toMatchObject({ passed: false });
     await cluster.restart(1);
