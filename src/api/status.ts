@@ -266,6 +266,7 @@ function fromStorageError(error: StorageError, dialect: ErrorDialect): RpcError 
     case "NEWER_FORMAT":
       return new RpcError(RPC_CODE.DATA_LOSS, error.message, { cause: error });
     case "DISK_FULL":
+    case "NO_INODES":
     case "WRITE_FAILED":
       return new RpcError(RPC_CODE.UNKNOWN, error.message, { cause: error });
     case "READ_FAILED":

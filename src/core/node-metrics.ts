@@ -1,6 +1,7 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 import { BatchedHistogram } from "../utils/batched-histogram.ts";
 import { BusyTime } from "../utils/busy-time.ts";
+import type { Clock } from "../utils/clock.ts";
 import { TalliedCounter } from "../utils/tallied-counter.ts";
 
 /**
@@ -67,7 +68,7 @@ export class NodeMetrics {
   readonly membersWithoutAddress: Gauge;
   #observe: (() => void) | null = null;
 
-  constructor(dependencies: { readonly registry: Registry }) {
+  constructor(dependencies: { readonly registry: Registry; readonly clock?: Clock }) {
     const registers = [dependencies.registry];
     this.proposalsTotal = new TalliedCounter({
       name: "raft_proposals_total",
@@ -92,6 +93,15 @@ export class NodeMetrics {
       help: "Time to write one batch of log entries and Raft state, including the sync to disk",
       buckets: DURATION_BUCKETS_SECONDS,
       registers,
+    });
+    const diskWait: Gauge = new Gauge({
+      name: "raft_disk_wait_seconds",
+      help: "How long the write to disk that is in progress has taken so far; 0 between writes",
+      registers,
+      collect: () => {
+        const { clock } = dependencies;
+        diskWait.set(clock === undefined ? 0 : this.diskTime.runningMs(clock.now()) / 1000);
+      },
     });
     this.applyDurationSeconds = new BatchedHistogram({
       name: "raft_apply_duration_seconds",

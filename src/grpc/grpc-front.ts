@@ -23,6 +23,7 @@ import { Http2Exchange } from "./http/http2-exchange.ts";
 import type { HttpExchange, HttpService } from "./http/http-exchange.ts";
 import { LocalCall } from "./local-call.ts";
 import { limitConnections } from "../utils/connection-limit.ts";
+import type { OpenFilesWatch } from "../utils/open-files.ts";
 import type { Entrance } from "../tls/entrance.ts";
 import type { Identity } from "../tls/policy.ts";
 import { expelRetired, type RetiredTokens } from "./retired-credentials.ts";
@@ -99,6 +100,7 @@ export interface GrpcFrontDependencies {
   /** Says which client certificates are revoked. It is missing on a port without users. */
   readonly revocations?: Revocations;
   readonly retiredTokens?: RetiredTokens;
+  readonly openFiles?: OpenFilesWatch | undefined;
   readonly clock: Clock;
   /** Aborted when the process stops. */
   readonly stopping: AbortSignal;
@@ -250,7 +252,7 @@ export class GrpcFront {
     const services = [...dependencies.services, ...dependencies.extensions];
     this.#unproven = services.some(({ admit }) => admit === undefined)
       ? null
-      : new UnprovenConnections({ onClosed: () => this.#countRefused() });
+      : new UnprovenConnections(options, { onClosed: () => this.#countRefused() });
     this.#listener = createServer({ noDelay: true }, (socket) =>
       this.#accept(socket, {
         client: this.#clientOf(socket),

@@ -4,6 +4,7 @@ import { setMaxListeners } from "node:events";
 import { hostname } from "node:os";
 import { collectDefaultMetrics, Registry } from "prom-client";
 import type { Clock } from "../utils/clock.ts";
+import { registerLogMetrics } from "../utils/log-metrics.ts";
 import type { Logger } from "../utils/logger.ts";
 import { AdminClient } from "./facts/admin-client.ts";
 import { API_GROUP } from "./crd/api-types.ts";
@@ -108,6 +109,7 @@ export class OperatorProcess {
     this.#logger = logger;
     const registry = new Registry();
     collectDefaultMetrics({ register: registry });
+    registerLogMetrics(registry);
     const metrics = new RuntimeMetrics({ registry });
     const client = new KubeClient(KUBE_CLIENT_DEFAULTS, {
       transport: dependencies.transport,

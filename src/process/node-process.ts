@@ -124,7 +124,7 @@ export class NodeProcess implements ProcessControl {
       { ...dependencies, memberHosts: () => memberHosts(options, this.#storage) },
     );
     const registry = new Registry();
-    this.#nodeMetrics = new NodeMetrics({ registry });
+    this.#nodeMetrics = new NodeMetrics({ registry, clock: dependencies.clock });
     this.#transportMetrics = new TransportMetrics({ registry });
     this.#sessionMetrics = new SessionMetrics({ registry });
     const parts: ProcessParts = {

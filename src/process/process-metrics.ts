@@ -1,6 +1,7 @@
 import { Counter, Gauge, type Registry, collectDefaultMetrics } from "prom-client";
 import type { StorageSpace } from "../storage/types.ts";
 import type { Refusal } from "../fairness/fair-budget.ts";
+import { registerLogMetrics } from "../utils/log-metrics.ts";
 
 /** The Prometheus metrics about the process's storage, keys, certificate and Node.js runtime. */
 export class ProcessMetrics {
@@ -34,6 +35,7 @@ export class ProcessMetrics {
   }) {
     const registers = [dependencies.registry];
     collectDefaultMetrics({ register: dependencies.registry });
+    registerLogMetrics(dependencies.registry);
     registerUsage(
       registers,
       "raft_server_range_bytes_in_flight",

@@ -1,4 +1,5 @@
 import { statfsSync } from "node:fs";
+import { describeExhaustion, NO_INODES, showsNoInodes } from "../../utils/exhaustion.ts";
 import { isDiskFull } from "../../utils/thrown.ts";
 import { HostError } from "../crd/host-error.ts";
 
@@ -9,12 +10,15 @@ import { HostError } from "../crd/host-error.ts";
 const FREE_BYTES_MIN = 1024 * 1024;
 
 /**
- * Returns a message with the remedy if the folder's disk is full, and null otherwise. This explains
- * the exit of a process that could not write the reason to its log.
+ * Returns a message with the remedy if the folder's disk is full or has no inodes, and null
+ * otherwise. This explains the exit of a process that could not write the reason to its log.
  */
 export function diskProblem(folder: string): string | null {
-  const { bavail, bsize } = statfsSync(folder);
-  return bavail * bsize < FREE_BYTES_MIN ? fullSentence(folder) : null;
+  const facts = statfsSync(folder);
+  if (showsNoInodes(facts)) {
+    return `cannot create files in ${folder}: ${NO_INODES}`;
+  }
+  return facts.bavail * facts.bsize < FREE_BYTES_MIN ? fullSentence(folder) : null;
 }
 
 /**
@@ -31,7 +35,7 @@ export async function writingTo<T>(folder: string, write: () => Promise<T>): Pro
       throw error;
     }
     throw new HostError(
-      fullSentence(folder),
+      describeExhaustion(error) ?? fullSentence(folder),
       { code: "UNAVAILABLE", retryAfterMs: null },
       { cause: error },
     );

@@ -3,6 +3,7 @@ import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { diskProblem } from "../../../operator/local-host/disk-space.ts";
 import type { PodFailure } from "../../../operator/local-host/local-store.ts";
+import { lacksInodes } from "../../../utils/exhaustion.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { shortageOf } from "./cluster-view.ts";
 import { adminEndpoints, isUp, readCluster } from "../clusters/local-clusters.ts";
@@ -45,7 +46,8 @@ export async function findTroubles(
 ): Promise<readonly Trouble[]> {
   const lasting = { exitCode: EXIT_CODE.io, timesEnded: 0 };
   const full = diskProblem(cluster.folder);
-  const ofDisk = full === null ? [] : [{ pod: null, text: full, ...lasting }];
+  const exitCode = lacksInodes(cluster.folder) ? EXIT_CODE.exhausted : EXIT_CODE.io;
+  const ofDisk = full === null ? [] : [{ pod: null, text: full, ...lasting, exitCode }];
   if (!isUp(cluster)) {
     return ofDisk;
   }
@@ -79,6 +81,7 @@ function troubleOf(pod: string, { problem, exitCode, times }: PodFailure): Troub
 function codeOf(nodeCode: number | null): ExitCode {
   switch (nodeCode) {
     case EXIT_CODE.io:
+    case EXIT_CODE.exhausted:
     case EXIT_CODE.unavailable:
     case EXIT_CODE.configuration:
       return nodeCode;
