@@ -3,6 +3,7 @@ import { FOREVER } from "../../support/memory-cluster.ts";
 import { GrayCluster, TIMEOUT } from "./gray-cluster.ts";
 
 const FAST = { ...FOREVER, failsFast: true };
+const ALWAYS_SERVING = [1, 2, 3].map(() => new Set(["serving"]));
 const COMMAND = Buffer.from("command");
 
 const refusing = (reason: RegExp) => ({ kind: "refusing", reason: expect.stringMatching(reason) });
@@ -17,7 +18,7 @@ describe("a healthy member", () => {
     await cluster.idle(20 * TIMEOUT);
 
     expect(cluster.node(1).status().lastIndex).toBe(lastIndex);
-    expect([...cluster.verdicts.values()]).toEqual(Array(3).fill(new Set(["serving"])));
+    expect([...cluster.verdicts.values()]).toEqual(ALWAYS_SERVING);
   });
 
   it("lets calls wait through an election", async () => {
@@ -170,7 +171,7 @@ describe("a slowdown of the whole cluster", () => {
 
     expect(failed).toBe(0);
     expect(done).toBeGreaterThan(15 * TIMEOUT);
-    expect([...cluster.verdicts.values()]).toEqual(Array(3).fill(new Set(["serving"])));
+    expect([...cluster.verdicts.values()]).toEqual(ALWAYS_SERVING);
     expect(cluster.leaders).toEqual([1]);
   });
 });
