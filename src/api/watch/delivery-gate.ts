@@ -37,7 +37,7 @@ const MESSAGE_SHARE = 1 / 16;
  * How long a client may take to receive a watch message, while other streams wait for that
  * message's memory, before it is disconnected.
  */
-const TAKE_TIMEOUT_MS = 30_000;
+export const TAKE_TIMEOUT_MS = 30_000;
 
 export interface DeliveryGateOptions {
   /**
@@ -99,6 +99,8 @@ export class DeliveryGate {
   /** True while the memory is used up altogether, so that no party can have a turn. */
   #isFull = false;
   #isDisconnecting = false;
+  /** The part of the memory in use that holds incomplete messages. */
+  #incompleteBytes = 0;
 
   constructor({ bytesMax }: DeliveryGateOptions, dependencies: DeliveryGateDependencies) {
     this.#dependencies = dependencies;
@@ -117,12 +119,16 @@ export class DeliveryGate {
   }
 
   /**
-   * Returns true if a watch message of this size, whose revision has further events still to be
-   * read, may stay in memory until it is complete. Incomplete messages must never use up the memory
-   * budget for watch messages, because a stream needs free memory to continue, so they could never
-   * be finished.
+   * Returns true if the messages whose revisions have further events still to be read may grow by
+   * this many bytes. Incomplete messages must never use up the memory budget for watch messages,
+   * because a stream needs free memory to continue, so they could never be finished.
    */
-  mayWait(bytes: number): boolean {
+  mayCollect(bytes: number): boolean {
+    return (this.#incompleteBytes + bytes) * 2 < this.#memory.options.capacity;
+  }
+
+  /** Returns true if half of the memory would still be free after a message of this size. */
+  hasAmpleRoom(bytes: number): boolean {
     return (this.#memory.used + bytes) * 2 < this.#memory.options.capacity;
   }
 
@@ -156,10 +162,16 @@ export class DeliveryGate {
    * undelivered messages. Dispose of the result when the client has received the message.
    * `disconnect` is called if the memory is taken back before that.
    */
-  leave(message: { readonly bytes: number; readonly disconnect: () => void }): Disposable {
+  leave(message: {
+    readonly bytes: number;
+    readonly isIncomplete?: boolean;
+    readonly disconnect: () => void;
+  }): Disposable {
     assert(this.#current !== null, "a stream left the gate without having a turn");
     const { line, hold } = this.#current;
     const { bytes, disconnect } = message;
+    const incompleteBytes = message.isIncomplete === true ? bytes : 0;
+    this.#incompleteBytes += incompleteBytes;
     const now = this.#dependencies.fairness.clock.now();
     line.batchBytes += bytes;
     if (this.#batch !== null) {
@@ -178,6 +190,7 @@ export class DeliveryGate {
     // The function has its own name, because V8 would derive one from the symbol on every call.
     const release = (): void => {
       this.#held.delete(key);
+      this.#incompleteBytes -= incompleteBytes;
       hold.release();
     };
     return { [Symbol.dispose]: release };

@@ -1,4 +1,3 @@
-import { isAfter } from "../../state-machine/kv/rows/change-rows.ts";
 import type { KeyRange } from "./range-tree.ts";
 import type { WatchEvent } from "./watch-event.ts";
 
@@ -31,19 +30,14 @@ export interface EventQuery {
    * a revision.
    */
   readonly fragmentBytesMax: number;
-  /**
-   * True if the watch's client does not support fragments (one revision split over several
-   * messages). After a reconnect, such a client resumes after the revision of its last event, so it
-   * would miss the rest of a split revision. A batch that ends within a revision must therefore end
-   * with an event that can be backdated, which means reported under the previous revision.
-   */
-  readonly isBackdated: boolean;
 }
 
 export interface EventBatch {
   readonly kind: "events";
   /** The watch events of this batch, each encoded as a WatchResponse that holds only that event. */
   readonly events: readonly Uint8Array[];
+  /** The same events in their cached form, in the same order. */
+  readonly sources: readonly WatchEvent[];
   /**
    * The position in the event history at which the watch's next read continues. All earlier events
    * have been read.
@@ -62,8 +56,8 @@ export interface EventBatch {
  */
 export class EventBatchBuilder {
   readonly #query: EventQuery;
-  readonly #page: readonly WatchEvent[];
   readonly #events: Uint8Array[] = [];
+  readonly #sources: WatchEvent[] = [];
   #bytes = 0;
   /**
    * The revision of the last event that was added to this batch. It starts as the revision of which
@@ -71,13 +65,8 @@ export class EventBatchBuilder {
    */
   #lastRevision: number;
 
-  /**
-   * `page` holds consecutive events of the key-value history, from which `query` selects those for
-   * one watch.
-   */
-  constructor(query: EventQuery, page: readonly WatchEvent[]) {
+  constructor(query: EventQuery) {
     this.#query = query;
-    this.#page = page;
     this.#lastRevision = query.isFragment ? query.from.revision : 0;
   }
 
@@ -101,6 +90,7 @@ export class EventBatchBuilder {
 
   add(event: WatchEvent, encoded: Uint8Array): void {
     this.#events.push(encoded);
+    this.#sources.push(event);
     this.#bytes += encoded.length;
     this.#lastRevision = event.revision;
   }
@@ -111,30 +101,7 @@ export class EventBatchBuilder {
    */
   finish(next: EventPosition): EventBatch {
     const isFragment = next.revision === this.#lastRevision;
-    const batch = { kind: "events", events: this.#events, next, isFragment } as const;
-    return isFragment && this.#query.isBackdated ? this.#endBackdated(batch) : batch;
-  }
-
-  /**
-   * Shortens a batch of watch events so that it ends with the last event that can be backdated
-   * (safely reported under the previous revision), and leaves the later events to the next batch.
-   * Few batches need this, so their events are searched again here instead of being recorded for
-   * every batch.
-   */
-  #endBackdated(batch: EventBatch): EventBatch {
-    const query = this.#query;
-    const taken = this.#page.filter(
-      (event) =>
-        !isAfter(query.from, event) &&
-        isAfter(batch.next, event) &&
-        query.isWanted(event) &&
-        (event.encoded(query)?.length ?? 0) > 0,
-    );
-    const length = taken.findLastIndex(({ canBeBackdated }) => canBeBackdated) + 1;
-    const next = taken[length];
-    return length === 0 || next === undefined
-      ? batch
-      : { ...batch, events: batch.events.slice(0, length), next: positionOf(next) };
+    return { kind: "events", events: this.#events, sources: this.#sources, next, isFragment };
   }
 }
 

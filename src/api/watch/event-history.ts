@@ -192,7 +192,7 @@ export class EventHistory {
     if ("kind" in page) {
       return page;
     }
-    const batch = new EventBatchBuilder(query, page.events);
+    const batch = new EventBatchBuilder(query);
     for (let at = firstFrom(page.events, from); ; at += 1) {
       const event: WatchEvent | undefined = page.events[at];
       if (event === undefined || event.revision > query.through) {

@@ -1,6 +1,5 @@
 import { etcdserverpb } from "../../gen/proto.js";
 import { int64FieldBytes, integerFieldBytes, WireWriter } from "../../utils/wire-writer.ts";
-import { bytesOf } from "./revision-parts.ts";
 
 const { WatchResponse } = etcdserverpb;
 
@@ -36,7 +35,7 @@ export class WatchEncoder {
   events(
     id: number,
     message: {
-      /** The events, each encoded as a WatchResponse that holds only that event. */
+      /** The events, encoded as WatchResponses that hold nothing else. */
       readonly events: readonly Uint8Array[];
       readonly revision: number;
       readonly isFragment: boolean;
@@ -45,7 +44,7 @@ export class WatchEncoder {
     const { events, revision, isFragment } = message;
     const header = this.#encodedHeader(revision);
     const headBytes = header.length + int64FieldBytes(id) + integerFieldBytes(Number(isFragment));
-    const writer = new WireWriter(headBytes + bytesOf(events));
+    const writer = new WireWriter(events.reduce((bytes, event) => bytes + event.length, headBytes));
     writer.encoded(header);
     writer.int64Field(WATCH_ID, id);
     writer.booleanField(FRAGMENT, isFragment);

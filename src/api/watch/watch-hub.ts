@@ -13,21 +13,13 @@ import {
   EventHistory,
   type WantedArrival,
 } from "./event-history.ts";
+import { LargeResponseSlot } from "./large-response-slot.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
 import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
+import { MESSAGE_BYTES_MAX } from "./revision-parts.ts";
 import type { EventForms, WatchEvent } from "./watch-event.ts";
 import { WatchIndex } from "./watch-index.ts";
 import { WatchMemory } from "./watch-memory.ts";
-
-/**
- * The size at which a revision's events are split across watch messages for a client that did not
- * ask for fragments. This mostly affects deletions of very many keys, but the events of a very
- * large transaction can be split too. See "Exceptions for watches" in docs/guarantees.md.
- */
-const REVISION_BYTES_MAX: number = 20 * 1024 * 1024;
-
-/** The largest message when one revision must be split. By default, clients accept up to 4 MiB. */
-export const MESSAGE_BYTES_MAX: number = 4 * 1024 * 1024 - 64 * 1024;
 
 export const PROGRESS_INTERVAL_MS = 10_000;
 
@@ -39,7 +31,7 @@ export interface WatchRequest {
   readonly withPrevious: boolean;
   /**
    * Whether the client accepts a revision split into fragments. If not, all events of a revision
-   * come in one message, unless they stem from a large deletion.
+   * come in one message, unless `RevisionParts` has to split them.
    */
   readonly isFragmented: boolean;
 }
@@ -49,8 +41,8 @@ export interface Watch extends WatchRequest {
   /** The position of the next event to read. The client has all of the watch's earlier events. */
   next: EventPosition;
   /**
-   * True if the client has received part of revision `next.revision`, and must be told when that
-   * revision is complete.
+   * True if the watch has begun to read revision `next.revision`. It must finish that revision, and
+   * its client must be told when the revision is complete.
    */
   isInFragments: boolean;
   /**
@@ -111,6 +103,7 @@ export interface WatchHubDependencies extends DeliveryGateDependencies {
  */
 export class WatchHub implements ChangeListener {
   readonly gate: DeliveryGate;
+  readonly slot: LargeResponseSlot;
   readonly memory: WatchMemory;
   readonly progress: ProgressTicker;
   readonly #options: WatchHubOptions;
@@ -131,6 +124,7 @@ export class WatchHub implements ChangeListener {
     this.#options = options;
     this.#dependencies = dependencies;
     this.gate = new DeliveryGate({ bytesMax: options.messagesBytesMax }, dependencies);
+    this.slot = new LargeResponseSlot(dependencies.fairness.clock);
     this.memory = new WatchMemory({ bytesMax: options.watchesBytesMax }, dependencies.fairness);
     const intervalMs = options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
     this.progress = new ProgressTicker(intervalMs, dependencies.fairness.clock);
@@ -407,12 +401,16 @@ export class WatchHub implements ChangeListener {
 
   /**
    * Returns the next events of a watch, up to revision `through` at most, and advances the watch.
-   * `heldBytes` is the size of the events already collected for its next message.
+   * If the watch did not ask for fragments, the events end at `bytesMax`, even within a revision.
    */
-  read(watch: Watch, through: number, heldBytes = 0): EventBatch | CompactedEvents {
+  read(
+    watch: Watch,
+    through: number,
+    bytesMax: number = MESSAGE_BYTES_MAX,
+  ): EventBatch | CompactedEvents {
     const end = Math.min(through, watch.last);
     if (this.#history === null || watch.next.revision > end) {
-      return { kind: "events", events: [], next: watch.next, isFragment: false };
+      return { kind: "events", events: [], sources: [], next: watch.next, isFragment: false };
     }
     const answer = this.#history.read({
       from: watch.next,
@@ -422,12 +420,7 @@ export class WatchHub implements ChangeListener {
       isWanted: (event) => isInRange(watch, event) && isWanted(watch, event),
       withPrevious: watch.withPrevious,
       bytesMax: this.gate.messageBytes(watch.party),
-      fragmentBytesMax: watch.isFragmented
-        ? this.#options.fragmentBytesMax
-        : watch.isInFragments
-          ? MESSAGE_BYTES_MAX - heldBytes
-          : REVISION_BYTES_MAX,
-      isBackdated: !watch.isFragmented,
+      fragmentBytesMax: watch.isFragmented ? this.#options.fragmentBytesMax : bytesMax,
     });
     if (answer.kind === "events") {
       watch.next = answer.next;

@@ -8,10 +8,10 @@ import type { KeySpace } from "../tenants/key-space.ts";
 import type { UserMeter } from "../tenants/user-meters.ts";
 import type { WatchRights } from "./watch-rights.ts";
 import type { TurnWait } from "./delivery-gate.ts";
-import type { EventBatch } from "./event-batch.ts";
-import { RevisionParts } from "./revision-parts.ts";
+import type { SlotClaim } from "./large-response-slot.ts";
+import { ResponseCollector } from "./response-collector.ts";
+import type { ResponseEvents } from "./revision-parts.ts";
 import type { WatchEncoder } from "./watch-encoder.ts";
-import { shownIn } from "./watch-event.ts";
 import { isPending, type Watch, type WatchHub } from "./watch-hub.ts";
 import type { WatchAccount } from "./watch-memory.ts";
 import { storedWatch, toWatchRequest } from "./watch-requests.ts";
@@ -85,12 +85,11 @@ export class WatchStream {
   /** The watches with pending events, in the order in which they will be read. */
   #pending = new Set<StreamWatch>();
   /**
-   * The watch that has received only part of a revision, if any. Nothing is sent for other watches
+   * The watch that has read only part of a revision, if any. Nothing is sent for other watches
    * until it has the rest, because etcd's client loses any message that arrives between fragments.
    */
   #divided: StreamWatch | null = null;
-  /** Collects the events of a partly read revision, for a watch that did not ask for fragments. */
-  readonly #parts: RevisionParts;
+  readonly #collector: ResponseCollector;
   readonly #answers: Uint8Array[] = [];
   /**
    * The revision that a progress notification, which the client has requested, will report, or null
@@ -106,6 +105,8 @@ export class WatchStream {
   #failure: { readonly error: unknown } | null = null;
   /** The memory reservation of the message that is currently being sent to the client. */
   #held: Disposable | null = null;
+  /** The slot for large responses, if that message is in it. */
+  #slot: SlotClaim | null = null;
   /** The memory of the stream and its watches. It is null until the stream runs. */
   #account: WatchAccount | null = null;
   #turn: TurnWait | null = null;
@@ -115,7 +116,8 @@ export class WatchStream {
   constructor(dependencies: WatchStreamDependencies) {
     this.#dependencies = dependencies;
     this.#hub = dependencies.hub;
-    this.#parts = new RevisionParts(dependencies.hub);
+    const { hub, space } = dependencies;
+    this.#collector = new ResponseCollector({ hub, space, wake: () => this.#woken.ring() });
   }
 
   /** Runs the stream until it has ended. Call this only once. */
@@ -145,13 +147,15 @@ export class WatchStream {
         if (this.#divided === null && this.#answers.length > 0) {
           await this.#writeAnswer();
           this.#answered.ring();
+        } else if (this.#collector.isWaiting) {
+          await this.#woken.wait();
         } else if (this.#pending.size > 0) {
           this.#turn = this.#hub.gate.enter(party);
           if (this.#turn !== null && !(await this.#turn.isGranted)) {
             continue;
           }
           await this.#writeEvents();
-          if (this.#parts.bytes === 0) {
+          if (this.#collector.bytes === 0) {
             this.#release();
           }
         } else if (this.#progress !== null) {
@@ -380,7 +384,7 @@ export class WatchStream {
     this.#waiting.delete(watch);
     if (this.#divided === watch) {
       this.#divided = null;
-      this.#parts.clear();
+      this.#collector.clear();
     }
   }
 
@@ -396,7 +400,7 @@ export class WatchStream {
       }
       return message;
     } finally {
-      this.#hold(message?.length ?? this.#parts.bytes);
+      this.#hold(message);
     }
   }
 
@@ -409,19 +413,33 @@ export class WatchStream {
   }
 
   /**
-   * Ends this stream's turn to build a message, and counts `bytes` against the memory limit for
-   * undelivered watch messages until `#release` or the next call of this method.
+   * Ends this stream's turn to build a message. The message, or else the events collected for it,
+   * count against the memory limit for undelivered watch messages until `#release` or the next call
+   * of this method.
    */
-  #hold(bytes: number): void {
-    const { context } = this.#dependencies;
+  #hold(message: Uint8Array | null): void {
+    const { gate } = this.#hub;
+    const disconnect = (): void => this.#dependencies.context.destroyConnection();
+    const slot = message === null ? null : this.#collector.takeSlot();
+    let bytes = message?.length ?? this.#collector.bytes;
+    if (slot !== null && !gate.hasAmpleRoom(bytes)) {
+      // The message stays in the slot, where a slow client does not delay small messages.
+      this.#slot = slot;
+      slot.beginSending(disconnect);
+      bytes = 0;
+    } else {
+      slot?.[Symbol.dispose]();
+    }
     const before = this.#held;
-    this.#held = this.#hub.gate.leave({ bytes, disconnect: () => context.destroyConnection() });
+    this.#held = gate.leave({ bytes, isIncomplete: message === null, disconnect });
     before?.[Symbol.dispose]();
   }
 
   #release(): void {
     this.#held?.[Symbol.dispose]();
     this.#held = null;
+    this.#slot?.[Symbol.dispose]();
+    this.#slot = null;
   }
 
   /**
@@ -437,18 +455,20 @@ export class WatchStream {
     const hadFragment = watch.isInFragments;
     const through = this.#lastRevisionFor(watch);
     const rowsBefore = this.#hub.rowsRead;
-    const batch = this.#hub.read(watch, through, this.#parts.bytes);
+    const batch = this.#collector.read(watch, through);
     if (this.#hub.rowsRead > rowsBefore) {
       this.#dependencies.meter?.work.chargeRows(this.#hub.rowsRead - rowsBefore);
     }
-    if (batch.kind === "compacted") {
+    if (batch !== null && "firstRevision" in batch) {
       this.#remove(watch);
       return this.#dependencies.encoder.answer(this.#endCompacted(watch, batch.firstRevision), 0);
     }
-    this.#divided = batch.isFragment ? watch : null;
+    this.#divided = watch.isInFragments ? watch : null;
     this.#queueAgain(watch, through);
-    const events = watch.isFragmented ? batch.events : this.#parts.add(batch);
-    const { isFragment } = batch;
+    if (batch === null) {
+      return null;
+    }
+    const { events, isFragment } = batch;
     // A client that has received a fragment of a revision waits for the last fragment, even if that
     // has no events.
     const isLastFragment = hadFragment && !isFragment;
@@ -458,11 +478,7 @@ export class WatchStream {
     const revision = Math.max(resumableRevision(watch, batch), this.#caughtUpTo(watch));
     watch.isQuiet = false;
     watch.known = Math.max(watch.known, revision);
-    const { space, encoder } = this.#dependencies;
-    // Only a tenant's events are encoded again, to remove its key prefix. All other streams share
-    // the same encoded bytes.
-    const shown = space.kind === "tenant" ? events.map((event) => shownIn(space, event)) : events;
-    return encoder.events(watch.id, { events: shown, revision, isFragment });
+    return this.#dependencies.encoder.events(watch.id, { events, revision, isFragment });
   }
 
   /**
@@ -597,6 +613,6 @@ export class WatchStream {
  * reconnect, so it must not be ahead of the events sent. A partly sent revision is reported only to
  * clients that asked for fragments, because only they know that more of it may come.
  */
-function resumableRevision(watch: Watch, { next, isFragment }: EventBatch): number {
+function resumableRevision(watch: Watch, { next, isFragment }: ResponseEvents): number {
   return isFragment && watch.isFragmented ? next.revision : next.revision - 1;
 }

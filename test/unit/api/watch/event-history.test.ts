@@ -54,7 +54,6 @@ function catchUp(history: EventHistory, key: string): { looks: number; found: re
       withPrevious: false,
       bytesMax: 1,
       fragmentBytesMax: 1,
-      isBackdated: false,
     });
     from = answer.kind === "events" ? answer.next : { revision: LAST + 1, sub: 0 };
   }

@@ -51,7 +51,8 @@ async function deleteAll({ kv }: WatchDriver): Promise<number> {
 const ALL_KEYS = Array.from({ length: KEYS }, (_, number) => name(number));
 
 it("all deletions of a large range reach a watch as one revision, in fragments if it likes", async () => {
-  const watch = await WatchDriver.create({ messagesBytesMax: 16 * 1024 * 1024 });
+  // A shortage of memory is no reason to split a revision.
+  const watch = await WatchDriver.create({ messagesBytesMax: 100_000 });
   const { kv } = watch;
   await kv.apply(...ALL_KEYS.map((key) => put(key)));
   const client = watch.open();
@@ -89,7 +90,10 @@ it("a client that knows no fragments loses nothing where its stream breaks betwe
   // There is no memory for parts that wait for others.
   const watch = await WatchDriver.create({ messagesBytesMax: 1000 });
   const { kv } = watch;
-  await kv.apply(...ALL_KEYS.map((key) => put(key)));
+  // The first page of the deletion is small, and its last ten events take 5 MB.
+  const large = "x".repeat(500_000);
+  await kv.apply(...ALL_KEYS.map((key, at) => put(key, at < REVISION_CHANGES_MAX ? "" : large)));
+  await kv.apply(put("other"));
   let resumeAt = kv.machine.revision() + 1;
   const deleted = await deleteAll(watch);
   await kv.sweep();
@@ -98,7 +102,7 @@ it("a client that knows no fragments loses nothing where its stream breaks betwe
   const parts: number[] = [];
   for (let responsesMax = 1; seen.size < KEYS; responsesMax += 1) {
     const client = watch.open();
-    client.create({ key: "k", rangeEnd: "l", startRevision: resumeAt });
+    client.create({ key: "k", rangeEnd: "l", startRevision: resumeAt, prevKv: true });
     await client.next();
     for (let received = 0; received < responsesMax && seen.size < KEYS; received += 1) {
       const { events, header, fragment } = (await client.receive())!;
@@ -114,7 +118,7 @@ it("a client that knows no fragments loses nothing where its stream breaks betwe
     await client.leave();
   }
 
-  expect(parts).toEqual([REVISION_CHANGES_MAX, REVISION_CHANGES_MAX, 10]);
+  expect(parts.slice(0, 2)).toEqual([KEYS - 3, KEYS - 3]);
   expect([...seen].toSorted()).toEqual(ALL_KEYS);
   expect(resumeAt).toBe(deleted + 1);
 });

@@ -2,7 +2,9 @@ import { Buffer } from "node:buffer";
 import { expect, it } from "vitest";
 import { PASS_THROUGH } from "../../../../src/api/tenants/key-space.ts";
 import { DeliveryGate } from "../../../../src/api/watch/delivery-gate.ts";
+import type { EventBatch, EventPosition } from "../../../../src/api/watch/event-batch.ts";
 import { WatchEncoder } from "../../../../src/api/watch/watch-encoder.ts";
+import { WatchEvent } from "../../../../src/api/watch/watch-event.ts";
 import type { WatchHub } from "../../../../src/api/watch/watch-hub.ts";
 import { WatchMemory } from "../../../../src/api/watch/watch-memory.ts";
 import { WatchStream } from "../../../../src/api/watch/watch-stream.ts";
@@ -14,9 +16,15 @@ import { pullWritten } from "../../../support/watch-client.ts";
 const { WatchRequest, WatchResponse } = etcdserverpb;
 const REVISION = 5;
 
-function eventOf(key: string): Uint8Array {
+function batchOf(key: string, next: EventPosition): EventBatch {
   const kv = { key: Buffer.from(key), modRevision: REVISION };
-  return WatchResponse.encode({ events: [{ kv }] }).finish();
+  return {
+    kind: "events",
+    events: [WatchResponse.encode({ events: [{ kv }] }).finish()],
+    sources: [new WatchEvent({ revision: REVISION, sub: 0, kind: "put", key })],
+    next,
+    isFragment: next.revision === REVISION,
+  };
 }
 
 /** Its reads have these answers, one after another. Each watch has events at `REVISION`. */
@@ -59,19 +67,9 @@ it("drops the part of a revision whose rest was compacted, so that no other watc
       space: PASS_THROUGH,
       meter: null,
       hub: hubWith([
-        {
-          kind: "events",
-          events: [eventOf("a")],
-          next: { revision: REVISION, sub: 1 },
-          isFragment: true,
-        },
+        batchOf("a", { revision: REVISION, sub: 1 }),
         { kind: "compacted", firstRevision: REVISION + 1 },
-        {
-          kind: "events",
-          events: [eventOf("b")],
-          next: { revision: REVISION + 1, sub: 0 },
-          isFragment: false,
-        },
+        batchOf("b", { revision: REVISION + 1, sub: 0 }),
       ]),
       write,
       requests: createWatches("a", "b"),
