@@ -96,7 +96,16 @@ export interface RpcContext {
  * Sends one encoded response. Returns null if the next one may follow at once, and otherwise a
  * promise that the caller must await first. It fails with an RpcError if the call cannot continue.
  */
-export type WriteResponse = (response: Uint8Array) => Promise<void> | null;
+export type WriteResponse = (response: Uint8Array | PiecedResponse) => Promise<void> | null;
+
+/**
+ * An encoded response that is the concatenation of `pieces`. They are sent without being copied, so
+ * many streams can share them, and they must never be modified.
+ */
+export interface PiecedResponse {
+  readonly byteLength: number;
+  readonly pieces: readonly Uint8Array[];
+}
 
 /** Says who makes a traced call. `caller` is set only after the trace has begun. */
 export interface TracedCall extends Readonly<Pick<RpcContext, "caller" | "identity">> {

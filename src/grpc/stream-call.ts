@@ -4,7 +4,7 @@ import { WakeUp } from "../utils/wake-up.ts";
 import { MessageReader, ownedPart, wholeMessage, type WireMessage } from "./grpc-wire.ts";
 import { Http2Call, type Http2CallDependencies, type Http2CallOptions } from "./http2-call.ts";
 import type { MessagePacer } from "./message-pacer.ts";
-import type { WriteResponse } from "./rpc.ts";
+import type { PiecedResponse, WriteResponse } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 
 /**
@@ -18,6 +18,7 @@ export const PIECES_MAX = 256;
 const PIECE_BYTES = 256;
 /** During a graceful stop, a stream is ended if its client reads nothing for this long. */
 const STOPPING_TAKE_MS = 1000;
+const NOTHING = new Uint8Array(0);
 
 export interface StreamCallDependencies extends Http2CallDependencies {
   readonly messagePacer: MessagePacer;
@@ -119,7 +120,11 @@ export class StreamCall extends Http2Call {
    */
   readonly write: WriteResponse = (answer) => {
     if (this.stream.isOpen) {
-      this.send(answer);
+      if (answer instanceof Uint8Array) {
+        this.send(answer);
+      } else {
+        this.#sendPieces(answer);
+      }
       if (this.stream.queuedBytes > 0) {
         return this.#untilTaken();
       }
@@ -198,6 +203,17 @@ export class StreamCall extends Http2Call {
     this.#abandon();
     this.#arrived.ring();
     this.#taken.ring();
+  }
+
+  #sendPieces(response: PiecedResponse): void {
+    if (!this.takesParts) {
+      this.send(Buffer.concat(response.pieces));
+      return;
+    }
+    this.beginMessage(response);
+    for (const piece of response.pieces) {
+      this.stream.write({ head: piece, body: NOTHING });
+    }
   }
 
   #takeTurn(): Promise<void> {

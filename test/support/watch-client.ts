@@ -187,7 +187,7 @@ export async function* pullWritten(
   const [changed, taken] = [new WakeUp(), new WakeUp()];
   const state = { isOver: false, hasLeft: false };
   const running = run(async (response) => {
-    written.push(response);
+    written.push(response instanceof Uint8Array ? response : Buffer.concat(response.pieces));
     changed.ring();
     await taken.wait();
     if (state.hasLeft) {

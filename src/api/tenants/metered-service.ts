@@ -171,7 +171,10 @@ export function chargeWrites(write: WriteResponse, meter: UserMeter | null): Wri
   };
 }
 
-function chargeResponse({ byteLength }: Uint8Array, { calls, work }: UserMeter): void {
+function chargeResponse(
+  { byteLength }: { readonly byteLength: number },
+  { calls, work }: UserMeter,
+): void {
   calls.charge(byteLength);
   work.chargeBytes(byteLength);
 }

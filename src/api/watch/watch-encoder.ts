@@ -1,4 +1,5 @@
 import { etcdserverpb } from "../../gen/proto.js";
+import type { PiecedResponse } from "../../grpc/rpc.ts";
 import { int64FieldBytes, integerFieldBytes, WireWriter } from "../../utils/wire-writer.ts";
 
 const { WatchResponse } = etcdserverpb;
@@ -6,6 +7,12 @@ const { WatchResponse } = etcdserverpb;
 /** The numbers of fields in etcd's WatchResponse. */
 const WATCH_ID = 2;
 const FRAGMENT = 7;
+
+/**
+ * Encoded events of at least this average size are sent without being copied into their response.
+ * With many watchers, large copies would pile up faster than the garbage collector frees them.
+ */
+const PIECE_BYTES_MIN = 64 * 1024;
 
 type Header = etcdserverpb.ResponseHeader.$Shape;
 
@@ -28,7 +35,7 @@ export class WatchEncoder {
     // Protobuf leaves out the id 0, which the first watch of most streams has.
     return id === 0
       ? this.#encodedHeader(revision)
-      : this.events(id, { events: [], revision, isFragment: false });
+      : this.#begin(id, { revision, isFragment: false }, 0).finish();
   }
 
   /** Encodes a response by hand, because one put may be sent to very many watches. */
@@ -40,18 +47,33 @@ export class WatchEncoder {
       readonly revision: number;
       readonly isFragment: boolean;
     },
-  ): Uint8Array {
-    const { events, revision, isFragment } = message;
-    const header = this.#encodedHeader(revision);
-    const headBytes = header.length + int64FieldBytes(id) + integerFieldBytes(Number(isFragment));
-    const writer = new WireWriter(events.reduce((bytes, event) => bytes + event.length, headBytes));
-    writer.encoded(header);
-    writer.int64Field(WATCH_ID, id);
-    writer.booleanField(FRAGMENT, isFragment);
+  ): Uint8Array | PiecedResponse {
+    const { events } = message;
+    const bytes = events.reduce((sum, event) => sum + event.length, 0);
+    if (bytes > PIECE_BYTES_MIN * events.length) {
+      const head = this.#begin(id, message, 0).finish();
+      return { byteLength: head.length + bytes, pieces: [head, ...events] };
+    }
+    const writer = this.#begin(id, message, bytes);
     for (const event of events) {
       writer.encoded(event);
     }
     return writer.finish();
+  }
+
+  /** Writes the fields that precede the events, and leaves room for `eventBytes` after them. */
+  #begin(
+    id: number,
+    { revision, isFragment }: { readonly revision: number; readonly isFragment: boolean },
+    eventBytes: number,
+  ): WireWriter {
+    const header = this.#encodedHeader(revision);
+    const headBytes = header.length + int64FieldBytes(id) + integerFieldBytes(Number(isFragment));
+    const writer = new WireWriter(headBytes + eventBytes);
+    writer.encoded(header);
+    writer.int64Field(WATCH_ID, id);
+    writer.booleanField(FRAGMENT, isFragment);
+    return writer;
   }
 
   /**

@@ -1,5 +1,5 @@
 import { etcdserverpb } from "../../gen/proto.js";
-import type { RpcContext, WriteResponse } from "../../grpc/rpc.ts";
+import type { PiecedResponse, RpcContext, WriteResponse } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { COMPACTED_REVISION } from "../../state-machine/kv/commands/etcd-errors.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
@@ -392,8 +392,8 @@ export class WatchStream {
    * Builds one watch message once it is this stream's turn, and then passes the turn to the next
    * stream. Returns null if there is nothing to send yet.
    */
-  #build(): Uint8Array | null {
-    let message: Uint8Array | null = null;
+  #build(): Uint8Array | PiecedResponse | null {
+    let message: Uint8Array | PiecedResponse | null = null;
     try {
       if (this.#mayReadEvents) {
         message = this.#readNext();
@@ -417,11 +417,11 @@ export class WatchStream {
    * count against the memory limit for undelivered watch messages until `#release` or the next call
    * of this method.
    */
-  #hold(message: Uint8Array | null): void {
+  #hold(message: Uint8Array | PiecedResponse | null): void {
     const { gate } = this.#hub;
     const disconnect = (): void => this.#dependencies.context.destroyConnection();
     const slot = message === null ? null : this.#collector.takeSlot();
-    let bytes = message?.length ?? this.#collector.bytes;
+    let bytes = message?.byteLength ?? this.#collector.bytes;
     if (slot !== null && !gate.hasAmpleRoom(bytes)) {
       // The message stays in the slot, where a slow client does not delay small messages.
       this.#slot = slot;
@@ -446,7 +446,7 @@ export class WatchStream {
    * Builds the message for the next watch that has undelivered events. Returns null if there is
    * nothing to send yet.
    */
-  #readNext(): Uint8Array | null {
+  #readNext(): Uint8Array | PiecedResponse | null {
     const [first] = this.#pending;
     const watch = this.#divided ?? first;
     if (watch === undefined) {
