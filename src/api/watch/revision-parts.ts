@@ -43,7 +43,7 @@ export class RevisionParts {
   readonly from: EventPosition;
   /** True if the client has already received a part of this revision. */
   readonly isSplit: boolean;
-  /** Each read is copied into one chunk, because separate small events take many times their size. */
+  /** Each read becomes one chunk, because separate small events take many times their size. */
   readonly #chunks: Uint8Array[] = [];
   #bytes = 0;
   #hasPuts = false;

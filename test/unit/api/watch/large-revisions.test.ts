@@ -39,14 +39,16 @@ async function receiveParts(client: WatchClient): Promise<readonly etcdserverpb.
   return parts;
 }
 
-/** Describes each response by its header and its runs of similar events, as in `r3: 2 put@3`. */
+/** Describes each response by its header and the number of each kind of event, as in `r3: 2 put@3`. */
 function summarize(responses: readonly etcdserverpb.WatchResponse[]): readonly string[] {
   return responses.map(({ header, events }) => {
-    const runs = Map.groupBy(
-      events,
-      ({ type, kv }) => `${type === DELETE ? "delete" : "put"}@${kv!.modRevision}`,
-    );
-    return `r${header!.revision}: ${[...runs].map(([run, { length }]) => `${length} ${run}`).join(", ")}`;
+    const counts = new Map<string, number>();
+    for (const { type, kv } of events) {
+      const kind = `${type === DELETE ? "delete" : "put"}@${kv!.modRevision}`;
+      counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    }
+    const kinds = [...counts].map(([kind, count]) => `${count} ${kind}`);
+    return `r${header!.revision}: ${kinds.join(", ")}`;
   });
 }
 
@@ -233,7 +235,12 @@ describe("a revision that exceeds the memory for undelivered events", () => {
       [{ ...all, rangeEnd: "t/a00008" }, {}],
     ] as const) {
       const client = await watching(watch, request, fakeContext(context));
-      responses.push(client.next().finally(() => client.leave()));
+      responses.push(
+        client.next().then(async (response) => {
+          await client.leave();
+          return response;
+        }),
+      );
       await letStreamsRun();
     }
     const rowsBefore = hub.rowsRead;
