@@ -225,6 +225,8 @@ describe("a revision that exceeds the memory for undelivered events", () => {
     const slow = await stall(watch);
     const hub = watch.hubs.of(watch.kv.machine);
     const rowsOfOne = hub.rowsRead;
+    // The count of rows would begin again once the last watch has ended.
+    await watching(watch, { key: "z", rangeEnd: "" });
     const tenant = { prefix: "t/", secret: 1, since: 0 };
     const all = { key: "t/a", rangeEnd: "t/b", startRevision: 2 };
     const responses: Promise<string>[] = [];
