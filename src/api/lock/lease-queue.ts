@@ -1,45 +1,38 @@
 import { Buffer } from "node:buffer";
-import type { Party } from "../../fairness/party.ts";
 import type { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { type Caller, CLUSTER } from "../../model/caller.ts";
+import { CLUSTER } from "../../model/caller.ts";
 import { toByteString } from "../../state-machine/bytes.ts";
 import type {
   KvCommand,
+  KvCompare,
+  KvDeleteRangeCommand,
   KvPutCommand,
-  KvTxnCommand,
   KvTxnOperation,
   LeaseId,
 } from "../../state-machine/kv/commands/operations.ts";
-import {
-  KV_RANGE_DEFAULTS,
-  type KvRange,
-  type KvRangeRequest,
-} from "../../state-machine/kv/commands/query.ts";
-import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
+import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
 import { assert } from "../../utils/assert.ts";
-import type { Clock } from "../../utils/clock.ts";
 import { checkRead, checkWrite } from "../auth/key-rights.ts";
-import { expectedRows } from "../kv/expected-rows.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
-import { type NodeAccess, runningKv } from "../node-access.ts";
+import { runningKv } from "../node-access.ts";
 import { type ProposalCall, type ProposedCommand, proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
-import { rejectionError } from "../status.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
 import { proposeWithinLimit } from "../tenants/storage-limit.ts";
-import type { UserMeters } from "../tenants/user-meters.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
-import { untilChanged } from "../watch/until-changed.ts";
-import type { WatchHubs } from "../watch/watch-hubs.ts";
 import { keyOnly } from "../watch/watch-index.ts";
-import { checkOpen } from "../spaces/closed-calls.ts";
+import {
+  type QueueDependencies,
+  QueueReader,
+  queueRange,
+  type ReadingCall,
+} from "./queue-reader.ts";
 
 const EMPTY = new Uint8Array(0);
-const SLASH = 0x2f;
 /**
  * The TTL in seconds of the lease that the server grants if a lock or election request names none.
  * etcd uses the same value.
@@ -50,22 +43,11 @@ export interface QueueOptions {
   readonly requestTimeoutMs: number;
 }
 
-export interface QueueDependencies {
-  readonly access: NodeAccess;
-  readonly clock: Pick<Clock, "now" | "every">;
-  readonly hubs: Pick<WatchHubs, "of">;
-  readonly meters: Pick<UserMeters, "of">;
-}
-
 /** The deadline, abort signal and caller of one Lock or Election call. */
-export interface QueueCall extends Pick<ProposalCall, "trace"> {
-  readonly deadlineMs: number;
-  readonly signal: AbortSignal;
-  readonly caller: Caller | null;
-  readonly party: Party;
-}
+export interface QueueCall extends ReadingCall, Pick<ProposalCall, "deadlineMs" | "trace"> {}
 
 type Watcher = Pick<QueueCall, "caller" | "party">;
+type Header = etcdserverpb.ResponseHeader.$Shape;
 
 /** A client's key in the queue of a lock or election. The key is deleted when its lease ends. */
 export interface QueueEntry {
@@ -73,12 +55,13 @@ export interface QueueEntry {
   /** The key's creation revision, which determines its position in the queue. */
   readonly revision: number;
   readonly lease: LeaseId;
-  /**
-   * If a key with the same lease was already in the queue of the lock or election, this is that
-   * key's value. It is null if the key was newly created.
-   */
-  readonly valueBefore: Uint8Array | null;
-  readonly header: etcdserverpb.ResponseHeader.$Shape;
+}
+
+/** The entry of a call that has put its key. */
+interface JoinedEntry extends QueueEntry {
+  /** The revision of the call's put. It is above `revision` if the key existed already. */
+  readonly joinedAt: number;
+  readonly header: Header;
 }
 
 /**
@@ -87,6 +70,10 @@ export interface QueueEntry {
  * users and the clients of these services can share a lock. All names, keys and lease ids here are
  * as they are stored: a tenant's names and keys already have its key prefix, and its lease ids are
  * already translated.
+ *
+ * Calls with the same lease share a key, for example when a client retries at another member. A
+ * call that fails must not delete the key once another call has succeeded with it. Each call
+ * therefore puts the key, and deletes it only if nobody has put it since.
  */
 export class LeaseQueue {
   readonly #options: QueueOptions;
@@ -99,33 +86,125 @@ export class LeaseQueue {
   }
 
   /**
-   * Adds a key for the lease to the queue of a lock or election, or returns the lease's existing
-   * entry in that queue.
+   * Adds a key for the lease to a queue, and waits until that key is first. A key that exists keeps
+   * its place, and also its value if `value` is null. `firstHeader` has a revision at which the key
+   * was first.
+   *
+   * @throws RpcError with the message `gone` if the key is deleted meanwhile; the signal's abort
+   * reason.
    */
-  async join(
-    request: { readonly name: Uint8Array; readonly lease: LeaseId; readonly value: Uint8Array },
-    call: QueueCall,
-  ): Promise<QueueEntry> {
-    const waitsFor = { type: "range", request: withPrefix(prefixOf(request.name)) } as const;
+  async acquire(
+    request: {
+      readonly name: Uint8Array;
+      readonly lease: LeaseId;
+      readonly value: Uint8Array | null;
+    },
+    { call, gone }: { readonly call: QueueCall; readonly gone: string },
+  ): Promise<JoinedEntry & { readonly firstHeader: Header }> {
+    const { name, value } = request;
+    const range = queueRange(name);
+    const waitsFor = { type: "range", request: range } as const;
     await this.#check({ type: "txn", compares: [], success: [waitsFor], failure: [] }, call);
     const lease = await this.leaseFor(request.lease, call);
     const shownLease = keySpaceOf(call).lease(lease);
-    const key = Buffer.concat([prefixOf(request.name), Buffer.from(shownLease.toString(16))]);
+    const key = Buffer.concat([range.key, Buffer.from(shownLease.toString(16))]);
+    using reader = new QueueReader({ name, key }, call, this.#dependencies);
+    reader.throwIfRefused();
+    const entry = await this.#join({ key, lease, value }, call);
+    let wasBehind = false;
+    try {
+      for (let hasWaited = false; ; hasWaited = true) {
+        reader.check();
+        const place = reader.placeOf(entry);
+        if (place === "first" || place === "gone") {
+          const firstHeader =
+            place === "first" ? await this.#confirm(entry, { reader, call, hasWaited }) : null;
+          if (firstHeader === null) {
+            throw new RpcError(RPC_CODE.UNKNOWN, gone);
+          }
+          return { ...entry, firstHeader };
+        }
+        wasBehind ||= place === "behind";
+        await reader.wait();
+      }
+    } catch (error) {
+      // If the deletion fails too, the key disappears when its lease ends.
+      await Promise.allSettled([this.#withdraw({ ...entry, name, wasBehind }, call)]);
+      throw error;
+    }
+  }
+
+  async #join(
+    { key, lease, value }: Pick<QueueEntry, "key" | "lease"> & { value: Uint8Array | null },
+    call: QueueCall,
+  ): Promise<JoinedEntry> {
+    const read = { ...KV_RANGE_DEFAULTS, key, keysOnly: true };
     const { header, results } = await this.#txn({
-      created: { key, revision: 0 },
-      success: [putWith({ key, lease, value: request.value })],
-      failure: [{ type: "range", request: { ...KV_RANGE_DEFAULTS, key, rangeEnd: EMPTY } }],
+      compare: hasRevision(key, "create", 0),
+      success: [putWith({ key, lease, value: value ?? EMPTY })],
+      failure: [putWith({ key, lease, value }), { type: "range", request: read }],
       call,
     });
-    const [result] = results;
-    if (result?.type === "put") {
-      return { key, revision: result.revision, lease, valueBefore: null, header };
+    const [put, existing] = results;
+    assert(put?.type === "put", "joining a queue puts a key");
+    const record = existing?.type === "range" ? existing.range.kvs[0] : undefined;
+    const revision = record?.createRevision ?? put.revision;
+    return { key, lease, revision, joinedAt: put.revision, header };
+  }
+
+  /**
+   * Makes sure that an entry that was seen first still exists. Returns a header with a revision at
+   * which it did, or null if it is gone.
+   */
+  async #confirm(
+    entry: JoinedEntry,
+    look: { readonly reader: QueueReader; readonly call: QueueCall; readonly hasWaited: boolean },
+  ): Promise<Header | null> {
+    const { reader, call, hasWaited } = look;
+    // Without a wait, this member has only just applied the call's own put, and so is up to date.
+    if (hasWaited) {
+      await this.#catchUp(call);
+      reader.check();
     }
-    assert(result?.type === "range", "a key that exists is read");
-    const [record] = result.range.kvs;
-    assert(record !== undefined, "a key that exists has a record");
-    const { createRevision, value } = record;
-    return { key, revision: createRevision, lease, valueBefore: value, header };
+    const own = { key: toByteString(entry.key), createRevision: entry.revision };
+    const found = reader.confirm(own, { keysOnly: true });
+    if (found === null) {
+      return null;
+    }
+    if (found.record.modRevision !== entry.joinedAt) {
+      // A later call has put the key, and would delete it if that call failed.
+      return await this.replace(entry, { value: null, call });
+    }
+    return hasWaited ? this.headerAt(found.revision) : entry.header;
+  }
+
+  /**
+   * Deletes the key of a call that has failed, so that it does not block others. The call may have
+   * ended, so the deletion has its own deadline. It runs with the cluster's root permissions,
+   * because the caller may have lost its own meanwhile.
+   */
+  async #withdraw(
+    entry: JoinedEntry & { readonly name: Uint8Array; readonly wasBehind: boolean },
+    { party, trace }: QueueCall,
+  ): Promise<void> {
+    const { name, key, revision, joinedAt, wasBehind } = entry;
+    const { machine } = runningKv(this.#dependencies.access);
+    const { signal } = new AbortController();
+    // An earlier call may hold the lock with a key that existed, unless another key was ahead of it.
+    if (joinedAt !== revision && !wasBehind) {
+      const older = { ...queueRange(name), maxCreateRevision: revision - 1, limit: 1 };
+      const ahead = await machine.rangeInTurns(older, { signal });
+      if (ahead.kind === "rejected" || ahead.kvs.length === 0) {
+        return;
+      }
+    }
+    const caller = machine.auth.state.mode === "Off" ? null : CLUSTER;
+    await this.#txn({
+      compare: hasRevision(key, "mod", joinedAt),
+      success: [deletionOf(key)],
+      failure: [],
+      call: { deadlineMs: Number.POSITIVE_INFINITY, signal, caller, party, trace },
+    });
   }
 
   /**
@@ -144,94 +223,16 @@ export class LeaseQueue {
   }
 
   /**
-   * Waits until the entry is at the head of its lock or election queue. Resolves with the entry's
-   * own response header if there was no wait, and otherwise with a header for the revision at which
-   * the entry was first.
-   *
-   * @throws RpcError with the message `gone` if the entry's key was deleted meanwhile; the signal's
-   * abort reason.
-   */
-  async untilFirst(
-    entry: QueueEntry,
-    { call, gone }: { readonly call: QueueCall; readonly gone: string },
-  ): Promise<etcdserverpb.ResponseHeader.$Shape> {
-    const { access } = this.#dependencies;
-    const { signal } = call;
-    for (let isFirstLook = true; ; isFirstLook = false) {
-      const { node, machine } = runningKv(access);
-      // Find the key directly ahead of this client's key in the lock's queue, which is the newest
-      // key created before it. A stale read is safe, because keys ahead can only be deleted, never
-      // added.
-      const { kvs, revision } = await this.#read(
-        {
-          ...withPrefix(prefixOfKey(entry.key)),
-          maxCreateRevision: entry.revision - 1,
-          sortTarget: "create",
-          sortOrder: "descend",
-          keysOnly: true,
-        },
-        call,
-      );
-      const [ahead] = kvs;
-      if (ahead === undefined && isFirstLook) {
-        return entry.header;
-      }
-      if (ahead === undefined) {
-        await node.read(this.#limit(call));
-        checkOpen(call, machine.auth.state, "unary");
-      }
-      const own = machine.range({ ...KV_RANGE_DEFAULTS, key: entry.key, rangeEnd: EMPTY });
-      if (own.kind === "rejected" || own.kvs[0]?.createRevision !== entry.revision) {
-        throw new RpcError(RPC_CODE.UNKNOWN, gone);
-      }
-      if (ahead === undefined) {
-        return this.headerAt(own.revision);
-      }
-      const keys = [ahead.key, entry.key].map((key) => keyOnly(toByteString(key)));
-      await untilChanged(keys, { revision, signal }, this.#watching({ key: entry.key }, call));
-    }
-  }
-
-  /**
-   * Waits until the entry is at the head of its lock or election queue, like `untilFirst`, but
-   * deletes the entry if the wait fails, so that it does not block others.
-   */
-  async untilFirstOrLeave(
-    entry: QueueEntry,
-    wait: { readonly call: QueueCall; readonly gone: string },
-  ): Promise<etcdserverpb.ResponseHeader.$Shape> {
-    try {
-      return await this.untilFirst(entry, wait);
-    } catch (error) {
-      // The wait for the lock or election failed, so delete the client's key from the queue. The
-      // client's call may have ended, so the deletion gets its own signal and deadline. It runs
-      // with the cluster's root permissions, because the user may have lost its own meanwhile. If
-      // the deletion fails too, the key disappears when its lease ends.
-      const { signal } = new AbortController();
-      const caller = wait.call.caller === null ? null : CLUSTER;
-      const call = {
-        deadlineMs: Number.POSITIVE_INFINITY,
-        signal,
-        caller,
-        party: wait.call.party,
-        trace: wait.call.trace,
-      };
-      await Promise.allSettled([this.leave(entry, call)]);
-      throw error;
-    }
-  }
-
-  /**
-   * Changes the value of a client's key in an election's queue. Returns null if that key no longer
-   * exists.
+   * Puts a client's key again, with a new value unless `value` is null. Returns null if that key no
+   * longer exists.
    */
   async replace(
-    entry: Pick<QueueEntry, "key" | "revision" | "lease">,
-    { value, call }: { readonly value: Uint8Array; readonly call: QueueCall },
-  ): Promise<etcdserverpb.ResponseHeader.$Shape | null> {
+    { key, revision, lease }: QueueEntry,
+    { value, call }: { readonly value: Uint8Array | null; readonly call: QueueCall },
+  ): Promise<Header | null> {
     const { header, succeeded } = await this.#txn({
-      created: entry,
-      success: [putWith({ ...entry, value })],
+      compare: hasRevision(key, "create", revision),
+      success: [putWith({ key, lease, value })],
       failure: [],
       call,
     });
@@ -239,44 +240,22 @@ export class LeaseQueue {
   }
 
   /** Deletes a client's key from the queue of a lock or election, if the key still exists. */
-  async leave(
-    entry: Pick<QueueEntry, "key" | "revision">,
-    call: QueueCall,
-  ): Promise<etcdserverpb.ResponseHeader.$Shape> {
-    const { key } = entry;
-    const { header } = await this.#txn({
-      created: entry,
-      success: [{ type: "deleteRange", key, rangeEnd: EMPTY, prevKv: false }],
-      failure: [],
-      call,
-    });
+  async leave({ key, revision }: QueueEntry, call: QueueCall): Promise<Header> {
+    const compare = hasRevision(key, "create", revision);
+    const { header } = await this.#txn({ compare, success: [deletionOf(key)], failure: [], call });
     return header;
   }
 
   /** Deletes a key regardless of its creation revision. */
-  async delete(key: Uint8Array, call: QueueCall): Promise<etcdserverpb.ResponseHeader.$Shape> {
-    const command = { type: "deleteRange", key, rangeEnd: EMPTY, prevKv: false } as const;
-    const { header } = await this.#propose(command, call);
+  async delete(key: Uint8Array, call: QueueCall): Promise<Header> {
+    const { header } = await this.#propose(deletionOf(key), call);
     return header;
   }
 
-  /**
-   * Returns the record at the head of a lock or election queue (null if it is empty), with the
-   * revision of the read.
-   */
-  async first(
-    name: Uint8Array,
-    call: QueueCall,
-  ): Promise<{
-    readonly record: KvRecord | null;
-    readonly revision: number;
-    readonly header: etcdserverpb.ResponseHeader.$Shape;
-  }> {
-    const { kvs, revision } = await this.#read(
-      { ...withPrefix(prefixOf(name)), sortTarget: "create", sortOrder: "ascend" },
-      call,
-    );
-    return { record: kvs[0] ?? null, revision, header: this.headerAt(revision) };
+  /** Opens a reader for the head of a queue, which sees at least all earlier commits. */
+  async openReader(name: Uint8Array, call: QueueCall): Promise<QueueReader> {
+    await this.#catchUp(call);
+    return new QueueReader({ name, key: null }, call, this.#dependencies);
   }
 
   /**
@@ -284,7 +263,7 @@ export class LeaseQueue {
    * returns its record. Returns null if that part of the history has been compacted.
    */
   async untilPut(name: Uint8Array, since: Since & Watcher): Promise<mvccpb.KeyValue | null> {
-    const { key, rangeEnd } = withPrefix(prefixOf(name));
+    const { key, rangeEnd } = queueRange(name);
     const range = { start: toByteString(key), end: toByteString(rangeEnd) };
     const wanted = { ...since, withDeletions: false };
     const event = await nextEvent(range, wanted, this.#watching({ key, rangeEnd }, since));
@@ -301,13 +280,13 @@ export class LeaseQueue {
     return event?.kind === "put" ? event.kv : null;
   }
 
-  headerAt(revision: number): etcdserverpb.ResponseHeader.$Shape {
+  headerAt(revision: number): Header {
     const { node } = runningKv(this.#dependencies.access);
     return this.#headers.create(node, { revision, term: null });
   }
 
   /** Waits until this member has applied everything that was committed before the call. */
-  async catchUp(call: QueueCall): Promise<void> {
+  async #catchUp(call: QueueCall): Promise<void> {
     await runningKv(this.#dependencies.access).node.read(this.#limit(call));
   }
 
@@ -328,38 +307,14 @@ export class LeaseQueue {
     return { hub: hubs.of(runningKv(access).machine), party: call.party, clock, check };
   }
 
-  async #read(request: KvRangeRequest, call: QueueCall): Promise<KvRange> {
-    const { machine } = runningKv(this.#dependencies.access);
-    // Each waiter sorts the whole queue, so a thousand waiters read a million rows together.
-    const work = this.#dependencies.meters.of(call.caller)?.work;
-    using _turn = await work?.affordList(expectedRows({ type: "range", request }, machine), call);
-    checkRead(request, call, machine);
-    const result = await machine.rangeInTurns({ ...request, limit: 1 }, call);
-    if (result.kind === "rejected") {
-      throw rejectionError(result.code, result.message);
-    }
-    return result;
-  }
-
-  /**
-   * Runs a transaction that takes the `success` branch if `created.key` has the creation revision
-   * `created.revision`. Revision 0 means that the key does not exist.
-   */
   async #txn(request: {
-    readonly created: Pick<QueueEntry, "key" | "revision">;
+    readonly compare: KvCompare;
     readonly success: readonly KvTxnOperation[];
     readonly failure: readonly KvTxnOperation[];
     readonly call: QueueCall;
   }) {
-    const { created, success, failure, call } = request;
-    const { key, revision: number } = created;
-    const operand = { target: "create", number } as const;
-    const command: KvTxnCommand = {
-      type: "txn",
-      compares: [{ key, rangeEnd: EMPTY, result: "equal", operand }],
-      success,
-      failure,
-    };
+    const { compare, success, failure, call } = request;
+    const command = { type: "txn", compares: [compare], success, failure } as const;
     const { header, result } = await this.#propose(command, call);
     assert(result.type === "txn", "a transaction is answered as one");
     return { header, succeeded: result.succeeded, results: result.results };
@@ -408,26 +363,20 @@ export function storedRequest(
   return { name: space.storedName(name), lease: space.lease(lease) };
 }
 
-function prefixOf(name: Uint8Array): Buffer {
-  return Buffer.concat([name, Buffer.of(SLASH)]);
+/** Compares a key's creation or modification revision. A key that does not exist has 0. */
+function hasRevision(key: Uint8Array, target: "create" | "mod", number: number): KvCompare {
+  return { key, rangeEnd: EMPTY, result: "equal", operand: { target, number } };
 }
 
-/**
- * Returns the `NAME/` part of a lock or election key, `NAME/LEASE`. The last slash ends it, because
- * lease ids contain none.
- */
-function prefixOfKey(key: Uint8Array): Uint8Array {
-  return key.subarray(0, key.lastIndexOf(SLASH) + 1);
-}
-
-function withPrefix(prefix: Uint8Array): KvRangeRequest {
-  const rangeEnd = Buffer.from(prefix);
-  rangeEnd[rangeEnd.length - 1] = SLASH + 1;
-  return { ...KV_RANGE_DEFAULTS, key: prefix, rangeEnd };
-}
-
-function putWith(put: Pick<KvPutCommand, "key" | "lease" | "value">): KvPutCommand {
+/** Returns a put, which keeps the key's value if `value` is null. */
+function putWith(
+  put: Pick<KvPutCommand, "key" | "lease"> & { readonly value: Uint8Array | null },
+): KvPutCommand {
   const { key, lease, value } = put;
-  const flags = { prevKv: false, ignoreValue: false, ignoreLease: false };
-  return { type: "put", key, lease, value, ...flags };
+  const flags = { prevKv: false, ignoreValue: value === null, ignoreLease: false };
+  return { type: "put", key, lease, value: value ?? EMPTY, ...flags };
+}
+
+function deletionOf(key: Uint8Array): KvDeleteRangeCommand {
+  return { type: "deleteRange", key, rangeEnd: EMPTY, prevKv: false };
 }

@@ -15,10 +15,10 @@ import { toClientStatus } from "../lock/client-status.ts";
 import {
   LeaseQueue,
   type QueueEntry,
-  type QueueDependencies,
   type QueueOptions,
   storedRequest,
 } from "../lock/lease-queue.ts";
+import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toKeyValue } from "../kv/range-response.ts";
 import { resumable } from "./resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
@@ -104,15 +104,10 @@ class ElectionService {
     { name, lease, value }: v3electionpb.CampaignRequest,
     context: RpcContext,
   ): Promise<v3electionpb.CampaignResponse.$Shape> {
-    const entry = await this.#queue.join(
+    const entry = await this.#queue.acquire(
       { ...storedRequest({ name, lease }, context), value },
-      context,
+      { call: context, gone: EXPIRED },
     );
-    const { valueBefore } = entry;
-    if (valueBefore !== null && compareBytes(valueBefore, value) !== 0) {
-      await this.#replace(entry, { value, context });
-    }
-    await this.#queue.untilFirstOrLeave(entry, { call: context, gone: EXPIRED });
     const { key, revision: rev, header } = entry;
     const stored = { name, key, rev, lease: entry.lease };
     return { header, leader: keySpaceOf(context).shownMessage(stored) };
@@ -123,8 +118,15 @@ class ElectionService {
     context: RpcContext,
   ): Promise<v3electionpb.ProclaimResponse.$Shape> {
     const entry = toQueueEntry(leader, context);
-    const lease = await this.#queue.leaseFor(entry.lease, context);
-    return { header: await this.#replace({ ...entry, lease }, { value, context }) };
+    // The creation revision 0 would match a key that does not exist, and create it.
+    if (entry.revision > 0) {
+      const lease = await this.#queue.leaseFor(entry.lease, context);
+      const header = await this.#queue.replace({ ...entry, lease }, { value, call: context });
+      if (header !== null) {
+        return { header };
+      }
+    }
+    throw new RpcError(RPC_CODE.UNKNOWN, NOT_LEADER);
   }
 
   async leader(
@@ -132,11 +134,12 @@ class ElectionService {
     context: RpcContext,
   ): Promise<v3electionpb.LeaderResponse.$Shape> {
     const { name } = storedRequest(request, context);
-    await this.#queue.catchUp(context);
-    const { record, header } = await this.#queue.first(name, context);
+    using reader = await this.#queue.openReader(name, context);
+    const { record, revision } = await reader.first();
     if (record === null) {
       throw new RpcError(RPC_CODE.UNKNOWN, NO_LEADER);
     }
+    const header = this.#queue.headerAt(revision);
     return { header, kv: toKeyValue(keySpaceOf(context).shownRecord(record)) };
   }
 
@@ -153,9 +156,9 @@ class ElectionService {
     const { signal } = untilStopped;
     const { deadlineMs, caller, party } = context;
     const call = { deadlineMs, signal, caller, party };
-    await this.#queue.catchUp(call);
+    using reader = await this.#queue.openReader(name, call);
     for (let seen: mvccpb.KeyValue | null = null; ; ) {
-      const { record, revision } = await this.#queue.first(name, call);
+      const { record, revision } = await reader.first().catch(throwResumable);
       let since = { revision, signal, caller, party };
       let kv =
         record === null
@@ -183,17 +186,13 @@ class ElectionService {
   ): Promise<v3electionpb.ResignResponse.$Shape> {
     return { header: await this.#queue.leave(toQueueEntry(leader, context), context) };
   }
+}
 
-  async #replace(
-    entry: Pick<QueueEntry, "key" | "revision" | "lease">,
-    { value, context }: { readonly value: Uint8Array; readonly context: RpcContext },
-  ): Promise<QueueEntry["header"]> {
-    const header = await this.#queue.replace(entry, { value, call: context });
-    if (header === null) {
-      throw new RpcError(RPC_CODE.UNKNOWN, NOT_LEADER);
-    }
-    return header;
-  }
+/** Lets the client of a stream try another member if this one has no memory for it. */
+function throwResumable(error: unknown): never {
+  throw error instanceof RpcError && error.code === RPC_CODE.RESOURCE_EXHAUSTED
+    ? new RpcError(RPC_CODE.UNAVAILABLE, error.message, { trailers: error.trailers })
+    : error;
 }
 
 function isSame(left: mvccpb.KeyValue, right: mvccpb.KeyValue): boolean {
@@ -204,7 +203,7 @@ function isSame(left: mvccpb.KeyValue, right: mvccpb.KeyValue): boolean {
 function toQueueEntry(
   leader: v3electionpb.LeaderKey.$Properties | null | undefined,
   context: RpcContext,
-): Pick<QueueEntry, "key" | "revision" | "lease"> {
+): QueueEntry {
   if (leader === null || leader === undefined) {
     throw new RpcError(RPC_CODE.UNKNOWN, MISSING_LEADER);
   }

@@ -1,16 +1,11 @@
 import { v3lockpb } from "../../gen/proto.js";
 import { longUnaryMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
-import {
-  LeaseQueue,
-  type QueueDependencies,
-  type QueueOptions,
-  storedRequest,
-} from "../lock/lease-queue.ts";
+import { LeaseQueue, type QueueOptions, storedRequest } from "../lock/lease-queue.ts";
+import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
 
-const EMPTY = new Uint8Array(0);
 /** This error text comes from etcd's client library, on which etcd's Lock service is built. */
 const EXPIRED = "mutex: session is expired";
 
@@ -43,12 +38,11 @@ export function createLockService(
       longUnaryMethod(
         { name: "Lock", request: LockRequest, response: LockResponse },
         async (request, context) => {
-          const entry = await queue.join(
-            { ...storedRequest(request, context), value: EMPTY },
-            context,
+          const { key, firstHeader } = await queue.acquire(
+            { ...storedRequest(request, context), value: null },
+            { call: context, gone: EXPIRED },
           );
-          const header = await queue.untilFirstOrLeave(entry, { call: context, gone: EXPIRED });
-          return { header, key: keySpaceOf(context).shownKey(entry.key) };
+          return { header: firstHeader, key: keySpaceOf(context).shownKey(key) };
         },
       ),
       unaryMethod(

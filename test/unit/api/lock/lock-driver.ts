@@ -2,6 +2,7 @@ import { onTestFinished } from "vitest";
 import { createElectionService } from "../../../../src/api/services/election-service.ts";
 import { createLockService } from "../../../../src/api/services/lock-service.ts";
 import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
+import type { WatchHub } from "../../../../src/api/watch/watch-hub.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
 import { v3electionpb, v3lockpb } from "../../../../src/gen/proto.js";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
@@ -17,6 +18,7 @@ import {
   FakeClock,
   fakeNode,
 } from "../../../support/service-fakes.ts";
+import { put } from "../../../support/kv-driver.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
@@ -42,18 +44,38 @@ export class LockDriver {
   readonly elections: RpcService;
   /** Throws it in place of the running node, if set. */
   failure: Error | null = null;
+  /** What the member applies before it confirms a linearizable read. */
+  catchUp: (() => Promise<unknown>) | null = null;
+  /** What the member applies after a proposal, before the call that made it continues. */
+  afterProposal: (() => Promise<unknown>) | null = null;
+  readonly hub: WatchHub;
+  #proposals = 0;
 
   private constructor(kv: StoredKv, watchesBytesMax: number) {
     const { clock } = this;
     this.kv = kv;
-    // As in the log, one after another.
-    let last: Promise<unknown> = Promise.resolve();
+    // As in the log, proposals are applied in order, and those that arrive together in one batch.
+    let last: Promise<readonly CommandResult[]> = Promise.resolve([]);
+    let batch: Uint8Array[] = [];
     const node = fakeNode({
       propose: async (data) => {
-        const turn = last.then(async () => await kv.applyBytes(data));
-        last = turn;
-        const [result] = await turn;
+        const at = batch.push(data) - 1;
+        if (at === 0) {
+          last = last.then(async () => {
+            const taken = batch;
+            batch = [];
+            return await kv.applyBytes(...taken);
+          });
+        }
+        this.#proposals += 1;
+        const result = (await last)[at];
+        this.#proposals -= 1;
+        await this.afterProposal?.();
         return { index: 1, term: 1, result: result as CommandResult };
+      },
+      read: async () => {
+        await this.catchUp?.();
+        return 1;
       },
     });
     this.meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => kv.machine });
@@ -69,21 +91,23 @@ export class LockDriver {
         { fairness: fakeFairness(clock), yieldToIo },
       ),
     };
+    this.hub = dependencies.hubs.of(kv.machine);
     this.locks = createLockService({ requestTimeoutMs: 1000 }, dependencies);
     this.elections = createElectionService({ requestTimeoutMs: 1000 }, dependencies);
   }
 
-  /** With the leases 1 to 4. Closes by itself after the test. */
+  /** Grants the leases from 1 to `leases`. The driver closes by itself after the test. */
   static async create({
     watchesBytesMax = MIB,
+    leases = 4,
   }: {
     readonly watchesBytesMax?: number;
+    readonly leases?: number;
   } = {}): Promise<LockDriver> {
     const kv = await StoredKv.create();
     onTestFinished(async () => await kv.close());
-    for (const id of [1, 2, 3, 4]) {
-      await kv.done({ type: "leaseGrant", id, ttl: 60 });
-    }
+    const ids = Array.from({ length: leases }, (_, at) => at + 1);
+    await kv.apply(...ids.map((id) => ({ type: "leaseGrant", id, ttl: 60 }) as const));
     return new LockDriver(kv, watchesBytesMax);
   }
 
@@ -103,6 +127,31 @@ export class LockDriver {
     return this.#begin(this.elections, "Campaign", encoded, v3electionpb.CampaignResponse);
   }
 
+  /** Adds users without any role, who may do everything while authentication is off. */
+  async addUsers(...names: readonly string[]): Promise<readonly Caller[]> {
+    for (const name of names) {
+      await this.kv.done({ type: "auth", change: { type: "userAdd", name, hash: null } });
+    }
+    return names.map((name) => ({ kind: "user", name, revision: 99 }));
+  }
+
+  /** Puts keys that wait at another member, with one revision each. */
+  async enqueue(name: string, count: number): Promise<readonly string[]> {
+    const keys = Array.from({ length: count }, (_, at) => `${name}/other-${count - at}`);
+    await this.kv.apply(...keys.map((key) => put(key)));
+    return keys;
+  }
+
+  /** Resolves when all calls have done what they can do without another change. */
+  async settle(): Promise<void> {
+    for (let quiet = 0, revision = 0; quiet < 50; quiet += 1) {
+      await yieldToIo();
+      if (this.#proposals > 0 || revision !== this.kv.machine.revision()) {
+        [quiet, revision] = [0, this.kv.machine.revision()];
+      }
+    }
+  }
+
   /** All keys that exist, in order. */
   get keys(): readonly string[] {
     const all = { ...KV_RANGE_DEFAULTS, key: Buffer.of(0), rangeEnd: Buffer.of(0) };
@@ -119,7 +168,9 @@ export class LockDriver {
   ): Waiting<Response> {
     const gone = new AbortController();
     const deadlineMs = Number.POSITIVE_INFINITY;
+    const party = this.meters.of(caller ?? null)?.party;
     const context = fakeContext({
+      ...(party === undefined ? {} : { party }),
       signal: gone.signal,
       deadlineMs,
       ...(caller === undefined ? {} : { caller }),

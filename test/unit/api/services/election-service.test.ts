@@ -1,8 +1,10 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { v3electionpb } from "../../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../../support/eventually.ts";
+import { remove } from "../../../support/kv-driver.ts";
 import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
+import { rangeOfPrefix } from "../../../support/space-commands.ts";
 import { bytes, LockDriver, text } from "../lock/lock-driver.ts";
 
 const pb = v3electionpb;
@@ -82,6 +84,10 @@ describe("an election", () => {
     await expect(proclaim(driver, "b", leader)).rejects.toMatchObject(
       refusal("election: not leader"),
     );
+    await expect(proclaim(driver, "b", { ...leader, rev: 0 })).rejects.toMatchObject(
+      refusal("election: not leader"),
+    );
+    expect(driver.keys).toEqual([]);
     await expect(proclaim(driver, "b")).rejects.toMatchObject(
       refusal('"leader" field must be provided'),
     );
@@ -95,6 +101,41 @@ describe("an election", () => {
     await driver.kv.done({ type: "leaseRevoke", id: 2 });
 
     await expect(waiting.answer).rejects.toThrow("election: session is expired");
+  });
+
+  it("reads a long queue once for all observers and all changes of the leader", async () => {
+    const driver = await LockDriver.create();
+    const keys = await driver.enqueue("election", 40);
+    const scans = vi.spyOn(driver.kv.machine, "openRange");
+    const sorts = vi.spyOn(driver.kv.machine, "rangeInTurns");
+    const observers = [observe(driver), observe(driver), observe(driver)];
+    for (const key of keys) {
+      const seen = await Promise.all(observers.map(async (one) => (await one.next()).value));
+      expect([...seen, await leaderOf(driver)]).toEqual(Array(4).fill(`${key}=`));
+      await driver.kv.done(remove(key));
+    }
+    await expect(leaderOf(driver)).rejects.toThrow("election: no leader");
+    await Promise.all(observers.map(async (one) => await one.return(undefined)));
+
+    expect(scans).toHaveBeenCalledOnce();
+    expect(sorts).not.toHaveBeenCalled();
+    expect(driver.hub.memory.budget.used).toBe(0);
+  });
+
+  it("has no leader while a large deletion of its candidates is being carried out", async () => {
+    const driver = await LockDriver.create();
+    const { length } = await driver.enqueue("election", 40);
+    const counted = { revision: driver.kv.machine.revision(), keys: length };
+    await driver.kv.done({ type: "deleteLargeRange", ...rangeOfPrefix("election/"), counted });
+
+    await expect(leaderOf(driver)).rejects.toThrow("election: no leader");
+  });
+
+  it("sends an observer to another member if there is no memory for the queue", async () => {
+    const driver = await LockDriver.create({ watchesBytesMax: 100 });
+    await driver.enqueue("election", 40);
+
+    await expect(observe(driver).next()).rejects.toMatchObject({ code: RPC_CODE.UNAVAILABLE });
   });
 
   it("shows each leader to those who observe it", async () => {

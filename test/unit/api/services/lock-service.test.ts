@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
-import { yieldToIo } from "../../../../src/utils/clock.ts";
 import type { AuthChange } from "../../../../src/state-machine/kv/commands/auth-change.ts";
 import { ANONYMOUS } from "../../../../src/model/caller.ts";
 import { eventually } from "../../../support/eventually.ts";
@@ -39,28 +38,18 @@ describe("a lock", () => {
     expect(text((await driver.lock(2, "other").answer).key)).toBe("other/2");
   });
 
-  it("is waited for without looking again and again, however much others write", async () => {
+  it("is waited for without looking again, however much others write", async () => {
     const driver = await LockDriver.create();
-    const { machine } = driver.kv;
-    const read = machine.rangeInTurns.bind(machine);
-    let looks = 0;
-    vi.spyOn(machine, "rangeInTurns").mockImplementation(async (...request) => {
-      const result = await read(...request);
-      looks += 1;
-      await driver.kv.apply(put("other", String(looks)));
-      return result;
-    });
     const { key } = await driver.lock(1).answer;
     const next = driver.lock(2);
-    await until(driver, "lock/1", "lock/2", "other");
-    for (let turn = 0; turn < 100; turn += 1) {
-      await yieldToIo();
-    }
-    expect(looks).toBe(2);
+    await driver.settle();
+    const looks = vi.spyOn(driver.kv.machine.auth, "whyNotRead");
+    await driver.kv.apply(put("other"), put("lock/later"), remove("lock/later"));
+    await driver.settle();
+    expect(looks).not.toHaveBeenCalled();
 
     await driver.unlock(key);
     await next.answer;
-    expect(looks).toBe(3);
   });
 
   it("is not waited for once its node serves no clients", async () => {
