@@ -9,6 +9,7 @@ import type { ProposalRefusal } from "../../state-machine/types.ts";
 import type { ServedNode } from "../served-node.ts";
 import { rejectionError } from "../status.ts";
 import { whyNotAnonymousCall, whyNotCall } from "./callers.ts";
+import type { MethodRule } from "./method-rules.ts";
 import { checkOpen, type SpaceCall } from "../spaces/closed-calls.ts";
 
 /**
@@ -22,6 +23,10 @@ export interface CalledBy {
 /** The part of the key-value state machine that checks permissions. */
 interface Authorizing {
   readonly auth: Pick<AuthTable, "state" | "whyNotRead" | "whyNotCommand" | "whyNotUseLeases">;
+}
+
+interface Admitting {
+  readonly auth: Pick<AuthTable, "state" | "isKeptFromTenants">;
 }
 
 /**
@@ -68,13 +73,19 @@ export function checkLeases(
 }
 
 /** @throws RpcError unless the caller has root permissions. */
-export function checkRoot(
-  call: CalledBy,
-  { auth }: { readonly auth: Pick<AuthTable, "state" | "isKeptFromTenants"> },
-): void {
+export function checkRoot(call: CalledBy, machine: Admitting): void {
+  checkCaller("root", call, machine);
+}
+
+/**
+ * Checks that the caller may still call a method with this rule. A call is admitted on the state
+ * that this member has at its start, so call this again before using the state after a wait.
+ *
+ * @throws RpcError
+ */
+export function checkCaller(rule: MethodRule, call: CalledBy, { auth }: Admitting): void {
   const caller = knownCaller(call, auth);
-  const refusal =
-    whyNotCall("root", caller, auth.state) ?? whyNotAnonymousCall("root", caller, auth);
+  const refusal = whyNotCall(rule, caller, auth.state) ?? whyNotAnonymousCall(rule, caller, auth);
   if (refusal !== null) {
     throw refusal;
   }
@@ -101,12 +112,13 @@ export async function checkWrite(
 }
 
 /**
- * Checks that an anonymous client's raw command or query, which `decode` returns, stays away from
- * the data of tenants. All other callers of the raw methods are root.
+ * Checks that an anonymous client's command or query, which `decode` returns, stays away from the
+ * data of tenants. Members do not check this when they apply a command, so call it right before
+ * proposing. It does nothing for other callers.
  *
  * @throws RpcError
  */
-export function checkRawAccess(
+export function checkAnonymousAccess(
   decode: () => KvCommand | KvQuery,
   { caller }: CalledBy,
   { auth }: { readonly auth: AuthTable },

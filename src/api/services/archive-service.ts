@@ -9,8 +9,10 @@ import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import { encodeLease, leaseKey } from "../../state-machine/kv/rows/lease-rows.ts";
 import { toInt64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
+import { checkRoot } from "../auth/key-rights.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
+import { checkOpen } from "../spaces/closed-calls.ts";
 import { toEtcdStatus } from "../status.ts";
 
 const LEASES_MAX = 10_000;
@@ -46,12 +48,15 @@ export function createArchiveService({ access }: { readonly access: NodeAccess }
 
 async function observe(
   request: raft.v1.ObserveRequest,
-  { deadlineMs }: RpcContext,
+  context: RpcContext,
   access: NodeAccess,
 ): Promise<raft.v1.ObserveResponse.$Shape> {
   const ids = leaseIds(request.leases);
   const { node, machine } = runningKv(access);
+  const { deadlineMs } = context;
   await node.read({ deadlineMs });
+  checkRoot(context, machine);
+  checkOpen(context, machine.auth.state, "unary");
   const revision = machine.revision();
   const { version, rows } = usersOf(machine.auth.state);
   const leases = ids.flatMap((id) => {

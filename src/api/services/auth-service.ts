@@ -13,7 +13,8 @@ import {
 } from "../../state-machine/kv/auth/auth-texts.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { type Callers, whyNotCall } from "../auth/callers.ts";
-import { checkRoot } from "../auth/key-rights.ts";
+import { checkAnonymousAccess, checkCaller, checkRoot } from "../auth/key-rights.ts";
+import type { MethodRule } from "../auth/method-rules.ts";
 import { decodeHashedPassword, passwordIdOf, validHashes } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
 import type { Tokens } from "../auth/tokens.ts";
@@ -95,7 +96,7 @@ export function createAuthService(dependencies: AuthServiceDependencies): RpcSer
       unaryMethod(
         { name: "UserList", request: pb.AuthUserListRequest, response: pb.AuthUserListResponse },
         async (_request, context) => {
-          const { header, auth } = await service.read(context);
+          const { header, auth } = await service.readAs("root", context);
           return { header, users: [...auth.users.keys()].toSorted() };
         },
       ),
@@ -144,7 +145,7 @@ export function createAuthService(dependencies: AuthServiceDependencies): RpcSer
       unaryMethod(
         { name: "RoleList", request: pb.AuthRoleListRequest, response: pb.AuthRoleListResponse },
         async (_request, context) => {
-          const { header, auth } = await service.read(context);
+          const { header, auth } = await service.readAs("root", context);
           return { header, roles: [...auth.roles.keys()].toSorted() };
         },
       ),
@@ -271,7 +272,7 @@ class AuthService {
   }
 
   async user(name: string, context: RpcContext): Promise<etcdserverpb.AuthUserGetResponse.$Shape> {
-    const { header, auth } = await this.read(context);
+    const { header, auth } = await this.readAs("user", context);
     if (!isUser(name, context)) {
       checkRoot(context, runningKv(this.#dependencies.access).machine);
     }
@@ -283,7 +284,7 @@ class AuthService {
   }
 
   async role(name: string, context: RpcContext): Promise<etcdserverpb.AuthRoleGetResponse.$Shape> {
-    const { header, auth } = await this.read(context);
+    const { header, auth } = await this.readAs("user", context);
     const { caller } = context;
     const own = caller?.kind === "user" ? auth.users.get(caller.name)?.roles : undefined;
     if (own?.includes(name) !== true) {
@@ -312,12 +313,21 @@ class AuthService {
     return { header, auth: machine.auth.state };
   }
 
+  /** Like `read`, but throws unless those users and roles still admit the caller under `rule`. */
+  async readAs(rule: MethodRule, context: RpcContext): ReturnType<AuthService["read"]> {
+    const found = await this.read(context);
+    checkCaller(rule, context, runningKv(this.#dependencies.access).machine);
+    return found;
+  }
+
   async change(change: AuthChange, context: RpcContext): Promise<{ readonly header: Header }> {
     const unchanged = await this.#checkChange(change, context);
     if (unchanged !== null) {
       return { header: unchanged };
     }
-    const { node } = runningKv(this.#dependencies.access);
+    const { node, machine } = runningKv(this.#dependencies.access);
+    // A tenant may have been created while the call waited, for example for its password's hash.
+    checkAnonymousAccess(() => ({ type: "auth", change }), context, machine);
     const { header } = await proposeCommand({ type: "auth", change }, context, {
       node,
       headers: this.#headers,

@@ -20,7 +20,7 @@ import {
 } from "../../state-machine/sessions/session-envelope.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { checkRawAccess } from "../auth/key-rights.ts";
+import { checkAnonymousAccess, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
@@ -136,7 +136,7 @@ async function propose(
   if (kv !== null && leases !== null) {
     decoded = checkRawCommand(request.data, { machine: kv, leases });
     if (kv.auth.state.mode === "Allow") {
-      checkRawAccess(() => decodeKvCommand(request.data), { caller }, kv);
+      checkAnonymousAccess(() => decodeKvCommand(request.data), { caller }, kv);
     }
   }
   const command = caller === null ? request.data : encodeCalled(caller, request.data);
@@ -293,9 +293,8 @@ async function query(
         : await reserveResponse(queryBudget.budget, queryBudget.readBytesMax, { context, limit });
     if (kv !== null) {
       checkOpen(context, kv.auth.state, "unary");
-    }
-    if (kv?.auth.state.mode === "Allow") {
-      checkRawAccess(() => decodeKvQuery(request.data), context, kv);
+      checkCaller("unconfined", context, kv);
+      checkAnonymousAccess(() => decodeKvQuery(request.data), context, kv);
     }
     context.trace?.enter("reading");
     const result = await stateMachine.query(request.data, limit);

@@ -23,7 +23,12 @@ import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/qu
 import { isReadOnlyTxn, rangesOf } from "../../state-machine/kv/commands/txn-contents.ts";
 import { assert } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { checkReadCommand, checkWrite } from "../auth/key-rights.ts";
+import {
+  checkAnonymousAccess,
+  checkReadCommand,
+  checkWrite,
+  knownCaller,
+} from "../auth/key-rights.ts";
 import { expectedRows } from "../kv/expected-rows.ts";
 import { divideRange } from "../kv/divided-range.ts";
 import {
@@ -218,7 +223,7 @@ class KvService {
     const turn = this.#afford(command, context, context);
     using _turn = turn === null ? null : await turn;
     context.trace?.enter("reading");
-    const { header, result } = await proposeDeletion(command, this.#stepsOf(context));
+    const { header, result } = await proposeDeletion(command, this.#stepsOf(command, context));
     assert(result.type === "deleteRange", "a deletion is answered as one");
     traceRows(context, result.deleted);
     return toDeleteRangeResponse(header, space.shownDeletion(result));
@@ -320,11 +325,17 @@ class KvService {
   ): Promise<etcdserverpb.CompactionResponse.$Shape> {
     const revision = nearestInteger(request.revision);
     const { auth } = runningKv(this.#dependencies.access).machine;
-    const isBesideTenants = context.caller?.kind === "anonymous" && auth.state.tenants.size > 0;
-    if (keySpaceOf(context).kind === "tenant" || isBesideTenants) {
+    const isPassed = (): boolean =>
+      keySpaceOf(context).kind === "tenant" ||
+      (knownCaller(context, auth).kind === "anonymous" && auth.state.tenants.size > 0);
+    if (!isPassed()) {
+      await this.#checkCompaction(revision, context);
+    }
+    // A lagging member has caught up by now, and may have learned of a tenant or a closed space.
+    checkOpen(context, auth.state, "unary");
+    if (isPassed()) {
       return { header: await this.#passCompaction(revision, context) };
     }
-    await this.#checkCompaction(revision, context);
     const { header } = await this.#proposeStep({ type: "compact", revision }, context);
     if (request.physical) {
       const { node, machine } = runningKv(this.#dependencies.access);
@@ -423,13 +434,14 @@ class KvService {
     const limit = new ClientLimit(context, this.#dependencies);
     using _turn = await this.#afford(command, context, limit);
     const reservation = await this.#ranges.reserve(rangesOf(command), { context, limit });
-    checkReadCommand(command, context, machine);
     const repairs = new RepairWait(context, this.#dependencies);
-    const read = (): ReturnType<typeof machine.readTxnInTurns> =>
-      machine.readTxnInTurns(command, limit).catch(async (error: unknown) => {
+    const read = (): ReturnType<typeof machine.readTxnInTurns> => {
+      checkReadCommand(command, context, machine);
+      return machine.readTxnInTurns(command, limit).catch(async (error: unknown) => {
         await repairs.waitOrThrow(error);
         return await read();
       });
+    };
     context.trace?.enter("reading");
     const result = await read();
     if (result.type === "rejected") {
@@ -461,7 +473,7 @@ class KvService {
     const lists = rangesOf(command).filter(isList);
     const reservation =
       lists.length === 0 ? null : await this.#ranges.reserve(lists, { context, limit: context });
-    const steps = this.#stepsOf(context);
+    const steps = this.#stepsOf(command, context);
     context.trace?.enter("reading");
     const { header, result } = await proposeTxn(command, steps);
     assert(result.type === "txn", "a transaction is answered as one");
@@ -513,10 +525,13 @@ class KvService {
     return this.#headers.create(node, { revision, term: null });
   }
 
-  #stepsOf(context: RpcContext): TxnSteps {
+  #stepsOf(requested: KvCommand, context: RpcContext): TxnSteps {
     const { machine } = runningKv(this.#dependencies.access);
-    const propose = async (command: KvCommand): Promise<ProposedCommand> =>
-      await this.#propose(command, context);
+    const propose = async (command: KvCommand): Promise<ProposedCommand> => {
+      // A tenant may have been created while the call waited for memory or counted keys.
+      checkAnonymousAccess(() => requested, context, machine);
+      return await this.#propose(command, context);
+    };
     return { machine, propose, call: context };
   }
 

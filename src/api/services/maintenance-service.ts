@@ -229,19 +229,25 @@ class MaintenanceService {
     }
   }
 
-  async hash({ signal }: RpcContext): Promise<etcdserverpb.HashResponse.$Shape> {
-    const { node } = runningKv(this.#dependencies.access);
-    const { hash } = await this.#hashes.run(signal, () => node.hashState({ signal }));
+  async hash(context: RpcContext): Promise<etcdserverpb.HashResponse.$Shape> {
+    const { node, machine } = runningKv(this.#dependencies.access);
+    const { hash } = await this.#hashes.run(context.signal, () => {
+      checkRoot(context, machine);
+      return node.hashState({ signal: context.signal });
+    });
     return { header: this.header(), hash: Buffer.from(hash).readUInt32BE() };
   }
 
   async hashKv(
     request: etcdserverpb.HashKVRequest,
-    { signal }: RpcContext,
+    context: RpcContext,
   ): Promise<etcdserverpb.HashKVResponse.$Shape> {
     const revision = nearestInteger(request.revision);
     const { node, machine } = runningKv(this.#dependencies.access);
-    const answer = await this.#hashes.run(signal, () => machine.hashInTurns(revision, { signal }));
+    const answer = await this.#hashes.run(context.signal, () => {
+      checkRoot(context, machine);
+      return machine.hashInTurns(revision, { signal: context.signal });
+    });
     if (answer.type === "rejected") {
       throw rejectionError(answer.code, answer.message);
     }

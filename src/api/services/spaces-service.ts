@@ -7,6 +7,7 @@ import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
 import { OUTDATED_ENTRY } from "../../state-machine/kv/commands/space-commands.ts";
 import { storedProgress } from "../../state-machine/kv/rows/space-rows.ts";
+import { checkRoot } from "../auth/key-rights.ts";
 import { checkLeaseGrant } from "../lease/grant-lease.ts";
 import { runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
@@ -67,11 +68,12 @@ function createSpacesService(environment: ServiceEnvironment): RpcService {
 
 async function describe(
   name: string,
-  { deadlineMs }: RpcContext,
+  context: RpcContext,
   environment: ServiceEnvironment,
 ): Promise<SpaceFacts> {
   const { node, machine } = runningKv(environment);
-  await node.read({ deadlineMs });
+  await node.read({ deadlineMs: context.deadlineMs });
+  checkRoot(context, machine);
   const auth = machine.auth.state;
   const space = name === "" ? WHOLE_SPACE : (auth.tenantOf(name) ?? auth.tenants.get(name))?.prefix;
   if (space === undefined) {
