@@ -61,6 +61,11 @@ export const NO_LEADER_TEXT = "etcdserver: no leader";
  */
 const OUTCOME_UNKNOWN_TEXT = "etcdserver: no answer in time, the request may still be carried out";
 const EXPIRED_TEXT = "etcdserver: no answer in time, the request was not carried out";
+/**
+ * The error text of a member that knows a leader but cannot serve. etcd's Go client repeats a write
+ * at its next endpoint only after this exact text.
+ */
+const CANNOT_SERVE_TEXT = "there is no connection available";
 
 const REJECTION_CODES: Readonly<Record<CommandRejection, RpcCode>> = {
   INVALID_ARGUMENT: RPC_CODE.INVALID_ARGUMENT,
@@ -208,6 +213,8 @@ function droppedStatus(reason: ProposalDropReason): StatusText {
   switch (reason) {
     case "noLeader":
       return { code: RPC_CODE.UNAVAILABLE, etcdText: NO_LEADER_TEXT };
+    case "cannotServe":
+      return { code: RPC_CODE.UNAVAILABLE, etcdText: CANNOT_SERVE_TEXT };
     case "queueFull":
       return {
         code: RPC_CODE.RESOURCE_EXHAUSTED,
@@ -244,8 +251,14 @@ function fromStorageError(error: StorageError, dialect: ErrorDialect): RpcError 
         dialect === "etcd" ? "etcdserver: server stopped" : error.message,
         { cause: error },
       );
-    case "READER_ENDED":
     case "VALUE_DAMAGED":
+      // The place of the value is logged instead, because it shows how much others have written.
+      return new RpcError(
+        RPC_CODE.UNAVAILABLE,
+        "a stored value is damaged: this member repairs it if another member has a good copy, so try again or use another member",
+        { cause: error },
+      );
+    case "READER_ENDED":
       return new RpcError(RPC_CODE.UNAVAILABLE, error.message, { cause: error });
     case "IDENTITY_CONFLICT":
       return new RpcError(RPC_CODE.ALREADY_EXISTS, error.message, { cause: error });
