@@ -190,7 +190,7 @@ export class LeaseQueue {
     const { name, key, revision, joinedAt, wasBehind } = entry;
     const { machine } = runningKv(this.#dependencies.access);
     const { signal } = new AbortController();
-    // An earlier call may hold the lock with a key that existed, unless another key was ahead of it.
+    // An earlier call may hold the lock with a key that existed, unless another was ahead of it.
     if (joinedAt !== revision && !wasBehind) {
       const older = { ...queueRange(name), maxCreateRevision: revision - 1, limit: 1 };
       const ahead = await machine.rangeInTurns(older, { signal });

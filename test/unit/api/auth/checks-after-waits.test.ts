@@ -39,7 +39,7 @@ const FENCE: KvCommand = {
   plan: "",
 };
 
-/** Creates a member in the mode Allow, with the lease 1 and a user `admin` that has the role root. */
+/** Creates a member in the mode Allow, with the lease 1 and the root user `admin`. */
 async function setup() {
   const missed: KvCommand[] = [];
   const apply = async (...commands: readonly KvCommand[]): Promise<void> => {

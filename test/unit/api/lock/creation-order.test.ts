@@ -1,8 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { CreationOrder } from "../../../../src/api/lock/creation-order.ts";
 
-const change = fc.tuple(fc.constantFrom(..."abcdefgh"), fc.option(fc.nat(6), { freq: 2 }));
+const change = fc.tuple(
+  fc.constantFrom(..."abcdefgh".split("")),
+  fc.option(fc.nat(6), { freq: 2 }),
+);
 
 it("knows the oldest key after any sequence of puts and deletions", () => {
   fc.assert(
