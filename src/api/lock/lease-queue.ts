@@ -139,15 +139,21 @@ export class LeaseQueue {
     call: QueueCall,
   ): Promise<JoinedEntry> {
     const read = { ...KV_RANGE_DEFAULTS, key, keysOnly: true };
-    const { header, results } = await this.#txn({
-      compare: hasRevision(key, "create", 0),
-      success: [putWith({ key, lease, value: value ?? EMPTY })],
-      failure: [putWith({ key, lease, value }), { type: "range", request: read }],
-      call,
-    });
-    const [put, existing] = results;
+    const putAndRead = [putWith({ key, lease, value }), { type: "range", request: read }] as const;
+    // Only a key that exists can keep its value. A value is sent only once, since it may be large.
+    const { header, results } = await this.#txn(
+      value === null
+        ? {
+            compares: [hasRevision(key, "create", 0)],
+            success: [putWith({ key, lease, value: EMPTY })],
+            failure: putAndRead,
+            call,
+          }
+        : { compares: [], success: putAndRead, failure: [], call },
+    );
+    const [put, got] = results;
     assert(put?.type === "put", "joining a queue puts a key");
-    const record = existing?.type === "range" ? existing.range.kvs[0] : undefined;
+    const record = got?.type === "range" ? got.range.kvs[0] : undefined;
     const revision = record?.createRevision ?? put.revision;
     return { key, lease, revision, joinedAt: put.revision, header };
   }
@@ -200,7 +206,7 @@ export class LeaseQueue {
     }
     const caller = machine.auth.state.mode === "Off" ? null : CLUSTER;
     await this.#txn({
-      compare: hasRevision(key, "mod", joinedAt),
+      compares: [hasRevision(key, "mod", joinedAt)],
       success: [deletionOf(key)],
       failure: [],
       call: { deadlineMs: Number.POSITIVE_INFINITY, signal, caller, party, trace },
@@ -231,7 +237,7 @@ export class LeaseQueue {
     { value, call }: { readonly value: Uint8Array | null; readonly call: QueueCall },
   ): Promise<Header | null> {
     const { header, succeeded } = await this.#txn({
-      compare: hasRevision(key, "create", revision),
+      compares: [hasRevision(key, "create", revision)],
       success: [putWith({ key, lease, value })],
       failure: [],
       call,
@@ -241,8 +247,8 @@ export class LeaseQueue {
 
   /** Deletes a client's key from the queue of a lock or election, if the key still exists. */
   async leave({ key, revision }: QueueEntry, call: QueueCall): Promise<Header> {
-    const compare = hasRevision(key, "create", revision);
-    const { header } = await this.#txn({ compare, success: [deletionOf(key)], failure: [], call });
+    const compares = [hasRevision(key, "create", revision)];
+    const { header } = await this.#txn({ compares, success: [deletionOf(key)], failure: [], call });
     return header;
   }
 
@@ -308,13 +314,13 @@ export class LeaseQueue {
   }
 
   async #txn(request: {
-    readonly compare: KvCompare;
+    readonly compares: readonly KvCompare[];
     readonly success: readonly KvTxnOperation[];
     readonly failure: readonly KvTxnOperation[];
     readonly call: QueueCall;
   }) {
-    const { compare, success, failure, call } = request;
-    const command = { type: "txn", compares: [compare], success, failure } as const;
+    const { compares, success, failure, call } = request;
+    const command = { type: "txn", compares, success, failure } as const;
     const { header, result } = await this.#propose(command, call);
     assert(result.type === "txn", "a transaction is answered as one");
     return { header, succeeded: result.succeeded, results: result.results };
