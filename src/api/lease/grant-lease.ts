@@ -22,6 +22,13 @@ const CHOSEN_ID_MAX: number = 2 ** 47;
  */
 const TENANT_SHARE = 0.1;
 
+/**
+ * The grants that each member of this process has proposed and that are still pending, by the
+ * secret of their tenant. The key null counts all. They count against the limits, which a burst of
+ * grants would otherwise pass together.
+ */
+const GRANTING = new WeakMap<LeaseGrantDependencies["machine"], Map<number | null, number>>();
+
 export interface LeaseGrant {
   /** The lease id. In a request, 0 lets the server choose the id. */
   readonly id: LeaseId;
@@ -45,7 +52,7 @@ export function checkLeaseGrant(
     throw new RpcError(RPC_CODE.OUT_OF_RANGE, "etcdserver: too large lease TTL");
   }
   // The number of leases is limited, because every member loads all leases into memory at startup.
-  if (machine.leases().size >= leases.leasesMax) {
+  if (machine.leases().size + grantsOf(null, machine) >= leases.leasesMax) {
     throw new RpcError(
       RPC_CODE.RESOURCE_EXHAUSTED,
       `the memory of this node is enough for ${leases.leasesMax} leases, and that many exist: revoke some, let more keys share a lease, or give the nodes more memory`,
@@ -70,6 +77,8 @@ export async function grantLease(
 ): Promise<LeaseGrant & { readonly header: etcdserverpb.ResponseHeader.$Shape }> {
   const { machine, leases } = dependencies;
   const space = keySpaceOf(call);
+  const granting = GRANTING.get(machine) ?? new Map<number | null, number>();
+  GRANTING.set(machine, granting);
   checkLeaseGrant({ ttl }, dependencies);
   if (space.kind === "tenant") {
     checkShare(space.tenant.secret, dependencies);
@@ -78,13 +87,32 @@ export async function grantLease(
   const granted = { id, ttl: Math.max(ttl, leases.ttlMin) };
   const owned = space.kind === "tenant" ? { id: space.lease(id), owner: space.tenant.secret } : {};
   const command = { type: "leaseGrant", ...granted, ...owned } as const;
-  const { header } = await proposeCommand(command, call, dependencies);
-  return { ...granted, header };
+  const count = (change: number): void => {
+    for (const owner of space.kind === "tenant" ? [null, space.tenant.secret] : [null]) {
+      const grants = grantsOf(owner, machine) + change;
+      if (grants === 0) {
+        granting.delete(owner);
+      } else {
+        granting.set(owner, grants);
+      }
+    }
+  };
+  count(1);
+  try {
+    const { header } = await proposeCommand(command, call, dependencies);
+    return { ...granted, header };
+  } finally {
+    count(-1);
+  }
+}
+
+function grantsOf(owner: number | null, machine: LeaseGrantDependencies["machine"]): number {
+  return GRANTING.get(machine)?.get(owner) ?? 0;
 }
 
 function checkShare(owner: number, { machine, leases }: LeaseGrantDependencies): void {
   const max = Math.ceil(leases.leasesMax * TENANT_SHARE);
-  if ((machine.leases().owned.get(owner)?.size ?? 0) >= max) {
+  if ((machine.leases().owned.get(owner)?.size ?? 0) + grantsOf(owner, machine) >= max) {
     throw new RpcError(
       RPC_CODE.RESOURCE_EXHAUSTED,
       `a tenant may have ${max} leases, and this one has that many: revoke some, or let more keys share a lease`,

@@ -4,7 +4,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import type { KvCommand, LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
-import { checkLeases, checkWrite } from "../auth/key-rights.ts";
+import { checkCaller, checkLeases, checkWrite } from "../auth/key-rights.ts";
 import { rowsOfRevocation } from "../kv/expected-rows.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
@@ -193,6 +193,8 @@ class LeaseService {
       checkLeases([id], { caller: context.caller, use: "read" }, machine);
     }
     const lease = machine.leases().get(id);
+    // Reading the keys may wait for long, so the remaining time is asked for afterwards.
+    const keys = withKeys && lease !== null ? await this.#encodeKeys(id, context) : [];
     const leftMs = lease === null ? null : await leases.times.left(id, context);
     if (leftMs === null || lease === null) {
       return LeaseTimeToLiveResponse.encode({ header: this.#header(), ID, TTL: -1 }).finish();
@@ -205,10 +207,7 @@ class LeaseService {
         grantedTTL: lease.ttl,
       }).finish(),
     ];
-    if (withKeys) {
-      chunks.push(...(await this.#encodeKeys(id, context)));
-    }
-    return Buffer.concat(chunks);
+    return Buffer.concat([...chunks, ...keys]);
   }
 
   async list(context: RpcContext): Promise<Uint8Array> {
@@ -222,13 +221,12 @@ class LeaseService {
     const work = this.#dependencies.meters.of(context.caller)?.work;
     const rows = space.kind === "tenant" ? table.owned.get(space.tenant.secret)?.size : table.size;
     using _turn = await work?.affordList(rows ?? 0, context);
+    await this.#reserve((rows ?? 0) * LISTED_LEASE_BYTES, context);
     if (space.kind === "tenant") {
       const ids = [...(table.owned.get(space.tenant.secret) ?? [])];
-      await this.#reserve(ids.length * LISTED_LEASE_BYTES, context);
       const leases = ids.map((id) => ({ ID: space.lease(id) }));
       return LeaseLeasesResponse.encode({ header: this.#header(), leases }).finish();
     }
-    await this.#reserve(table.size * LISTED_LEASE_BYTES, context);
     const chunks = [LeaseLeasesResponse.encode({ header: this.#header() }).finish()];
     let listed: { ID: LeaseId }[] = [];
     const encodeListed = async (): Promise<void> => {
@@ -302,10 +300,11 @@ class LeaseService {
     return chunks;
   }
 
+  /** Waits for the memory of a response, and checks that the caller may still get one. */
   async #reserve(bytes: number, context: RpcContext): Promise<Hold> {
     const { rangeReadBytesMax } = this.#options;
     const limit = new ClientLimit(context, this.#dependencies);
-    return await reserveResponse(
+    const hold = await reserveResponse(
       this.#dependencies.rangeBudget,
       Math.min(bytes, rangeReadBytesMax),
       {
@@ -313,6 +312,10 @@ class LeaseService {
         limit,
       },
     );
+    const { machine } = runningKv(this.#dependencies.access);
+    checkOpen(context, machine.auth.state, "unary");
+    checkCaller("user", context, machine);
+    return hold;
   }
 
   async #propose(command: KvCommand, context: RpcContext): Promise<Header> {

@@ -11,7 +11,7 @@ import type { WatchAccount } from "./watch-memory.ts";
  * How often a call that waits for a key to change wakes up to check whether this member has stopped
  * serving clients.
  */
-const CHECK_INTERVAL_MS = 10_000;
+export const CHECK_INTERVAL_MS = 10_000;
 
 export interface InnerWatchesDependencies {
   readonly hub: Pick<WatchHub, "add" | "delete" | "memory" | "read">;
@@ -35,7 +35,7 @@ export interface Since {
 }
 
 /**
- * Watches that the server creates for itself, so that a call such as Lock can wait for keys to
+ * Watches that the server creates for itself, so that a call such as Observe can wait for keys to
  * change.
  */
 export class InnerWatches implements Disposable {

@@ -14,7 +14,8 @@ export interface KeyEvent {
  * Waits for the first event in a range after `since.revision` and returns it. Returns null if a
  * compaction has removed that part of the history.
  *
- * @throws the same errors as `untilChanged`.
+ * @throws the signal's abort reason; what `check` throws; RaftError PROPOSAL_DROPPED (queueFull) if
+ * watches take too much memory already.
  */
 export async function nextEvent(
   range: KeyRange,

@@ -20,10 +20,11 @@ type Evict = (error: RpcError) => void;
  * UNAVAILABLE, which makes etcd's clients resume their watches at another member.
  */
 export class WatchMemory {
-  readonly #budget: FairBudget;
+  /** Calls that wait for a lock or an election are charged to this budget too. */
+  readonly budget: FairBudget;
 
   constructor({ bytesMax }: { readonly bytesMax: number }, dependencies: FairBudgetDependencies) {
-    this.#budget = new FairBudget(
+    this.budget = new FairBudget(
       { name: "memory for watches", unit: "bytes", capacity: Math.floor(bytesMax) },
       dependencies,
     );
@@ -35,19 +36,19 @@ export class WatchMemory {
    * @throws RpcError UNAVAILABLE if the party gets no memory for the stream.
    */
   openStream(party: Party, evict: Evict): WatchAccount {
-    const hold = this.#budget.seize(party, STREAM_OVERHEAD_BYTES);
+    const hold = this.budget.seize(party, STREAM_OVERHEAD_BYTES);
     if (hold === null) {
       const advice = party.kind === "guests" ? "log in" : "use another member";
-      throw new RpcError(RPC_CODE.UNAVAILABLE, refusal(this.#budget, party, advice));
+      throw new RpcError(RPC_CODE.UNAVAILABLE, refusal(this.budget, party, advice));
     }
-    return new WatchAccount(this.#budget, hold, evict);
+    return new WatchAccount(this.budget, hold, evict);
   }
 
   /** Opens the account of a call that watches `ranges`, or returns null if there is no memory. */
   openCall(party: Party, ranges: readonly KeyRange[], evict: Evict): WatchAccount | null {
     const bytes = ranges.reduce((sum, range) => sum + watchBytes(range), 0);
-    const hold = this.#budget.seize(party, bytes);
-    return hold === null ? null : new WatchAccount(this.#budget, hold, evict);
+    const hold = this.budget.seize(party, bytes);
+    return hold === null ? null : new WatchAccount(this.budget, hold, evict);
   }
 }
 
