@@ -74,5 +74,12 @@ export class RaftError extends Error {
   }
 }
 
-/** A request with `failsFast` had no effect, because this member cannot serve. */
-export class RefusalError extends RaftError {}
+/** A request had no effect, because this member cannot serve. */
+export class RefusalError extends RaftError {
+  constructor(cause: string, reason: "noLeader" | "cannotServe") {
+    super(`this member cannot serve, so use another one: ${cause}`, {
+      code: "PROPOSAL_DROPPED",
+      reason,
+    });
+  }
+}

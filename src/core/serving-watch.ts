@@ -129,10 +129,7 @@ export class ServingWatch {
   /** Returns the error for a request that is refused, and so has certainly had no effect. */
   createRefusal(): RefusalError {
     const reason = this.#dependencies.core.leader() === null ? "noLeader" : "cannotServe";
-    return new RefusalError(`this member cannot serve, so use another one: ${this.#reason()}`, {
-      code: "PROPOSAL_DROPPED",
-      reason,
-    });
+    return new RefusalError(this.#reason(), reason);
   }
 
   /** Must see each message from a peer when it arrives, before it waits for the run loop. */

@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { RefusalError } from "../../core/errors.ts";
 import type { Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
@@ -176,6 +177,12 @@ export class QueueReader implements Disposable {
 
   /** Resolves when the call should `check` and look at the queue again. */
   async wait(): Promise<void> {
+    // If the others go on without this member, the call would miss its turn and block the queue.
+    // Without a leader, the whole queue may be standing still, so the call keeps waiting.
+    const { leader, serving } = runningKv(this.#dependencies.access).node.status();
+    if (serving.kind === "refusing" && leader !== null) {
+      throw new RefusalError(serving.reason, "cannotServe");
+    }
     if (this.#shared === null) {
       this.#share();
     } else {

@@ -9,10 +9,12 @@ import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import type { CommandResult } from "../../../../src/state-machine/types.ts";
 import type { Caller } from "../../../../src/model/caller.ts";
+import type { NodeStatus } from "../../../../src/node.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
 import {
   callUnary,
+  FAKE_STATUS,
   fakeContext,
   fakeFairness,
   FakeClock,
@@ -48,6 +50,7 @@ export class LockDriver {
   catchUp: (() => Promise<unknown>) | null = null;
   /** What the member applies after a proposal, before the call that made it continues. */
   afterProposal: (() => Promise<unknown>) | null = null;
+  status: NodeStatus = FAKE_STATUS;
   readonly hub: WatchHub;
   #proposals = 0;
 
@@ -78,6 +81,7 @@ export class LockDriver {
         return 1;
       },
     });
+    node.status = () => this.status;
     this.meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => kv.machine });
     const dependencies = {
       meters: this.meters,

@@ -41,6 +41,22 @@ describe.each([
     await expect(call().answer).rejects.toThrow(EXPIRED);
   });
 
+  it("is sent elsewhere if the others go on without its member, but waits for a majority", async () => {
+    const { driver, call } = await setup();
+    const waiting = call();
+    const serving = { kind: "refusing", reason: "the disk hangs", forMs: 0 } as const;
+    driver.status = { ...driver.status, serving, leader: null };
+    await driver.settle();
+    driver.clock.advance(10_000);
+    await driver.settle();
+    expect(waiting.state.answer).toBeNull();
+
+    driver.status = { ...driver.status, leader: 3 };
+    driver.clock.advance(10_000);
+
+    await expect(waiting.answer).rejects.toThrow("there is no connection available");
+  });
+
   it("fails if its key was deleted and created again, and leaves the new key alone", async () => {
     const { driver, kv, own, call, release } = await setup();
     driver.afterProposal = once(async () => {

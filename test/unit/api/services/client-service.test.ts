@@ -308,17 +308,14 @@ describe("client ProposeStream", () => {
   });
 
   it("ends once the member cannot serve, after answering every proposal that it accepted", async () => {
-    const refusal = new RefusalError("cut off", {
-      code: "PROPOSAL_DROPPED",
-      reason: "cannotServe",
-    });
+    const refusal = new RefusalError("it is cut off", "cannotServe");
     const node = fakeNode({ propose: async () => await Promise.reject(refusal) });
     const requests = Array.from({ length: 50 }, (_, sequence) => ({ sequence, data: bytes("a") }));
     const answers: raft.v1.ProposeResponse[] = [];
 
     await expect(run(node, requests, answers)).rejects.toMatchObject({
       code: RPC_CODE.UNAVAILABLE,
-      message: "cut off; only the answered proposals were accepted",
+      message: `${refusal.message}; only the answered proposals were accepted`,
     });
 
     expect(answers.map(({ code }) => code)).toEqual(node.proposed.map(() => RPC_CODE.UNAVAILABLE));
