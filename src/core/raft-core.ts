@@ -130,6 +130,7 @@ export class RaftCore {
     this.#assertStepping("a tick");
     this.#activity.tick();
     this.#rawNode.tick();
+    this.#activity.judge(this.isLeader() ? this.#rawNode.status() : null);
   }
 
   /**
@@ -279,6 +280,7 @@ export class RaftCore {
   /**
    * Returns the algorithm's status. In it, `recentActive` means that the member has responded
    * within the last election timeout or, if the algorithm checks the quorum, since the last check.
+   * Each member's `shortfall` is as of the last tick.
    */
   status(): RaftStatus {
     const status = this.#rawNode.status();

@@ -13354,6 +13354,25 @@ export namespace raft {
             LEADER = 4
         }
 
+        /** Pace enum. */
+        enum Pace {
+
+            /** PACE_UNSPECIFIED value */
+            PACE_UNSPECIFIED = 0,
+
+            /** PACE_KEEPING_UP value */
+            PACE_KEEPING_UP = 1,
+
+            /** PACE_SILENT value */
+            PACE_SILENT = 2,
+
+            /** PACE_STALLED value */
+            PACE_STALLED = 3,
+
+            /** PACE_BEHIND value */
+            PACE_BEHIND = 4
+        }
+
         /**
          * Properties of a Member.
          * @deprecated Use raft.v1.Member.$Properties instead.
@@ -13399,6 +13418,9 @@ export namespace raft {
 
             /** Member formatVersionMax. */
             formatVersionMax: number;
+
+            /** Member pace. */
+            pace: raft.v1.Pace;
 
             /**
              * Creates a new Member instance using the specified properties.
@@ -13465,6 +13487,9 @@ export namespace raft {
 
                 /** Member formatVersionMax */
                 formatVersionMax?: (number|null);
+
+                /** Member pace */
+                pace?: (raft.v1.Pace|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -30550,6 +30550,26 @@ export const raft = $root.raft = (() => {
             return values;
         })();
 
+        /**
+         * Pace enum.
+         * @name raft.v1.Pace
+         * @enum {number}
+         * @property {number} PACE_UNSPECIFIED=0 PACE_UNSPECIFIED value
+         * @property {number} PACE_KEEPING_UP=1 PACE_KEEPING_UP value
+         * @property {number} PACE_SILENT=2 PACE_SILENT value
+         * @property {number} PACE_STALLED=3 PACE_STALLED value
+         * @property {number} PACE_BEHIND=4 PACE_BEHIND value
+         */
+        v1.Pace = (function() {
+            const valuesById = $Object.create(null), values = $Object.create(valuesById);
+            values[valuesById[0] = "PACE_UNSPECIFIED"] = 0;
+            values[valuesById[1] = "PACE_KEEPING_UP"] = 1;
+            values[valuesById[2] = "PACE_SILENT"] = 2;
+            values[valuesById[3] = "PACE_STALLED"] = 3;
+            values[valuesById[4] = "PACE_BEHIND"] = 4;
+            return values;
+        })();
+
         v1.Member = (function() {
 
             /**
@@ -30564,6 +30584,7 @@ export const raft = $root.raft = (() => {
              * @property {boolean|null} [recentlyActive] Member recentlyActive
              * @property {boolean|null} [receivingSnapshot] Member receivingSnapshot
              * @property {number|null} [formatVersionMax] Member formatVersionMax
+             * @property {raft.v1.Pace|null} [pace] Member pace
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -30668,6 +30689,14 @@ export const raft = $root.raft = (() => {
             Member.prototype.formatVersionMax = 0;
 
             /**
+             * Member pace.
+             * @member {raft.v1.Pace} pace
+             * @memberof raft.v1.Member
+             * @instance
+             */
+            Member.prototype.pace = 0;
+
+            /**
              * Creates a new Member instance using the specified properties.
              * @function create
              * @memberof raft.v1.Member
@@ -30717,6 +30746,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.receivingSnapshot);
                 if (message.formatVersionMax != null && $Object.hasOwnProperty.call(message, "formatVersionMax") && message.formatVersionMax !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.formatVersionMax);
+                if (message.pace != null && $Object.hasOwnProperty.call(message, "pace") && message.pace !== 0)
+                    writer.uint32(/* id 10, wireType 0 =*/80).int32(message.pace);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -30840,6 +30871,15 @@ export const raft = $root.raft = (() => {
                                 message.formatVersionMax = value;
                             else
                                 delete message.formatVersionMax;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.pace = value;
+                            else
+                                delete message.pace;
                             continue;
                         }
                     }

@@ -20,7 +20,7 @@ export type {
   ProposeResult,
   StepResult,
 } from "./results.ts";
-export type { ProgressStatus, RaftStatus } from "./status.ts";
+export type { ProgressStatus, RaftStatus, Shortfall } from "./status.ts";
 export type {
   EntriesResult,
   InitialState,

@@ -3,6 +3,13 @@ import type { Raft } from "./raft.ts";
 import type { RoleName } from "./ready.ts";
 import type { ConfState, LogIndex, NodeId, Term } from "./types.ts";
 
+/**
+ * How a member has failed to keep up with its leader for several election timeouts: it has not
+ * responded (`silent`), it has stored none of the entries that it lacks (`stalled`), or it stores
+ * entries but still lacks some that were committed that long ago (`behind`).
+ */
+export type Shortfall = "silent" | "stalled" | "behind";
+
 /** What a leader knows of one member. */
 export interface ProgressStatus {
   readonly id: NodeId;
@@ -27,6 +34,11 @@ export interface ProgressStatus {
   readonly pendingSnapshot: LogIndex | null;
   readonly inflightMessages: number;
   readonly isInflightFull: boolean;
+  /**
+   * Why the member does not keep up with the leader, or absent if it does. This takes a history to
+   * judge, so the algorithm never sets it, and the node that drives the algorithm does.
+   */
+  readonly shortfall?: Shortfall;
 }
 
 export interface RaftStatus {

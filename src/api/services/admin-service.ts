@@ -63,6 +63,13 @@ const ROLES = {
   leader: raft.v1.Role.LEADER,
 } as const satisfies Readonly<Record<NodeStatus["role"], raft.v1.Role>>;
 
+const PACES = {
+  none: raft.v1.Pace.PACE_KEEPING_UP,
+  silent: raft.v1.Pace.PACE_SILENT,
+  stalled: raft.v1.Pace.PACE_STALLED,
+  behind: raft.v1.Pace.PACE_BEHIND,
+} as const;
+
 export const registration: ServiceRegistration = {
   port: "admin",
   create: (environment) =>
@@ -339,6 +346,8 @@ function toMembers(node: NodeStatus): raft.v1.Member.$Shape[] {
         recentlyActive: known?.recentActive ?? false,
         receivingSnapshot: known?.state === "snapshot",
         formatVersionMax: formats.known.get(nodeId) ?? 0,
+        pace:
+          known === undefined ? raft.v1.Pace.PACE_UNSPECIFIED : PACES[known.shortfall ?? "none"],
       };
     });
 }

@@ -9,6 +9,7 @@ import {
 import type { MemberAddress, MemberBook } from "../../storage/types.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { RaftError, type RaftErrorDetail } from "../errors.ts";
+import { keepsUp } from "../peer-activity.ts";
 import { encodeMemberContext } from "./member-context.ts";
 
 /** A membership request, named after the ConfChange that it becomes. */
@@ -212,6 +213,12 @@ function planAddPeer(
       `learner ${nodeId} lacks ${progress.lag} entries, allowed are ${learnerLagEntriesMax}: promote it when it has caught up`,
     );
   }
+  if (progress.shortfall !== undefined) {
+    throw createRefused(
+      "learnerBehind",
+      `learner ${nodeId} does not keep up with the leader: promote it when it has caught up`,
+    );
+  }
   if (replacesNodeId === null) {
     checkQuorumRemains(status, [...status.confState.voters, nodeId]);
     return {
@@ -255,16 +262,18 @@ function planRemovePeer(nodeId: NodeId, { status }: MembershipFacts): Membership
 }
 
 /**
- * Checks that a majority of the new voters is connected. Otherwise nothing could be committed after
- * the change.
+ * Checks that a majority of the new voters responds and keeps up. Otherwise nothing could be
+ * committed after the change.
  */
 function checkQuorumRemains(status: RaftStatus, voters: readonly NodeId[]): void {
-  const active = voters.filter((id) => isHeardFrom(status, id));
+  const active = voters.filter(
+    (id) => id === status.id || status.progress?.some((peer) => peer.id === id && keepsUp(peer)),
+  );
   const needed = Math.floor(voters.length / 2) + 1;
   if (active.length < needed) {
     throw createRefused(
       "wouldLoseQuorum",
-      `of the voters [${voters.join(", ")}] that would remain, ${active.length} respond and ${needed} are needed`,
+      `of the voters [${voters.join(", ")}] that would remain, ${active.length} respond and keep up, but ${needed} are needed`,
     );
   }
 }

@@ -121,6 +121,7 @@ describe("three node processes", () => {
           storeId: member!.storeId,
           voter: true,
           recentlyActive: true,
+          pace: v1.Pace.PACE_KEEPING_UP,
           receivingSnapshot: false,
         })),
       );

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import type { RaftNode } from "../../../src/node.ts";
 import { FOREVER, MemoryCluster } from "../../support/memory-cluster.ts";
 import { bytes, rejection, TICK_MS } from "../../support/node-harness.ts";
@@ -210,6 +210,56 @@ describe("membership on a memory network", () => {
       true,
       false,
     ]);
+  });
+
+  /** Loses the leader's entries to a node, but not its heartbeats, until the result is called. */
+  async function stall(leader: RaftNode, nodeId: number): Promise<() => void> {
+    const { transport } = cluster.member(1);
+    const send = transport.send.bind(transport);
+    const spy = vi.spyOn(transport, "send").mockImplementation((message) => {
+      if (message.to !== nodeId || message.type !== "append") {
+        send(message);
+      }
+    });
+    await cluster.during(leader.propose(bytes("large"), FOREVER));
+    await cluster.pass(() => shortfallsOf(leader).includes("stalled"));
+    return () => spy.mockRestore();
+  }
+
+  const shortfallsOf = (leader: RaftNode): unknown[] =>
+    leader.status().progress?.map(({ shortfall }) => shortfall) ?? [];
+
+  it("does not count on a voter that answers heartbeats but gets no entries", async () => {
+    const leader = await cluster.startVoters(3);
+    const heal = await stall(leader, 3);
+
+    expect(leader.status().progress?.[2]).toMatchObject({ recentActive: true });
+    await expect(remove(2, leader)).rejects.toMatchObject({
+      detail: { reason: "wouldLoseQuorum" },
+    });
+
+    heal();
+    await cluster.pass(() => shortfallsOf(leader).every((shortfall) => shortfall === undefined));
+    await remove(2, leader);
+  });
+
+  it("removes the voter that does not keep up", async () => {
+    const leader = await cluster.startVoters(3);
+    await stall(leader, 3);
+
+    await remove(3, leader);
+
+    expect(leader.status().confState.voters).toEqual([1, 2]);
+  });
+
+  it("doubts no member after a change of leader", async () => {
+    const leader = await cluster.startVoters(3);
+    await cluster.during(leader.transferLeadership({ nodeId: 2, ...FOREVER }));
+
+    for (let ticks = 0; ticks < 40; ticks++) {
+      expect(shortfallsOf(cluster.member(2).node)).toEqual([undefined, undefined, undefined]);
+      await cluster.tick();
+    }
   });
 
   describe("leadership", () => {

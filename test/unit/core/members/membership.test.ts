@@ -65,6 +65,15 @@ function createFacts(parts: Partial<RaftStatus> = {}): MembershipFacts {
 const inactive = [progress(1), progress(2, { recentActive: false }), progress(3)];
 
 describe("planMembershipChange", () => {
+  it("promotes no learner whose log has stalled, however few entries it lacks", () => {
+    const learner = progress(4, { isLearner: true, lag: 1, shortfall: "stalled" });
+    const facts = createFacts({ progress: [progress(1), progress(2), progress(3), learner] });
+
+    expect(() =>
+      planMembershipChange({ kind: "addPeer", nodeId: 4, replacesNodeId: null }, facts),
+    ).toThrow("learner 4 does not keep up with the leader");
+  });
+
   it.each<[string, MembershipRequest, unknown]>([
     [
       "adds a learner with its address",
