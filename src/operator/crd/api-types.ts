@@ -69,6 +69,11 @@ export interface MemberStatus {
    */
   readonly machine?: string;
   /**
+   * Why the member is not ready, according to its node or to the leader. The operator does not
+   * write the status just because this text has changed.
+   */
+  readonly notReadyReason?: string;
+  /**
    * How many log entries a learner or an unready member is behind the leader. The number is rounded
    * up to a power of two, so that it does not change with every write.
    */

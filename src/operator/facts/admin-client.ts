@@ -18,6 +18,7 @@ import type { UserLimits } from "../crd/user-limits.ts";
 import { decodeAuth, encodeAuthMode, type NodeAuth } from "./node-auth.ts";
 import { decodeIntegrity, type NodeIntegrity } from "./node-integrity.ts";
 import { credentialsFrom, type NodeCredentials } from "./node-credentials.ts";
+import { decodeShortfall, type Shortfall } from "./shortfall.ts";
 
 const v1 = raft.v1;
 
@@ -35,6 +36,11 @@ export interface NodeMember {
   readonly recentlyActive: boolean;
   /** Whether a snapshot is being sent to this member. Only the leader knows this. */
   readonly receivingSnapshot: boolean;
+  /**
+   * How this member fails to keep up with the leader. It is absent if the member keeps up, and in
+   * the status of a follower or of a release that does not judge this.
+   */
+  readonly shortfall?: Shortfall;
 }
 
 /**
@@ -804,6 +810,7 @@ function memberFrom(
   if (nodeId === 0) {
     throw invalid(address, "members.node_id", "0");
   }
+  const shortfall = decodeShortfall(member.pace);
   return {
     nodeId,
     address: member.address ?? "",
@@ -814,5 +821,6 @@ function memberFrom(
     matchIndex: number("members.match_index", member.matchIndex ?? 0),
     recentlyActive: member.recentlyActive ?? false,
     receivingSnapshot: member.receivingSnapshot ?? false,
+    ...(shortfall === null ? {} : { shortfall }),
   };
 }

@@ -6,6 +6,7 @@ import type { AssignedPod, Identity } from "./identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { machineFaultTolerance } from "../facts/placement.ts";
 import type { NodeIntegrity } from "../facts/node-integrity.ts";
+import { whyNotKeepingUp } from "../facts/shortfall.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { podName } from "../crd/names.ts";
 
@@ -28,9 +29,9 @@ export interface Assessment {
   readonly members: readonly MemberStatus[];
   readonly quorum: Quorum;
   /**
-   * The pod names of the voters whose node does not respond or reports itself unhealthy. This does
-   * not include a pod whose node is healthy but that has not passed its readiness probe yet, or a
-   * node that has only just lost its leader.
+   * The pod names of the voters whose node does not respond, reports itself unhealthy, or does not
+   * keep up with the leader. This does not include a pod whose node is healthy but that has not
+   * passed its readiness probe yet, or a node that has only just lost its leader.
    */
   readonly unhealthy: readonly string[];
   /** The number of voters whose pod has started but does not respond. They may be up or down. */
@@ -65,7 +66,9 @@ export function assess(observation: ClusterObservation): Assessment {
       ...(machines === undefined ? {} : { machineFaultTolerance: machines }),
     },
     unhealthy: voters
-      .filter((member) => !own.some(({ node }) => isWell(node, member)))
+      .filter(
+        (member) => fallsShort(member, leader) || !own.some(({ node }) => isWell(node, member)),
+      )
       .map((member) => member.podName),
     silentVoters: voters.filter((member) =>
       observation.pods.some(
@@ -84,7 +87,10 @@ function membersOf(facts: {
   const { observation, leader, own } = facts;
   const recorded = observation.cluster.status?.members ?? [];
   if (leader === null) {
-    return recorded.map((member) => ({ ...member, ready: false }));
+    return recorded.map(({ notReadyReason: _outdated, ...member }) => {
+      const reason = nodeOf(member, own)?.notReadyReason ?? "";
+      return { ...member, ready: false, ...(reason === "" ? {} : { notReadyReason: reason }) };
+    });
   }
   return leader.node.members
     .map((member): MemberStatus => {
@@ -105,14 +111,14 @@ function membersOf(facts: {
       const ready = pod?.ready === true && isHealthy(entry, leader, own);
       const lags = (!ready || member.role === "Learner") && member.matchIndex > 0;
       const lagEntries = lags ? roundedLag(leader.node.commitIndex - member.matchIndex) : null;
-      const integrity = own.find(
-        ({ node }) => node.nodeId === member.nodeId && node.storeId === member.storeId,
-      )?.node.integrity;
+      const node = nodeOf(entry, own);
+      const notReadyReason = node?.ready === false ? node.notReadyReason : whyNotKeepingUp(member);
       return {
         ...entry,
         ready,
+        ...(notReadyReason === null ? {} : { notReadyReason }),
         ...(lagEntries === null ? {} : { lagEntries }),
-        ...checksOf(integrity, previous),
+        ...checksOf(node?.integrity, previous),
       };
     })
     .sort((left, right) => Number(left.nodeID) - Number(right.nodeID));
@@ -167,31 +173,43 @@ function podOf(facts: {
   return answered?.pod ?? sameAddress?.pod ?? null;
 }
 
+type MemberIds = Pick<MemberStatus, "nodeID" | "storeID">;
+
 /**
  * Whether a member is healthy: its node has responded, has the store id (the id of its volume's
- * data) that the cluster's member list records for it, is in the leader's term, and reports itself
- * ready.
+ * data) that the cluster's member list records for it, is in the leader's term, reports itself
+ * ready, and keeps up with the leader.
  */
 export function isHealthy(
-  member: Pick<MemberStatus, "nodeID" | "storeID">,
+  member: MemberIds,
   leader: AssignedPod | null,
   own: readonly AssignedPod[],
 ): boolean {
-  return own.some(({ node }) => node.term === leader?.node.term && isWell(node, member));
+  return (
+    !fallsShort(member, leader) &&
+    own.some(({ node }) => node.term === leader?.node.term && isWell(node, member))
+  );
 }
 
 /**
- * Whether the node has this member's node id and store id (the id of its volume's data), and
- * reports itself ready for clients.
+ * Whether the leader reports that this member does not keep up. It is false if there is no leader,
+ * or if the leader's release does not judge that.
  */
-function isWell(
-  node: AssignedPod["node"],
-  member: Pick<MemberStatus, "nodeID" | "storeID">,
-): boolean {
-  return (
-    String(node.nodeId) === member.nodeID &&
-    node.storeId === member.storeID &&
-    node.ready &&
-    !node.stopping
-  );
+export function fallsShort({ nodeID }: MemberIds, leader: AssignedPod | null): boolean {
+  const known = leader?.node.members.find(({ nodeId }) => String(nodeId) === nodeID);
+  return known?.shortfall !== undefined;
+}
+
+/** Whether the node is this member, and reports itself ready for clients. */
+function isWell(node: AssignedPod["node"], member: MemberIds): boolean {
+  return isSelf(node, member) && node.ready && !node.stopping;
+}
+
+function nodeOf(member: MemberIds, own: readonly AssignedPod[]): AssignedPod["node"] | undefined {
+  return own.find(({ node }) => isSelf(node, member))?.node;
+}
+
+/** Whether the node has this member's node id and store id (the id of its volume's data). */
+export function isSelf(node: AssignedPod["node"], member: MemberIds): boolean {
+  return String(node.nodeId) === member.nodeID && node.storeId === member.storeID;
 }

@@ -8,7 +8,7 @@ import type {
 } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import type { AssignedNodeStatus, NodeMember, NodeStatus } from "../facts/admin-client.ts";
-import { assess, isHealthy } from "./assess.ts";
+import { assess, isHealthy, isSelf } from "./assess.ts";
 import type { Assessment } from "./assess.ts";
 import type { PodObservation, VolumeObservation } from "../facts/host.ts";
 import { assignedPods } from "./identity.ts";
@@ -321,6 +321,7 @@ export class MembershipView {
     return (
       node.matchIndex > 0 &&
       !node.receivingSnapshot &&
+      node.shortfall === undefined &&
       this.leader.commitIndex - node.matchIndex <= this.spec.membership.promotionMaxLagEntries
     );
   }
@@ -354,10 +355,6 @@ export class MembershipView {
   hasPassedSince(startedAt: string, timeoutMs: number): boolean {
     return this.nowMs - Date.parse(startedAt) >= timeoutMs;
   }
-}
-
-function isSelf(node: AssignedNodeStatus, member: MemberStatus): boolean {
-  return String(node.nodeId) === member.nodeID && node.storeId === member.storeID;
 }
 
 /**

@@ -103,7 +103,7 @@ function undoLearner(
   newcomer: ViewMember,
   lost: ViewMember | null,
 ): MembershipDecision | null {
-  if (lost?.isHealthy === true) {
+  if (lost !== null && isBack(view, lost)) {
     return removeLearner(view, newcomer, `node ${lost.nodeID} is back`);
   }
   if (view.damageOf(newcomer)?.kind === "Permanent") {
@@ -128,7 +128,7 @@ function undoBeforeLearner(
   // if its id is not above the highest that the leader has seen, it was added as a learner earlier
   // and has been removed since.
   const wasRemoved = Number(nodeID) <= view.leader.highestNodeId;
-  if (lost?.isHealthy !== true && !wasRemoved) {
+  if (!wasRemoved && (lost === null || !isBack(view, lost))) {
     return null;
   }
   const message = `node ${nodeID} does not become a member`;
@@ -137,6 +137,14 @@ function undoBeforeLearner(
     { kind: "end", event: normalEvent("ReplacementUndone", message), joinTimeout: null },
     message,
   );
+}
+
+/**
+ * Whether a voter whose volume was lost runs on that volume again. It does not have to keep up,
+ * because a fault of its network is no reason to give up its data.
+ */
+function isBack(view: MembershipView, lost: ViewMember): boolean {
+  return lost.isHealthy || view.nodeOf(lost)?.leaderId === view.leader.nodeId;
 }
 
 function bringInNewcomer(

@@ -2,6 +2,7 @@ import { restartReasonOf } from "../facts/ask-pod.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { PodObservation } from "../facts/host.ts";
 import type { ObservedPod } from "../facts/ask.ts";
+import { fallsShort } from "../members/assess.ts";
 import { isStoppedByDamage } from "../members/damage.ts";
 import { isMemberless } from "../members/memberless.ts";
 import { knowsMembers, majorityOf, type PlanFacts } from "../members/membership-view.ts";
@@ -10,10 +11,10 @@ import type { Step } from "./step.ts";
 
 /**
  * The roles that a pod can have in a rolling update, ordered by how much the cluster loses when the
- * pod restarts, least first. An `idle` pod has no vote. A `sick` pod has a vote, but does not pass
- * its readiness probe.
+ * pod restarts, least first. An `idle` pod has no vote. A `lagging` pod has a vote, but does not
+ * keep up with the leader. A `sick` pod has a vote, but does not pass its readiness probe.
  */
-const STANDINGS = ["idle", "sick", "voting", "leading"] as const;
+const STANDINGS = ["idle", "lagging", "sick", "voting", "leading"] as const;
 
 type Standing = (typeof STANDINGS)[number];
 
@@ -25,14 +26,17 @@ interface Voters {
   readonly count: number;
   /** Names of the pods whose nodes can vote now. */
   readonly able: ReadonlySet<string>;
+  /** Names of the pods whose nodes can vote, but that the leader does not see keep up. */
+  readonly lagging: ReadonlySet<string>;
 }
 
 /**
  * Returns the step that restarts the next pod of a rolling update, or null. Pods are restarted one
  * at a time, because the spec has changed or because their node asks for a restart.
  * - A pod without a vote is restarted at once, because everything else may be waiting for it.
- * - An unready voter comes next, because the new spec may fix it. The others must be enough for a
- *   quorum or, if there is no leader, must all be able to vote.
+ * - A voter that does not keep up or is unready comes next, because the new spec may fix it. The
+ *   others that keep up must be enough for a quorum. If there is no leader, or if the voter itself
+ *   does not keep up, it is also enough that all others are able to vote.
  * - A ready voter is restarted only while every other member is ready and no membership change is
  *   in progress. The leader is last, after it has handed leadership over.
  * - A single voter is restarted too: whoever changes the spec accepts the short outage.
@@ -58,6 +62,9 @@ export function planRoll(facts: PlanFacts): Step | null {
     if (!voters.able.has(name)) {
       return "idle";
     }
+    if (voters.lagging.has(name)) {
+      return "lagging";
+    }
     return leader?.pod.uid === uid ? "leading" : ready ? "voting" : "sick";
   };
   const [next] = observation.pods
@@ -81,7 +88,10 @@ export function planRoll(facts: PlanFacts): Step | null {
     podName: pod.name,
     reason: "RollingUpdate",
     because: "the spec changed after it was created",
-    evict: pod.ready && standing !== "idle" && voters.count > majorityOf(voters.count),
+    evict:
+      pod.ready &&
+      (standing === "voting" || standing === "leading") &&
+      voters.count > majorityOf(voters.count),
     handOver: view === null ? null : transferFrom(view, String(view.leader.nodeId)),
   };
 }
@@ -95,7 +105,8 @@ function mayGo(
   voters: Voters,
   { observation, assessment }: PlanFacts,
 ): boolean {
-  const others = voters.able.size - 1;
+  const areAllAble = voters.able.size === voters.count;
+  const keepingUp = voters.able.size - voters.lagging.size;
   const { leader, members } = assessment;
   if (voters.count === 1) {
     return true;
@@ -103,8 +114,10 @@ function mayGo(
   switch (standing) {
     case "idle":
       return true;
+    case "lagging":
+      return keepingUp >= majorityOf(voters.count) || areAllAble;
     case "sick":
-      return others >= majorityOf(voters.count) || (leader === null && others === voters.count - 1);
+      return keepingUp - 1 >= majorityOf(voters.count) || (leader === null && areAllAble);
     case "voting":
     case "leading": {
       const { operation } = observation.cluster.status ?? {};
@@ -152,5 +165,8 @@ function findVoters({ observation, assessment }: PlanFacts, workloadSize: number
     ({ report }) => report.kind === "answered" && report.status.state === "Unassigned",
   ).length;
   const expected = members.length > 0 ? quorum.voters : workloadSize - empty;
-  return { count: Math.max(expected, able.size), able };
+  const lagging = recorded
+    .filter((member) => able.has(member.podName) && fallsShort(member, leader))
+    .map(({ podName }) => podName);
+  return { count: Math.max(expected, able.size), able, lagging: new Set(lagging) };
 }

@@ -1,5 +1,6 @@
 import type { MemberStatus, OperationStatus } from "../crd/api-types.ts";
 import { isSuspended } from "../crd/api-types.ts";
+import { fallsShort } from "../members/assess.ts";
 import { discoverySize } from "../members/identity.ts";
 import { majorityOf, type MembershipView, type PlanFacts } from "../members/membership-view.ts";
 import { isMemberless } from "../members/memberless.ts";
@@ -90,7 +91,7 @@ export function minAvailable(facts: PlanFacts, size: number): number {
       role === "Voter" && !(operation?.type === "RemoveMember" && operation.nodeID === nodeID),
   );
   const lost = staying.filter(
-    (voter) => isReplaced(voter, facts) || isCutOffUnnoticed(voter, facts),
+    (voter) => isReplaced(voter, facts) || isFailingUnnoticed(voter, facts),
   ).length;
   const spare = Math.max(0, staying.length - majorityOf(staying.length) - lost);
   // The PodDisruptionBudget must not demand pods that run no Raft member, because they never become
@@ -117,19 +118,19 @@ function isReplaced(voter: MemberStatus, { observation, assessment }: PlanFacts)
 }
 
 /**
- * Whether neither the leader nor the operator hears from this voter while its pod is still reported
- * as ready, as Kubernetes does for up to a minute after a Kubernetes node was cut off.
+ * Whether this voter's pod is reported as ready although the leader does not see the voter keep up,
+ * or although neither the leader nor the operator hears from it. The readiness probe takes several
+ * seconds to fail, and Kubernetes takes up to a minute to notice that a Kubernetes node is cut off.
+ *
+ * Once the pod is unready, Kubernetes itself stops counting it. Counting it here too would keep a
+ * drain from evicting that very pod.
  */
-function isCutOffUnnoticed(voter: MemberStatus, { observation, assessment }: PlanFacts): boolean {
-  const isSilent = observation.pods.some(
-    ({ pod, report }) =>
-      pod.ordinal === voter.ordinal &&
-      pod.ready &&
-      !pod.terminating &&
-      report.kind === "unreachable",
+function isFailingUnnoticed(voter: MemberStatus, { observation, assessment }: PlanFacts): boolean {
+  const { leader } = assessment;
+  const seen = observation.pods.find(
+    ({ pod }) => pod.ordinal === voter.ordinal && pod.ready && !pod.terminating,
   );
-  const known = assessment.leader?.node.members.find(
-    ({ nodeId }) => String(nodeId) === voter.nodeID,
-  );
-  return isSilent && known?.recentlyActive === false;
+  const known = leader?.node.members.find(({ nodeId }) => String(nodeId) === voter.nodeID);
+  const isCutOff = seen?.report.kind === "unreachable" && known?.recentlyActive === false;
+  return seen !== undefined && (isCutOff || fallsShort(voter, leader));
 }

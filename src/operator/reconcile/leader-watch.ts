@@ -48,8 +48,8 @@ interface Connected {
 
 /**
  * Polls the leader of each cluster that has no change in progress for its status every few seconds.
- * This is needed because no Kubernetes event reports that a leader is lost, or that it has lost
- * contact with a member. The polling sends no request to the API server.
+ * This is needed because no Kubernetes event reports that a leader is lost, or that one of its
+ * members does not keep up. The polling sends no request to the API server.
  */
 export class LeaderWatch {
   readonly #options: LeaderWatchOptions;
@@ -182,6 +182,6 @@ function digestOf(status: AssignedNodeStatus): string {
     [clusterId, nodeId, leading, term, stopping, ready, spaceShortage, divergence],
     status.closedAs,
     status.configurationIndex,
-    status.members.map((member) => [member.nodeId, member.recentlyActive]),
+    status.members.map((member) => [member.nodeId, member.recentlyActive, member.shortfall]),
   ]);
 }

@@ -157,9 +157,12 @@ function findUnhealthy(facts: ConditionFacts): Finding | null {
  */
 function nameWithReason(facts: ConditionFacts, name: string): string {
   const found = facts.observation.pods.find(({ pod }) => pod.name === name);
-  return found?.report.kind === "answered" && found.pod.problem !== null
-    ? `${name} (${found.pod.problem})`
-    : nameWithSilence(facts, name);
+  if (found?.report.kind !== "answered") {
+    return nameWithSilence(facts, name);
+  }
+  const member = facts.assessment.members.find(({ podName }) => podName === name);
+  const reasons = [member?.notReadyReason, found.pod.problem].flatMap((reason) => reason ?? []);
+  return reasons.length === 0 ? name : `${name} (${reasons.join("; ")})`;
 }
 
 function isToBeReplaced({ cluster }: ClusterObservation, pod: PodObservation): boolean {

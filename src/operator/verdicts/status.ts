@@ -19,6 +19,14 @@ import { isSuspending } from "./suspended.ts";
 import { nextRecord } from "./tls-record.ts";
 import type { Transients } from "./transients.ts";
 
+/** The reasons of the conditions whose messages quote why a node is not ready. */
+const QUOTING_NODES: ReadonlySet<string> = new Set([
+  "MembersUnhealthy",
+  "NodeNotReady",
+  "WaitingForMembers",
+]);
+const MEASUREMENT = /[\d.]+ (?:ms|s|bytes|entries)\b|index \d+/g;
+
 /**
  * Computes the whole status of a RaftCluster. Decisions that cannot be observed again (clusterID,
  * nextNodeID, image, compaction, the operation in progress) are kept, and everything else is
@@ -163,11 +171,19 @@ export function differsMaterially(
  * Returns the status without the parts that do not justify a write: undefined fields, the
  * transition times, which follow from the rest, the operator's heartbeat, which has its own
  * schedule, and the times of the members' last data checks, which can wait for the next heartbeat.
+ * So can the reasons why members are not ready, and the measurements in them, which differ in every
+ * reconcile.
  */
 function comparable(status: RaftClusterStatus): unknown {
   const { conditions = [], operator: _seen, ...rest } = status;
-  const lasting = conditions.map(({ lastTransitionTime: _time, ...condition }) => condition);
-  const members = status.members?.map(({ lastScrubTime: _time, ...member }) => member);
+  const lasting = conditions.map(({ lastTransitionTime: _time, ...condition }) =>
+    QUOTING_NODES.has(condition.reason)
+      ? { ...condition, message: condition.message.replaceAll(MEASUREMENT, "") }
+      : condition,
+  );
+  const members = status.members?.map(
+    ({ lastScrubTime: _time, notReadyReason: _reason, ...member }) => member,
+  );
   const plain: unknown = JSON.parse(JSON.stringify({ ...rest, members, conditions: lasting }));
   return plain;
 }

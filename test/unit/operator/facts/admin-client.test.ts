@@ -103,6 +103,16 @@ describe("Status of a node", () => {
     expect(status).toMatchObject({ leading: false, leaderId: null });
   });
 
+  it("finds a shortfall only where the leader reports one, even one that it does not know", async () => {
+    const members = [0, 1, 2, 3, 4, 99].map((pace, at) => ({ nodeId: at + 1, voter: true, pace }));
+
+    const status = await statusOf({ ...assigned, members });
+
+    expect(status.state === "Assigned" && status.members.map(({ shortfall }) => shortfall)).toEqual(
+      [undefined, undefined, "silent", "stalled", "behind", "behind"],
+    );
+  });
+
   it("tells what only a leader knows of its members", async () => {
     const members = [
       { nodeId: 1, voter: true },

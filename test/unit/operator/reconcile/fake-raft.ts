@@ -5,6 +5,7 @@ import type {
   NodeMember,
   RemoveNodeCall,
 } from "../../../../src/operator/facts/admin-client.ts";
+import type { Shortfall } from "../../../../src/operator/facts/shortfall.ts";
 
 export interface FakeMember {
   nodeId: number;
@@ -12,6 +13,8 @@ export interface FakeMember {
   address: string;
   role: "Voter" | "Learner";
   matchIndex: number;
+  /** How the leader sees this member fail to keep up. */
+  shortfall?: Shortfall;
 }
 
 const COMMIT_INDEX = 1000;

@@ -117,6 +117,8 @@ export class FakeWorld implements Host, AdminApi {
   readonly cutOff: Set<number> = new Set();
   /** Ordinals whose nodes work, while their pods do not count as ready. */
   readonly unready: Set<number> = new Set();
+  /** The reasons that nodes give for not being ready, by node id. */
+  readonly notReadyReasons: Map<number, string> = new Map();
   areVolumesFull = false;
   /** Ordinals whose memory limit has changed since their process started. */
   readonly resized: Set<number> = new Set();
@@ -820,7 +822,12 @@ export class FakeWorld implements Host, AdminApi {
     const isMember =
       raft.members.get(identity.nodeId)?.storeId === storeId && integrity.damage?.stopped !== true;
     const leads = isMember && raft.leaderId === identity.nodeId;
-    const ready = isMember && raft.leaderId !== null && integrity.damage?.kind !== "Permanent";
+    const reason = this.notReadyReasons.get(identity.nodeId);
+    const ready =
+      reason === undefined &&
+      isMember &&
+      raft.leaderId !== null &&
+      integrity.damage?.kind !== "Permanent";
     return {
       state: "Assigned",
       stopping: false,
@@ -838,7 +845,7 @@ export class FakeWorld implements Host, AdminApi {
       changePending: leads && raft.isChangePending,
       leadTransfereeId: null,
       ready,
-      notReadyReason: ready ? "" : "no leader",
+      notReadyReason: ready ? "" : (reason ?? "no leader"),
       spaceShortage: this.areVolumesFull ? "writes are refused" : "",
       ...(this.#historyBounds === undefined ? {} : { historyBounds: this.#historyBounds }),
       version: "0.1.0",

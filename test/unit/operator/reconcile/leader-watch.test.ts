@@ -124,6 +124,14 @@ describe("the watch over leaders", () => {
     }
   });
 
+  it("reports a member that responds but stops keeping up", async () => {
+    const members = well.members.map((member) =>
+      member.nodeId === 3 ? { ...member, shortfall: "stalled" as const } : member,
+    );
+
+    expect(await newsAfter([well, { ...well, members }], 4_000)).toBe(1);
+  });
+
   it("tells nothing while all is as it was, whatever is written", async () => {
     expect(await newsAfter([well, { ...well, commitIndex: 99, appliedIndex: 99 }], 60_000)).toBe(0);
   });
