@@ -24,7 +24,7 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
   const find = (signal: AbortSignal): Promise<RaftCluster> => clusters.read(name, signal);
   const proxy = new PodProxy({ namespace }, { config, clock });
   return {
-    // Poll less often than for a local cluster: each poll sends a request for each member through
+    // Poll less often than for a local cluster: each poll sends requests for each member through
     // an API server that others use too.
     intervalMs: 2000,
     place: `in namespace ${namespace} of ${config.getCurrentCluster()?.server ?? "Kubernetes"}`,

@@ -22,6 +22,10 @@ export function writeStateOf(members: readonly MemberView[]): WriteState {
     return { kind: "failing", why: `the volume of ${full.pod} is short: ${full.spaceShortage}` };
   }
   const spare = ready - majority;
+  if (spare < 0) {
+    // A voter that is not ready may still store entries, so writes do not necessarily fail.
+    return { kind: "unknown", why: `${leader.pod} leads; ${count}, and a write takes ${majority}` };
+  }
   const reserve =
     spare > 0
       ? `${count}; ${spare} may fail`

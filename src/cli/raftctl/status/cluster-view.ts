@@ -1,4 +1,5 @@
 import type { AssignedNodeStatus, NodeStatus } from "../../../operator/facts/admin-client.ts";
+import { whyNotKeepingUp } from "../../../operator/facts/shortfall.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { isGone } from "../../../operator/reconcile/other-operator.ts";
 import { CLOSED_TEXTS, type ClosedAs, closedAs } from "../../../operator/crd/closed-cluster.ts";
@@ -189,7 +190,7 @@ export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterVie
       applied: null,
       lag: member.lagEntries ?? null,
       ready: member.ready,
-      problem: member.ready ? "" : "not ready",
+      problem: member.ready ? "" : (member.notReadyReason ?? "not ready"),
       spaceShortage: null,
       volume: null,
     };
@@ -323,6 +324,7 @@ function memberOf({ endpoint, status, problem }: NodeAnswer, known: Known): Memb
     return { ...place, ...silent, nodeId: null, role: "Unassigned", lag: null, problem: waits };
   }
   const integrity = status.integrity && integrityView(status.integrity);
+  const member = leader?.members.find(({ nodeId }) => nodeId === status.nodeId);
   return {
     ...place,
     ...(integrity === undefined ? {} : { integrity }),
@@ -332,7 +334,7 @@ function memberOf({ endpoint, status, problem }: NodeAnswer, known: Known): Memb
     commit: status.commitIndex,
     applied: status.appliedIndex,
     lag: lagOf(leader, status.nodeId, status.appliedIndex),
-    ready: status.ready && !status.stopping,
+    ready: status.ready && !status.stopping && member?.shortfall === undefined,
     problem:
       problemOf(status, leader) || (integrity?.damage ? damageSummary(integrity.damage) : ""),
     spaceShortage: shortageOf(status) || null,
@@ -359,13 +361,14 @@ function problemOf(status: AssignedNodeStatus, leader: AssignedNodeStatus | null
     return "stopping";
   }
   if (status.leading && leader?.nodeId !== status.nodeId) {
-    return `still believes it leads, in term ${status.term}`;
+    const belief = `still believes it leads, in term ${status.term}`;
+    return status.ready ? belief : `${status.notReadyReason}; it ${belief}`;
   }
   const member = leader?.members.find(({ nodeId }) => nodeId === status.nodeId);
   if (member?.receivingSnapshot === true) {
     return "is receiving a snapshot";
   }
-  return status.ready ? shortageOf(status) : status.notReadyReason;
+  return status.ready ? (whyNotKeepingUp(member) ?? shortageOf(status)) : status.notReadyReason;
 }
 
 /** Returns true if the member is ready, accepts writes and has no known data corruption. */

@@ -3,9 +3,14 @@ import type { ClusterView, MemberView } from "./cluster-view.ts";
 import { damageSummary, integrityOfGauges } from "./integrity-view.ts";
 import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
 
-/** What a pod has answered to a request for its metrics. */
+/** What a pod has answered to the requests for its metrics and its readiness. */
 export type PodAnswer =
-  | { readonly kind: "gauges"; readonly gauges: Gauges }
+  | {
+      readonly kind: "gauges";
+      readonly gauges: Gauges;
+      /** Why the member says that it is not ready. It is absent if the member does not say so. */
+      readonly notReadyReason?: string;
+    }
   /** The pod cannot be reached at the moment. */
   | { readonly kind: "away"; readonly problem: string }
   /**
@@ -16,7 +21,7 @@ export type PodAnswer =
 
 /**
  * Updates the member list that was built from the RaftCluster's status with the members' current
- * metrics.
+ * metrics and readiness. Whether the leader sees a member keep up is known only from that status.
  */
 export function withAnswers(
   view: ClusterView,
@@ -37,7 +42,7 @@ export function withAnswers(
       }
       switch (answer.kind) {
         case "gauges":
-          return withGauges(known, answer.gauges, leader);
+          return withGauges(known, answer, leader);
         case "away":
           return { ...known, term: null, ready: false, problem: answer.problem };
         case "forbidden":
@@ -74,7 +79,11 @@ function leaderOf(answers: ReadonlyMap<string, PodAnswer>): Leader | null {
   return leaders.toSorted((left, right) => right.term - left.term)[0] ?? null;
 }
 
-function withGauges(member: MemberView, gauges: Gauges, leader: Leader | null): MemberView {
+function withGauges(
+  member: MemberView,
+  { gauges, notReadyReason }: Extract<PodAnswer, { kind: "gauges" }>,
+  leader: Leader | null,
+): MemberView {
   const applied = gauges.get("raft_applied_index") ?? null;
   const hasLeader = gauges.get("raft_has_leader") === 1;
   const spaceShortage = shortageOf(gauges);
@@ -88,10 +97,10 @@ function withGauges(member: MemberView, gauges: Gauges, leader: Leader | null): 
     commit: gauges.get("raft_commit_index") ?? null,
     applied,
     lag: leader === null || applied === null ? null : Math.max(0, leader.commit - applied),
-    ready: member.ready && hasLeader,
+    ready: member.ready && hasLeader && notReadyReason === undefined,
     problem: hasLeader
-      ? (spaceShortage ?? damage ?? member.problem)
-      : (damage ?? "it has no leader"),
+      ? (spaceShortage ?? damage ?? notReadyReason ?? member.problem)
+      : (damage ?? notReadyReason ?? "it has no leader"),
     spaceShortage,
     volume: volumeUseOf(gauges),
   };

@@ -6,12 +6,14 @@ import { parseGauges } from "./node-gauges.ts";
 import type { PodProxy } from "../clusters/pod-proxy.ts";
 
 /**
- * The timeout of a metrics request. It is enough for a working pod, and short so that a pod that is
- * gone does not delay the next poll.
+ * The timeout of a request to a pod. It is enough for a working pod, and short so that a pod that
+ * is gone does not delay the next poll.
  */
 const ANSWER_MAX_MS = 2000;
+/** The line of `/readyz` that has a member's reason for not being ready. */
+const FAILED_READINESS = /^\[-\]linearizable_read failed: (.+)$/m;
 
-/** Asks the pods of all members for their metrics, concurrently. */
+/** Asks the pods of all members for their metrics and their readiness, concurrently. */
 export async function askPods(
   proxy: PodProxy,
   { status }: RaftCluster,
@@ -24,15 +26,23 @@ export async function askPods(
 }
 
 async function askPod(proxy: PodProxy, podName: string, signal: AbortSignal): Promise<PodAnswer> {
-  try {
-    const { status, text } = await proxy.send(
+  const get = (path: string): ReturnType<PodProxy["send"]> =>
+    proxy.send(
       { podName, port: HTTP_PORT, isSecure: false },
-      { path: "/metrics", timeoutMs: ANSWER_MAX_MS },
+      { path, timeoutMs: ANSWER_MAX_MS },
       signal,
     );
-    return status === 200
-      ? { kind: "gauges", gauges: parseGauges(text) }
-      : { kind: "away", problem: `does not answer: ${text.trim()}` };
+  try {
+    const [metrics, readiness] = await Promise.all([get("/metrics"), get("/readyz")]);
+    if (metrics.status !== 200) {
+      return { kind: "away", problem: `does not answer: ${metrics.text.trim()}` };
+    }
+    const [, notReadyReason] = FAILED_READINESS.exec(readiness.text) ?? [];
+    return {
+      kind: "gauges",
+      gauges: parseGauges(metrics.text),
+      ...(notReadyReason === undefined ? {} : { notReadyReason }),
+    };
   } catch (error) {
     if (!(error instanceof HostError)) {
       throw error;

@@ -56,11 +56,11 @@ const NO_NOTES: ReadonlyMap<string, string> = new Map();
 const NO_VOLUMES: ReadonlyMap<string, VolumeUse> = new Map();
 
 /**
- * Runs `raftctl status`. The exit code is 0 only if every node responds and is ready, so scripts
- * can use it to wait for a cluster. A node that refuses writes for lack of disk space still counts
- * as ready; the JSON shows that in `spaceShortage`. Unrepaired data corruption or a difference
- * between the members' states gives 74, whatever else is wrong. With --watch the code is always 0,
- * because only Ctrl-C ends it.
+ * Runs `raftctl status`. The exit code is 0 only if every node responds, is ready and keeps up with
+ * the leader, so scripts can use it to wait for a cluster. A node that refuses writes for lack of
+ * disk space still counts as ready; the JSON shows that in `spaceShortage`. Unrepaired data
+ * corruption or a difference between the members' states gives 74, whatever else is wrong. With
+ * --watch the code is always 0, because only Ctrl-C ends it.
  */
 export async function status(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;

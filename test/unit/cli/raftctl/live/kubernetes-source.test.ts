@@ -7,6 +7,8 @@ import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-l
 import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
 import { kubernetesSource } from "../../../../../src/cli/raftctl/live/kubernetes-source.ts";
 import type { LiveSource } from "../../../../../src/cli/raftctl/live/live-state.ts";
+import { writeStateOf } from "../../../../../src/cli/raftctl/live/write-state.ts";
+import type { MemberStatus } from "../../../../../src/operator/crd/api-types.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { forwardPorts } from "../../../../support/fake-port-forward.ts";
@@ -25,7 +27,7 @@ const RANGE = {
 };
 
 /** The cluster demo, whose first member leads according to the operator. */
-async function start(): Promise<{
+async function start(last: Partial<MemberStatus> = {}): Promise<{
   readonly server: FakeApiServer;
   readonly open: () => Promise<LiveSource>;
 }> {
@@ -49,6 +51,7 @@ async function start(): Promise<{
     role: "Voter",
     ready: true,
     storeID: `store-${ordinal}`,
+    ...(ordinal === 2 ? last : {}),
   }));
   const ready = {
     type: "Ready",
@@ -118,6 +121,30 @@ it("calls a volume full as long as its member does, or by its free space if that
     false,
     true,
   ]);
+});
+
+it("takes a member's own verdict from its pod, and the leader's from the operator", async () => {
+  const { server, open } = await start({ ready: false, notReadyReason: "its log has stalled" });
+  const readyz = "[+]data_corruption ok\n[-]linearizable_read failed: the disk hangs\n\n";
+  server.proxy = (pod, { path }) => {
+    if (path === "/metrics") {
+      return { status: 200, body: metrics({ raft_is_leader: Number(pod === "demo-0:2381") }) };
+    }
+    return pod === "demo-1:2381" ? { status: 503, body: readyz } : { status: 200, body: "ok\n" };
+  };
+
+  const source = await open();
+  const { view } = await source.read(SIGNAL);
+
+  expect(view.members).toMatchObject([
+    { ready: true, problem: "" },
+    { ready: false, problem: "the disk hangs" },
+    { ready: false, problem: "its log has stalled" },
+  ]);
+  expect(writeStateOf(view.members)).toEqual({
+    kind: "unknown",
+    why: "demo-0 leads; 1 of 3 voters ready, and a write takes 2",
+  });
 });
 
 it("adds what the pods say to the operator's status", async () => {

@@ -106,6 +106,33 @@ describe("one picture of what the nodes say", () => {
     expect(seen.members[1]?.role).toBe("Leader");
   });
 
+  it("names the hung disk of a former leader", () => {
+    const notReadyReason = "the disk has not finished a write for 9000 ms";
+    const old = assigned(2, { leading: true, term: 1, ready: false, notReadyReason });
+
+    expect(viewOfAnswers("demo", [old, LEADER], null).members[0]?.problem).toBe(
+      `${notReadyReason}; it still believes it leads, in term 1`,
+    );
+  });
+
+  it("does not count a voter that the leader does not see keep up, and says why", () => {
+    const members = [book(1), book(2, { shortfall: "stalled" }), book(3, { shortfall: "silent" })];
+    const hung = assigned(3, { ready: false, notReadyReason: "the disk hangs" });
+
+    const seen = viewOfAnswers(
+      "demo",
+      [assigned(1, { leading: true, members }), assigned(2), hung],
+      null,
+    );
+
+    expect(headline(seen)).toBe("demo: 1 of 3 voters ready, demo-0 leads in term 2");
+    expect(viewToJson(seen)["members"]).toMatchObject([
+      { ready: true, problem: "" },
+      { ready: false, problem: "it responds to the leader, but its log does not advance" },
+      { ready: false, problem: "the disk hangs" },
+    ]);
+  });
+
   it("shows members that nobody was asked for, and nodes that are no members", () => {
     const seen = viewOfAnswers("demo", [LEADER, assigned(9), assigned(3)], null);
     const removed = viewOfAnswers(
