@@ -22,6 +22,7 @@ export interface KubernetesObject {
 export interface PodObject extends KubernetesObject {
   readonly status: {
     readonly phase?: string;
+    readonly podIP?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
     readonly containerStatuses?: readonly {
       readonly restartCount: number;

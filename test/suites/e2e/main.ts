@@ -88,6 +88,7 @@ import { KEY_ROTATION } from "./scenarios/key-rotation.ts";
 import { TLS } from "./scenarios/tls.ts";
 import { USERS } from "./scenarios/users.ts";
 import { VOLUME_GROWTH } from "./scenarios/volume-growth.ts";
+import { MUTE_FOLLOWER } from "./scenarios/mute-follower.ts";
 import { EVICTIONS } from "./scenarios/evictions.ts";
 import { WHOLE_LIFE } from "./scenarios/whole-life.ts";
 import { WATCHED_NAMESPACES } from "./scenarios/watched-namespaces.ts";
@@ -131,6 +132,7 @@ const SCENARIOS: readonly Scenario[] = [
   LOSSES,
   DAMAGED_MEMBER,
   DEAD_MACHINE,
+  MUTE_FOLLOWER,
   DRAINS,
   MAINTENANCE,
   EXIT_REASONS,

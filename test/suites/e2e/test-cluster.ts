@@ -55,6 +55,25 @@ export class TestCluster {
     await this.#call(["mend", String(machine)], 30_000);
   }
 
+  /**
+   * Drops the packets that a pod sends to this port of pods on other machines, until the result is
+   * disposed. Connections to the pod keep working.
+   */
+  async blockDialling(from: {
+    readonly machine: string;
+    readonly podIP: string;
+    readonly port: number;
+  }): Promise<AsyncDisposable> {
+    const rule = `PREROUTING -t raw -s ${from.podIP} -p tcp --dport ${from.port} -j DROP`;
+    const iptables = async (action: "--insert" | "--delete"): Promise<void> => {
+      const network = `--net=/run/netns/tc-${from.machine}`;
+      const args = [network, "iptables", "--wait", action, ...rule.split(" ")];
+      await mustRun({ program: "nsenter", args });
+    };
+    await iptables("--insert");
+    return { [Symbol.asyncDispose]: () => iptables("--delete") };
+  }
+
   /** Builds the Dockerfile of a folder and loads the image into every node. */
   async buildImage(folder: string, name: string): Promise<void> {
     await this.#call(["image", folder, name, "--layers"], 15 * 60_000);
