@@ -260,6 +260,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
       ready: true,
       storeID: "x",
       machine: "x",
+      notReadyReason: "it is receiving a snapshot",
       lagEntries: 1,
       lastScrubTime: "x",
       repairedValues: 1,

@@ -108,9 +108,9 @@ describe("Status of a node", () => {
 
     const status = await statusOf({ ...assigned, members });
 
-    expect(status.state === "Assigned" && status.members.map(({ shortfall }) => shortfall)).toEqual(
-      [undefined, undefined, "silent", "stalled", "behind", "behind"],
-    );
+    const none: unknown = expect.not.objectContaining({ shortfall: expect.anything() });
+    const found = ["silent", "stalled", "behind", "behind"].map((shortfall) => ({ shortfall }));
+    expect(status).toMatchObject({ members: [none, none, ...found] });
   });
 
   it("tells what only a leader knows of its members", async () => {

@@ -130,6 +130,7 @@ describe("a voter that the leader does not see keep up", () => {
     await settle(world);
 
     world.volumes.set(1, old);
+    world.notReadyReasons.set(2, "the leader does not answer");
     report(world, 1, "silent");
     await settle(world);
 
