@@ -25,7 +25,7 @@ const QUOTING_NODES: ReadonlySet<string> = new Set([
   "NodeNotReady",
   "WaitingForMembers",
 ]);
-const MEASUREMENT = /[\d.]+ (?:ms|s|bytes|entries)\b|index \d+/g;
+const MEASUREMENT = /[\d.]+ (?:ms|s|bytes|entries)\b|index \d+(?: of \d+)?/g;
 
 /**
  * Computes the whole status of a RaftCluster. Decisions that cannot be observed again (clusterID,

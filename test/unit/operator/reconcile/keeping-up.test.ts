@@ -37,21 +37,21 @@ describe("a voter that the leader does not see keep up", () => {
     expect(world.current().status?.members?.[1]).not.toHaveProperty("notReadyReason");
   });
 
-  it("is reported with its own reason, whose growing duration causes no writes", async () => {
+  it("is reported with its own reason, whose changing figures cause no writes", async () => {
     const world = await startCluster(3);
     report(world, 1, "silent");
-    world.notReadyReasons.set(2, "the disk has not finished a write for 4000 ms");
+    world.notReadyReasons.set(2, "behind for 4 s: it has applied index 7 of 90");
     await settle(world);
     expect(world.message("Degraded")).toBe(
-      "not healthy: demo-1 (the disk has not finished a write for 4000 ms)",
+      "not healthy: demo-1 (behind for 4 s: it has applied index 7 of 90)",
     );
     const writes = world.writes.filter((write) => write === "writeStatus").length;
 
-    world.notReadyReasons.set(2, "the disk has not finished a write for 16000 ms");
+    world.notReadyReasons.set(2, "behind for 16 s: it has applied index 8 of 300");
     await settle(world);
     expect(world.writes.filter((write) => write === "writeStatus")).toHaveLength(writes);
 
-    world.notReadyReasons.set(2, "no leader for 3000 ms");
+    world.notReadyReasons.set(2, "no leader for 3 s");
     await settle(world);
     expect(world.message("Degraded")).toContain("no leader");
   });
