@@ -1591,8 +1591,11 @@ spec:
                         description: Voter, or Learner while the member catches up.
                         type: string
                       ready:
-                        description: Whether the member's pod serves clients.
+                        description: Whether the member's pod serves clients, and the leader sees the member keep up.
                         type: boolean
+                      notReadyReason:
+                        description: Why the member is not ready, according to the member itself or to the leader. It is brought up to date whenever the status is written for another reason.
+                        type: string
                       storeID:
                         description: The id of the data on the member's volume.
                         type: string
@@ -1621,7 +1624,7 @@ spec:
                       type: integer
                       format: int32
                     healthyVoters:
-                      description: The number of voting members that are healthy.
+                      description: The number of voting members that report themselves ready, and that the leader sees keep up.
                       type: integer
                       format: int32
                     required:
