@@ -46,7 +46,13 @@ export function degradedVerdict(facts: ConditionFacts): VerdictOf<"Degraded"> {
   if (worst !== undefined) {
     return yes(worst.reason, worst.message);
   }
-  const restarting = unhealthy.filter((name) => isRestarting(facts, name));
+  // A new pod counts as restarting for a while, even if a lasting fault has hit it since.
+  const restarting = unhealthy
+    .filter((name) => isRestarting(facts, name))
+    .map((name) => {
+      const reason = assessment.members.find(({ podName }) => podName === name)?.notReadyReason;
+      return reason === undefined ? name : `${name} (${reason})`;
+    });
   return restarting.length > 0
     ? no("MemberRestarting", `being restarted: ${restarting.join(", ")}`)
     : no("AllMembersHealthy", "no member is known to be unhealthy");

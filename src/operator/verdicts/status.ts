@@ -21,6 +21,7 @@ import type { Transients } from "./transients.ts";
 
 /** The reasons of the conditions whose messages quote why a node is not ready. */
 const QUOTING_NODES: ReadonlySet<string> = new Set([
+  "MemberRestarting",
   "MembersUnhealthy",
   "NodeNotReady",
   "WaitingForMembers",

@@ -147,12 +147,12 @@ async function checkStatusCommand(
   unready: string,
 ): Promise<void> {
   const program = join(root, "src/cli/raftctl.ts");
-  const { code, stdout } = await runCommand({
+  const { code, stdout, stderr } = await runCommand({
     program: process.execPath,
-    args: ["--import", "tsx", program, "status", name, "--namespace", namespace],
+    args: ["--import", "tsx", program, "status", name, "--kubernetes", "--namespace", namespace],
     environment: kubernetes.command.environment,
   });
-  console.log(stdout.trimEnd().replaceAll(/^/gm, "             "));
+  console.log(`${stdout}${stderr}`.trimEnd().replaceAll(/^/gm, "             "));
   const row = stdout.split("\n").find((line) => line.includes(` ${unready}  `)) ?? "";
   check(code === 1, `raftctl status exited with ${code}`);
   check(stdout.includes("2 of 3 voters ready"), "raftctl status miscounts the voters");

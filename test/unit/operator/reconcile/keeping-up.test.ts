@@ -56,6 +56,18 @@ describe("a voter that the leader does not see keep up", () => {
     expect(world.message("Degraded")).toContain("no leader");
   });
 
+  it("is reported with the cause even while its pod is new", async () => {
+    const world = await startCluster(3);
+    world.podsMadeMs = 990_000;
+    report(world, 1, "silent");
+
+    await settle(world);
+
+    expect(world.message("Degraded")).toBe(
+      "being restarted: demo-1 (the leader gets no response from it)",
+    );
+  });
+
   it("uses up the disruption budget, but only once when its pod becomes unready", async () => {
     const world = await startCluster(3);
     report(world, 1, "stalled");
