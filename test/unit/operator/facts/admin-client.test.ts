@@ -103,6 +103,16 @@ describe("Status of a node", () => {
     expect(status).toMatchObject({ leading: false, leaderId: null });
   });
 
+  it("finds a shortfall only where the leader reports one, even one that it does not know", async () => {
+    const members = [0, 1, 2, 3, 4, 99].map((pace, at) => ({ nodeId: at + 1, voter: true, pace }));
+
+    const status = await statusOf({ ...assigned, members });
+
+    const none: unknown = expect.not.objectContaining({ shortfall: expect.anything() });
+    const found = ["silent", "stalled", "behind", "behind"].map((shortfall) => ({ shortfall }));
+    expect(status).toMatchObject({ members: [none, none, ...found] });
+  });
+
   it("tells what only a leader knows of its members", async () => {
     const members = [
       { nodeId: 1, voter: true },
