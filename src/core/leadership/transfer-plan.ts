@@ -1,12 +1,13 @@
 import type { NodeId, RaftStatus } from "../../raft/index.ts";
 import type { MemberBook } from "../../storage/types.ts";
 import { RaftError } from "../errors.ts";
+import { keepsUp } from "../peer-activity.ts";
 import type { TransferRequest } from "./leadership-transfers.ts";
 
 /**
  * Chooses the node to transfer leadership to, based on the current status and without side effects.
- * Returns the current leader's id if it already is the requested one. A member that is not
- * connected is refused, because the attempt would block proposals for an election timeout.
+ * Returns the current leader's id if it already is the requested one. A member that does not
+ * keep up is refused, because the attempt would block proposals for an election timeout.
  *
  * @throws RaftError NOT_LEADER | RAFT, naming the broken rule.
  */
@@ -44,27 +45,29 @@ function checkTarget(to: NodeId, status: RaftStatus): NodeId {
       { code: "RAFT", reason: "notAMember" },
     );
   }
-  if (status.progress?.some(({ id, recentActive }) => id === to && recentActive) !== true) {
-    throw createRefused(`leadership cannot go to node ${to} now: it does not respond`);
+  const peer = status.progress?.find(({ id }) => id === to);
+  if (peer === undefined || !keepsUp(peer)) {
+    const why = peer?.recentActive === true ? "keep up with the log" : "respond";
+    throw createRefused(`leadership cannot go to node ${to} now: it does not ${why}`);
   }
   return to;
 }
 
 /**
- * Chooses the target of a leadership transfer: the responding voter with the longest log, other
- * than this node. The lowest id wins a tie.
+ * Chooses the target of a leadership transfer: the voter with the longest log among those that keep
+ * up, other than this node. The lowest id wins a tie.
  */
 function findBest(status: RaftStatus): NodeId {
   let best: { readonly id: NodeId; readonly match: number } | null = null;
-  for (const { id, match, recentActive } of status.progress ?? []) {
-    const isCandidate = id !== status.id && recentActive && status.confState.voters.includes(id);
+  for (const { id, match } of (status.progress ?? []).filter(keepsUp)) {
+    const isCandidate = id !== status.id && status.confState.voters.includes(id);
     if (isCandidate && (best === null || match > best.match)) {
       best = { id, match };
     }
   }
   if (best === null) {
     throw createRefused(
-      `leadership cannot be transferred: no other voter of [${status.confState.voters.join(", ")}] responds`,
+      `leadership cannot be transferred: no other voter of [${status.confState.voters.join(", ")}] responds and keeps up`,
     );
   }
   return best.id;

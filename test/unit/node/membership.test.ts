@@ -265,6 +265,15 @@ describe("membership on a memory network", () => {
   describe("leadership", () => {
     const anyone = { nodeId: null };
 
+    it("does not go to a voter that answers heartbeats but gets no entries", async () => {
+      const leader = await cluster.startVoters(3);
+      await stall(leader, 3);
+
+      await expect(
+        cluster.during(leader.transferLeadership({ nodeId: 3, ...FOREVER })),
+      ).rejects.toThrow("it does not keep up with the log");
+    });
+
     it("goes to the voter that has most of the log, where nobody is named", async () => {
       const leader = await cluster.startVoters(3);
       cluster.network.cut(1, 2);
