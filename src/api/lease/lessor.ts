@@ -20,6 +20,12 @@ const LOOK_INTERVAL_MS = 500;
  */
 const STEP_MAX_MS: number = 2 * LOOK_INTERVAL_MS;
 /**
+ * No renewal is confirmed while the run loop waits for the disk, so only about this much of each
+ * turn of the loop counts against the leases. Turns on a merely slow disk therefore count in full,
+ * and even the slowest disk lets unrenewed leases expire.
+ */
+const TURN_MAX_MS = 1000;
+/**
  * A new leader creates the timers of all existing leases gradually, during its periodic checks for
  * expired leases. Each check creates at most this many, so that it stays short.
  */
@@ -69,10 +75,13 @@ export class Lessor implements Disposable {
   #isExpiring = false;
 
   constructor(options: LessorOptions, dependencies: LessorDependencies) {
-    const { clock, machine } = dependencies;
+    const { clock, machine, node } = dependencies;
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#time = new RunningTime({ stepMaxMs: STEP_MAX_MS }, dependencies);
+    this.#time = new RunningTime(
+      { stepMaxMs: STEP_MAX_MS },
+      { clock, isStalled: () => node.status().turnMs >= TURN_MAX_MS },
+    );
     this.#timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
     this.#listening = machine.leases().observe({
       granted: (id, lease) => this.#reign?.add(id, { lease, nowMs: this.#time.now() }),
@@ -111,6 +120,9 @@ export class Lessor implements Disposable {
     const { node } = this.#dependencies;
     const { term } = node.position();
     if (node.isLeader()) {
+      // A lease must not expire while its renewal waits for the read below, which takes long on a
+      // slow disk. Postponing an expiry is safe even if this node has been deposed.
+      this.#reign?.postpone(questions, this.#time.now());
       // Before reporting or renewing TTLs, confirm with a linearizable read that there is no newer
       // leader, which could have expired the leases. The reported TTLs then stay valid, because any
       // future leader restarts them at its own election, which is after this moment.
@@ -254,6 +266,16 @@ class Reign {
     this.#timers.delete(id);
     if (timer !== undefined && !this.#ending.delete(id)) {
       this.#queue.delete(timer);
+    }
+  }
+
+  /** Restarts the timers of the leases whose renewal has arrived but is not confirmed yet. */
+  postpone(questions: readonly LeaseQuestion[], nowMs: number): void {
+    for (const { id, isRenewal } of questions) {
+      const timer = isRenewal ? this.#timers.get(id) : undefined;
+      if (timer !== undefined) {
+        timer.expiresMs = Math.max(timer.expiresMs, nowMs + timer.ttlMs);
+      }
     }
   }
 

@@ -19,12 +19,15 @@ export class LeaseCluster {
   term = 1;
   /** False: no majority answers, so the outcome of proposals is unknown until `deliver`. */
   hasMajority = true;
+  /** When the run loop began to wait for the disk, or null if it does not wait. */
+  turnSinceMs: number | null = null;
   #undelivered: Uint8Array[] = [];
 
   dependencies(): LessorDependencies {
     const status = (): typeof FAKE_STATUS => ({
       ...FAKE_STATUS,
       term: this.term,
+      turnMs: this.clock.now() - (this.turnSinceMs ?? this.clock.now()),
       leader: this.leads ? FAKE_STATUS.nodeId : null,
     });
     return {

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Lessor, type LeaseTime } from "../../../../src/api/lease/lessor.ts";
 import { RaftError } from "../../../../src/core/errors.ts";
 import type { LeaseId } from "../../../../src/state-machine/kv/commands/operations.ts";
+import { createDeferred } from "../../../../src/utils/deferred.ts";
 import { put } from "../../../support/kv-driver.ts";
 import { LeaseCluster } from "./lease-cluster.ts";
 
@@ -173,6 +174,54 @@ describe("leases are not ended early", () => {
     expect(cluster.keys).toBe("a");
     await cluster.wait(0.5);
     expect(cluster.keys).toBe("");
+  });
+});
+
+describe("the leader's disk", () => {
+  it("takes only the first second of a stall from a lease", async () => {
+    const { cluster, lessor } = start();
+    await cluster.grant(1, 10, "a");
+    cluster.turnSinceMs = cluster.clock.now();
+    await cluster.wait(60);
+    cluster.turnSinceMs = null;
+    await cluster.wait(0.5);
+
+    expect(await ask(lessor, 1, false)).toBe(9000);
+    await cluster.wait(9);
+    expect(cluster.keys).toBe("");
+  });
+
+  it.each([
+    { turnSeconds: 0.5, seconds: 10 },
+    { turnSeconds: 2, seconds: 40 },
+  ])(
+    "lets an unrenewed lease expire although every write takes $turnSeconds s",
+    async ({ turnSeconds, seconds }) => {
+      const { cluster } = start();
+      await cluster.grant(1, 10, "a");
+      for (let turn = 0; turn < seconds / turnSeconds; turn += 1) {
+        cluster.turnSinceMs = cluster.clock.now();
+        await cluster.wait(turnSeconds);
+      }
+
+      expect(cluster.keys).toBe("");
+    },
+  );
+
+  it("does not end a lease whose renewal waits for confirmation", async () => {
+    const cluster = new LeaseCluster();
+    const dependencies = cluster.dependencies();
+    const confirmed = createDeferred<number>();
+    const node = { ...dependencies.node, read: async () => await confirmed.promise };
+    using lessor = new Lessor({ electionTimeoutMs: ELECTION_MS }, { ...dependencies, node });
+    await cluster.wait(0.5);
+    await cluster.grant(1, 5, "a");
+    await cluster.wait(4);
+    const renewal = ask(lessor, 1, true);
+    await cluster.wait(3);
+    confirmed.resolve(1);
+
+    expect(await renewal).toBe(5000);
   });
 });
 
