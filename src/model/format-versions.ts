@@ -20,6 +20,7 @@
  * | 13 | managed users, tenants and their leases, limits of users |
  * | 14 | prepared compares, tenants' lease compares with < and >, and short sweeps |
  * | 15 | closing, filling and opening key spaces; revisions that are not consecutive |
+ * | 16 | checkpoints of long leases |
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;
@@ -35,9 +36,18 @@ export const FORMAT_VERSION_VALUE_FILES = 12;
 export const FORMAT_VERSION_TENANTS = 13;
 export const FORMAT_VERSION_COMPARES = 14;
 export const FORMAT_VERSION_SPACES = 15;
+export const FORMAT_VERSION_CHECKPOINTS = 16;
+
+/**
+ * Returns the format version that is needed to restore a backup of a cluster that uses `used`.
+ * Backups contain no lease checkpoints, so a release without them can restore the backup.
+ */
+export function formatVersionOfBackup(used: number): number {
+  return used === FORMAT_VERSION_CHECKPOINTS ? FORMAT_VERSION_SPACES : used;
+}
 
 /** The format versions that this program supports, and reports to its peers and in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
-  max: FORMAT_VERSION_SPACES,
+  max: FORMAT_VERSION_CHECKPOINTS,
 };

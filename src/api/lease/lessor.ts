@@ -1,15 +1,15 @@
 import { RaftError } from "../../core/errors.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../model/format-versions.ts";
+import { WHOLE_SPACE } from "../../model/spaces.ts";
 import type { RaftNode } from "../../node.ts";
-import type { Term } from "../../raft/types.ts";
 import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import type { Lease } from "../../state-machine/kv/rows/lease-rows.ts";
-import type { LeaseId, NumberedLease } from "../../state-machine/kv/commands/operations.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { createDeferred } from "../../utils/deferred.ts";
 import type { Logger } from "../../utils/logger.ts";
-import { type Expiring, ExpiryQueue } from "./expiry-queue.ts";
+import { LeaseClock } from "./lease-clock.ts";
+import { type LeaseQuestion, type LeaseTime, Reign } from "./reign.ts";
 import { RunningTime } from "./running-time.ts";
-import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-spaces.ts";
 
 /** How often the leader checks for expired leases. etcd uses the same interval. */
 const LOOK_INTERVAL_MS = 500;
@@ -30,24 +30,24 @@ const TURN_MAX_MS = 1000;
  * expired leases. Each check creates at most this many, so that it stays short.
  */
 const BEGUN_MAX = 10_000;
-/** The most expired leases in one log entry. If they have many keys, the entry revokes fewer. */
-const EXPIRED_MAX = 1000;
+/** The most leases in one log entry. If expired leases have many keys, the entry revokes fewer. */
+const ENTRY_LEASES_MAX = 1000;
+/** The most bytes that one lease takes in a log entry, with its share of the entry's header. */
+const ENTRY_LEASE_BYTES = 40;
 const EXPIRE_TIMEOUT_MS = 10_000;
-
-export interface LeaseQuestion {
-  readonly id: LeaseId;
-  /** True to renew the lease, and false to only ask for its remaining time. */
-  readonly isRenewal: boolean;
-}
-
+const CATCH_UP_TIMEOUT_MS = 10_000;
 /**
- * The remaining time of a lease in milliseconds. "unknown" means that the lease does not exist.
- * "ending" means that the log entry that expires it is in flight, so the caller must ask again.
+ * The longest that a batch of renewals waits for the checkpoints that some of them need. The others
+ * are then answered, so that a slow or full disk does not hold up the renewals of short leases.
  */
-export type LeaseTime = number | "unknown" | "ending";
+const CHECKPOINT_WAIT_MS = 200;
+
+export type { LeaseQuestion, LeaseTime } from "./reign.ts";
 
 export interface LessorOptions {
   readonly electionTimeoutMs: number;
+  /** The size of the largest log entry that this node may propose, if there is a limit. */
+  readonly proposalBytesMax?: number;
 }
 
 export interface LessorDependencies {
@@ -59,29 +59,33 @@ export interface LessorDependencies {
 
 /**
  * Tracks the remaining time of leases while this node is the leader, and proposes log entries that
- * revoke expired leases. Renewals are not written to the log. Therefore a new leader gives every
- * lease its full TTL again, and an expiry entry has no effect in a term later than the one in which
- * the lease expired.
+ * revoke expired leases. Most renewals are not written to the log. Therefore a new leader gives a
+ * lease its full TTL again unless the lease has a checkpoint, and an expiry entry has no effect in a
+ * term later than the one in which the lease expired.
  */
 export class Lessor implements Disposable {
   readonly #options: LessorOptions;
   readonly #dependencies: LessorDependencies;
   readonly #time: RunningTime;
+  readonly #leaseClock: LeaseClock;
   readonly #timer: Disposable;
   readonly #listening: Disposable;
   readonly #followingGates: Disposable;
   /** The lease timers of the current term, or null while this node is not the leader. */
   #reign: Reign | null = null;
   #isExpiring = false;
+  #isCatchingUp = false;
 
   constructor(options: LessorOptions, dependencies: LessorDependencies) {
     const { clock, machine, node } = dependencies;
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#time = new RunningTime(
-      { stepMaxMs: STEP_MAX_MS },
-      { clock, isStalled: () => node.status().turnMs >= TURN_MAX_MS },
-    );
+    const isStalled = (): boolean => {
+      const { leader, turnMs } = node.status();
+      return leader === null || turnMs >= TURN_MAX_MS;
+    };
+    this.#time = new RunningTime({ stepMaxMs: STEP_MAX_MS }, { clock, isStalled });
+    this.#leaseClock = new LeaseClock({ machine, time: this.#time });
     this.#timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
     this.#listening = machine.leases().observe({
       granted: (id, lease) => this.#reign?.add(id, { lease, nowMs: this.#time.now() }),
@@ -125,7 +129,8 @@ export class Lessor implements Disposable {
       this.#reign?.postpone(questions, this.#time.now());
       // Before reporting or renewing TTLs, confirm with a linearizable read that there is no newer
       // leader, which could have expired the leases. The reported TTLs then stay valid, because any
-      // future leader restarts them at its own election, which is after this moment.
+      // future leader restarts them at its own election, which is after this moment, or follows a
+      // checkpoint that covers them.
       await node.read(options);
     }
     const reign = this.#currentReign();
@@ -135,33 +140,95 @@ export class Lessor implements Disposable {
         leader: node.status().leader,
       });
     }
+    reign.checkpointer.start();
     const nowMs = this.#time.now();
-    return questions.map((question) => reign.answer(question, nowMs));
+    const times = questions.map((question) => reign.answer(question, nowMs));
+    return times.includes("ending") ? await this.#afterCheckpoints(reign, questions, times) : times;
+  }
+
+  /** Moves the checkpoints that keep renewals from being acknowledged, and answers those again. */
+  async #afterCheckpoints(
+    reign: Reign,
+    questions: readonly LeaseQuestion[],
+    times: readonly LeaseTime[],
+  ): Promise<readonly LeaseTime[]> {
+    const timers = reign.uncovered(questions.filter((_, at) => times[at] === "ending"));
+    if (timers.length === 0) {
+      return times;
+    }
+    const { promise: waited, resolve } = createDeferred<void>();
+    using _limit = this.#dependencies.clock.after(CHECKPOINT_WAIT_MS, resolve);
+    await Promise.race([reign.checkpointer.extend(timers), waited]);
+    if (this.#currentReign() !== reign) {
+      return times;
+    }
+    const nowMs = this.#time.now();
+    return questions.map((question, at) => {
+      const time = times[at] ?? "ending";
+      return time === "ending" ? reign.answer(question, nowMs) : time;
+    });
   }
 
   #look(): void {
+    const { node, machine } = this.#dependencies;
     this.#time.count();
+    this.#leaseClock.look();
     const reign = this.#currentReign();
-    reign?.begin(BEGUN_MAX);
-    if (reign !== null && !this.#isExpiring) {
+    if (reign === null) {
+      return;
+    }
+    const isCheckpointDue =
+      this.#leaseClock.isDue &&
+      machine.auth.state.gateOf(WHOLE_SPACE).state === "open" &&
+      node.status().formats.used >= FORMAT_VERSION_CHECKPOINTS;
+    if (
+      !reign.checkpointer.isStarted &&
+      (isCheckpointDue || machine.leases().checkpoints.size > 0)
+    ) {
+      void this.#catchUp(reign);
+    } else {
+      reign.begin(BEGUN_MAX);
+      if (isCheckpointDue) {
+        void reign.checkpointer.write();
+      }
+    }
+    if (!this.#isExpiring) {
       void this.#expire(reign);
     }
   }
 
+  /** Lets a new leader use the checkpoints once it has applied the entries of all earlier ones. */
+  async #catchUp(reign: Reign): Promise<void> {
+    const { node, clock, logger } = this.#dependencies;
+    if (this.#isCatchingUp) {
+      return;
+    }
+    this.#isCatchingUp = true;
+    try {
+      await node.read({ deadlineMs: clock.now() + CATCH_UP_TIMEOUT_MS });
+      reign.checkpointer.start();
+    } catch (err) {
+      const level = err instanceof RaftError ? "debug" : "error";
+      logger[level]("reading the lease checkpoints failed and will be retried", { err });
+    } finally {
+      this.#isCatchingUp = false;
+    }
+  }
+
   #currentReign(): Reign | null {
-    const { node, machine } = this.#dependencies;
+    const { node } = this.#dependencies;
     const { term } = node.position();
     if (!node.isLeader()) {
       this.#reign = null;
     } else if (this.#reign?.term !== term) {
-      this.#reign = new Reign({
-        term,
-        leases: machine.leases(),
-        nowMs: this.#time.now(),
+      const { electionTimeoutMs, proposalBytesMax = Infinity } = this.#options;
+      const fitting = Math.floor(proposalBytesMax / ENTRY_LEASE_BYTES);
+      this.#reign = new Reign(
         // A client may count its TTL from a response of the previous leader that arrived a little
         // later, so every lease gets extra time.
-        extraMs: this.#options.electionTimeoutMs,
-      });
+        { term, extraMs: electionTimeoutMs, entryLeasesMax: Math.min(ENTRY_LEASES_MAX, fitting) },
+        { ...this.#dependencies, time: this.#time, leaseClock: this.#leaseClock },
+      );
     }
     return this.#reign;
   }
@@ -202,156 +269,4 @@ export class Lessor implements Disposable {
       this.#isExpiring = false;
     }
   }
-}
-
-interface LeaseTimer extends Expiring, NumberedLease {
-  readonly ttlMs: number;
-}
-
-/** The timers of all leases, as the leader keeps them during one term. */
-class Reign {
-  readonly term: Term;
-  readonly #leases: ReturnType<KvStateMachine["leases"]>;
-  #sinceMs: number;
-  /**
-   * A new leader creates the timers of existing leases gradually. This iterates over the leases
-   * that it has not reached yet. Their TTL counts from the start of this leadership.
-   */
-  readonly #others: Iterator<readonly [LeaseId, Lease]>;
-  readonly #timers = new Map<LeaseId, LeaseTimer>();
-  readonly #queue = new ExpiryQueue<LeaseTimer>();
-  /**
-   * Expired leases in a proposed log entry whose outcome is not known yet. They cannot be renewed,
-   * because the entry may still revoke them.
-   */
-  readonly #ending = new Map<LeaseId, LeaseTimer>();
-
-  constructor(facts: {
-    readonly term: Term;
-    readonly leases: ReturnType<KvStateMachine["leases"]>;
-    readonly nowMs: number;
-    readonly extraMs: number;
-  }) {
-    const { term, leases, nowMs, extraMs } = facts;
-    this.term = term;
-    this.#leases = leases;
-    this.#sinceMs = nowMs + extraMs;
-    this.#others = leases.entries()[Symbol.iterator]();
-  }
-
-  /**
-   * Creates expiry timers for up to `max` more of the leases that existed when this node became the
-   * leader.
-   */
-  begin(max: number): void {
-    for (let count = 0; count < max; count += 1) {
-      const next = this.#others.next();
-      if (next.done === true) {
-        return;
-      }
-      this.#timerOf(next.value[0]);
-    }
-  }
-
-  /** Starts the timer of a lease, replacing any timer of an earlier lease with the same id. */
-  add(id: LeaseId, facts: { readonly lease: Lease; readonly nowMs: number }): void {
-    this.delete(id);
-    const timer = createTimer(id, facts);
-    this.#timers.set(id, timer);
-    this.#queue.add(timer);
-  }
-
-  delete(id: LeaseId): void {
-    const timer = this.#timers.get(id);
-    this.#timers.delete(id);
-    if (timer !== undefined && !this.#ending.delete(id)) {
-      this.#queue.delete(timer);
-    }
-  }
-
-  /** Restarts the timers of the leases whose renewal has arrived but is not confirmed yet. */
-  postpone(questions: readonly LeaseQuestion[], nowMs: number): void {
-    for (const { id, isRenewal } of questions) {
-      const timer = isRenewal ? this.#timers.get(id) : undefined;
-      if (timer !== undefined) {
-        timer.expiresMs = Math.max(timer.expiresMs, nowMs + timer.ttlMs);
-      }
-    }
-  }
-
-  answer({ id, isRenewal }: LeaseQuestion, nowMs: number): LeaseTime {
-    const timer = this.#timerOf(id);
-    if (timer === null) {
-      return "unknown";
-    }
-    if (this.#ending.has(id)) {
-      return "ending";
-    }
-    if (isRenewal) {
-      timer.expiresMs = Math.max(timer.expiresMs, nowMs + timer.ttlMs);
-      return timer.ttlMs;
-    }
-    return Math.max(0, timer.expiresMs - nowMs);
-  }
-
-  /**
-   * Returns the next expired leases to revoke. Leases whose revocation was already proposed, with
-   * an unknown outcome, are returned again before any others.
-   */
-  nextExpired(nowMs: number, closed: ClosedSpaces | null): readonly NumberedLease[] {
-    while (this.#ending.size === 0) {
-      const expired = this.#queue.take({ nowMs, max: EXPIRED_MAX });
-      if (expired.length === 0) {
-        break;
-      }
-      for (const timer of expired) {
-        if (closed?.hasLease(this.#leases.get(timer.id))) {
-          timer.expiresMs = nowMs + Math.max(timer.ttlMs, LOOK_INTERVAL_MS);
-          this.#queue.add(timer);
-        } else {
-          this.#ending.set(timer.id, timer);
-        }
-      }
-    }
-    return Array.from(this.#ending.values());
-  }
-
-  /** Gives the leases of these spaces their full time to live, counted from `fromMs`. */
-  renewAll(spaces: ClosedSpaces, fromMs: number): void {
-    this.#sinceMs = fromMs;
-    for (const timer of this.#timers.values()) {
-      if (spaces.hasLease(this.#leases.get(timer.id))) {
-        timer.expiresMs = Math.max(timer.expiresMs, fromMs + timer.ttlMs);
-      }
-    }
-  }
-
-  #timerOf(id: LeaseId): LeaseTimer | null {
-    const lease = this.#leases.get(id);
-    if (lease !== null && !this.#timers.has(id)) {
-      this.add(id, { lease, nowMs: this.#sinceMs });
-    }
-    return this.#timers.get(id) ?? null;
-  }
-
-  /**
-   * Called once the outcome of a log entry that revokes expired leases is known. Puts the leases
-   * that the entry did not revoke back into the expiry queue.
-   */
-  keepOthers(): void {
-    for (const timer of this.#ending.values()) {
-      this.#queue.add(timer);
-    }
-    this.#ending.clear();
-  }
-}
-
-function createTimer(
-  id: LeaseId,
-  { lease, nowMs }: { readonly lease: Lease; readonly nowMs: number },
-): LeaseTimer {
-  const { number, ttl } = lease;
-  const ttlMs = ttl * 1000;
-  const expiresMs = nowMs + ttlMs;
-  return { id, number, ttlMs, expiresMs, queuedMs: expiresMs, isGone: false };
 }

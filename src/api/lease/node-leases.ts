@@ -2,7 +2,7 @@ import type { RaftNode } from "../../node.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import type { GrpcTransport } from "../../transport/grpc-transport.ts";
 import { LeaseTimes } from "./lease-times.ts";
-import { Lessor, type LessorDependencies } from "./lessor.ts";
+import { Lessor, type LessorDependencies, type LessorOptions } from "./lessor.ts";
 import type { MemberLeases } from "./member-leases.ts";
 
 /** The approximate heap memory of one lease, for its entry in the state machine and its timer. */
@@ -28,9 +28,8 @@ export interface NodeLeases extends Disposable {
 }
 
 export function createNodeLeases(
-  options: {
+  options: LessorOptions & {
     readonly clusterId: string;
-    readonly electionTimeoutMs: number;
     readonly heapBytes: number;
   },
   dependencies: LessorDependencies & {

@@ -38,6 +38,7 @@ export function checkRawCommand(
     case "deleteLargeRange":
     case "sweep":
     case "leaseExpire":
+    case "leaseCheckpoint":
     case "auth":
     case "closeSpace":
     case "copyToSpace":

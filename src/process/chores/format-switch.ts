@@ -11,6 +11,18 @@ const POLL_INTERVAL_MS = 1000;
  */
 const PAUSE_MS = 30_000;
 
+export interface FormatSwitchOptions {
+  readonly version: number;
+  readonly delayMs: number;
+  /** If this is given, the switch also waits until it returns true. */
+  readonly isNeeded?: () => boolean;
+  /**
+   * True if this process has created the cluster, which therefore has no older release to go back
+   * to. It switches without a delay, even as a follower, unless it has seen an older member.
+   */
+  readonly isFounder?: boolean;
+}
+
 export interface FormatSwitchDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "status" | "useFormat">;
   readonly clock: Clock;
@@ -25,8 +37,7 @@ export interface FormatSwitchDependencies {
  * early. Every member measures the delay, because any member may become the leader.
  */
 export class FormatSwitch implements Disposable {
-  readonly #version: number;
-  readonly #delayMs: number;
+  readonly #options: FormatSwitchOptions;
   readonly #dependencies: FormatSwitchDependencies;
   readonly #chore: LeaderChore;
   /**
@@ -36,14 +47,12 @@ export class FormatSwitch implements Disposable {
    */
   #seenOlderAtMs: number;
 
-  constructor(
-    options: { readonly version: number; readonly delayMs: number },
-    dependencies: FormatSwitchDependencies,
-  ) {
-    this.#version = options.version;
-    this.#delayMs = options.delayMs;
+  constructor(options: FormatSwitchOptions, dependencies: FormatSwitchDependencies) {
+    const { node, clock } = dependencies;
+    const { isFounder = false } = options;
+    this.#options = options;
     this.#dependencies = dependencies;
-    this.#seenOlderAtMs = dependencies.clock.now();
+    this.#seenOlderAtMs = isFounder ? -Infinity : clock.now();
     this.#chore = new LeaderChore(
       {
         pollIntervalMs: POLL_INTERVAL_MS,
@@ -51,7 +60,7 @@ export class FormatSwitch implements Disposable {
         poll: (atMs) => this.#poll(atMs),
         logFailure: (err) => this.#logRefusal(err),
       },
-      dependencies,
+      { clock, node: { isLeader: () => isFounder || node.isLeader() } },
     );
   }
 
@@ -60,20 +69,21 @@ export class FormatSwitch implements Disposable {
   }
 
   #poll(atMs: number): ChoreProposal | null {
+    const { version, delayMs, isNeeded } = this.#options;
     const { used, known } = this.#dependencies.node.status().formats;
     // The switch to the new storage format is delayed anew whenever a member is seen that does not
     // support it. A disconnected member, whose supported version is unknown (null), does not
     // restart the delay, because it is asked again before the switch.
-    if ([...known.values()].some((version) => version !== null && version < this.#version)) {
+    if ([...known.values()].some((newest) => newest !== null && newest < version)) {
       this.#seenOlderAtMs = atMs;
     }
-    const isDue = used < this.#version && atMs - this.#seenOlderAtMs >= this.#delayMs;
-    return isDue ? (call) => this.#switch(call) : null;
+    const isDue = used < version && atMs - this.#seenOlderAtMs >= delayMs;
+    return isDue && (isNeeded?.() ?? true) ? (call) => this.#switch(call) : null;
   }
 
   async #switch(call: { readonly deadlineMs: number }): Promise<void> {
     const { node, logger } = this.#dependencies;
-    const version = this.#version;
+    const { version } = this.#options;
     await node.useFormat(version, call);
     logger.info("all members store data in a new format from now on", { version });
   }
@@ -81,6 +91,6 @@ export class FormatSwitch implements Disposable {
   #logRefusal(err: unknown): void {
     const { logger } = this.#dependencies;
     const level = err instanceof RaftError ? "debug" : "error";
-    logger[level]("the new format is not used yet", { version: this.#version, err });
+    logger[level]("the new format is not used yet", { version: this.#options.version, err });
   }
 }

@@ -145,6 +145,8 @@ export class KvModel {
         }
         this.#expire(command.leases);
         return { revision: this.revision };
+      case "leaseCheckpoint":
+        throw new Error("the model has no lease checkpoints");
       case "auth":
       case "closeSpace":
       case "copyToSpace":

@@ -1,6 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import {
+  FORMAT_VERSION_CHECKPOINTS,
+  formatVersionOfBackup,
+} from "../../../src/model/format-versions.ts";
+import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { type RaftNodeProcess, range } from "../../support/raft-node-process.ts";
 import { runRaftctl, startRaftctl } from "../../support/raftctl-child.ts";
@@ -39,7 +45,9 @@ export async function restoreOldBackups(
     return;
   }
   const folder = await createTempFolder("raft-old-backups-");
+  const argsOf = new Map<number, readonly string[]>();
   const cluster = await RaftCluster.bootstrap({
+    argsOf,
     isDirect: true,
     tickMs: 50,
     programs: new Map([[1, programs.released]]),
@@ -48,13 +56,19 @@ export async function restoreOldBackups(
     const backups = new Backups({ folder, programs }, cluster);
     const oldFile = await backups.save("released");
     await backups.expectRestore(oldFile, "present");
-    if (release.backups === "archive") {
-      const oldChanges = await backups.archive("released");
+    if (release.backups !== "snapshot") {
+      const oldChanges = await backups.archive("released", { snapshots: 1 });
       await cluster.kill(1);
+      argsOf.set(1, ["--new-formats-after-seconds=0"]);
       cluster.programs.set(1, programs.present);
       await cluster.start(1);
       await cluster.until("the member serves", async () => (await cluster.node(1).status()).ready);
-      const newChanges = await backups.archive("present");
+      if (release.formatVersionMax >= formatVersionOfBackup(FORMAT_VERSION_CHECKPOINTS)) {
+        await writeCheckpoint(cluster);
+      }
+      // In a folder without timelines, this version begins a timeline with its own snapshot.
+      const snapshots = release.backups === "timelines" ? 1 : 2;
+      const newChanges = await backups.archive("present", { snapshots });
       await backups.expectRestore(oldChanges, "present");
       await backups.expectRestore(newChanges, "present");
       if (hasNewestLayout(release)) {
@@ -67,6 +81,32 @@ export async function restoreOldBackups(
     await cluster.close();
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** Makes the only member write a lease checkpoint, which its backups must leave out. */
+async function writeCheckpoint(cluster: RaftCluster): Promise<void> {
+  const channel = GrpcChannel.open(cluster.node(1).addresses.client);
+  try {
+    const request = etcdserverpb.LeaseGrantRequest.encode({ TTL: 3600 }).finish();
+    await cluster.until("a long lease is granted", async () => {
+      const path = "/etcdserverpb.Lease/LeaseGrant";
+      return (await channel.unary(path, request, { timeoutMs: 10_000 })).kind === "answered";
+    });
+  } finally {
+    channel.close();
+  }
+  await cluster.until("the format of checkpoints is used", async () => {
+    return (await cluster.node(1).status()).formatVersionUsed === FORMAT_VERSION_CHECKPOINTS;
+  });
+  // A member that starts with a long lease writes its first checkpoint sooner.
+  await cluster.kill(1);
+  await cluster.start(1);
+  await cluster.until("the member serves", async () => (await cluster.node(1).status()).ready);
+  await cluster.put(1, "restarted", "");
+  const before = (await cluster.node(1).status()).appliedIndex;
+  await cluster.until("a checkpoint is written", async () => {
+    return (await cluster.node(1).status()).appliedIndex > before;
+  });
 }
 
 /** A file or an archive's folder, with a state that it must be able to restore. */
@@ -100,19 +140,17 @@ class Backups {
   }
 
   /** Returns a state that only the archived changes have, and no snapshot. */
-  async archive(version: Version): Promise<Backup> {
+  async archive(version: Version, { snapshots }: { readonly snapshots: number }): Promise<Backup> {
     const { folder } = this.#options;
     const source = join(folder, "archive/");
     await mkdir(source, { recursive: true });
     const program = this.#raftctl(version);
     const countSnapshots = async (): Promise<number> =>
       (await readdir(source)).filter((name) => name.endsWith(".snapshot")).length;
-    const before = await countSnapshots();
     const archiver = startRaftctl(["archive", source, this.#endpoint], { folder, program });
     try {
-      // In a folder of release 0.3.0, this version begins a new timeline with its own snapshot.
       await this.#cluster.until("the archiver has saved a snapshot", async () => {
-        return (await countSnapshots()) > before;
+        return (await countSnapshots()) >= snapshots;
       });
       const moment = await this.#write();
       const { revision } = await this.#write();

@@ -10,8 +10,11 @@ export interface Release {
   readonly commit: string;
   /** The newest format version that it supports. */
   readonly formatVersionMax: number;
-  /** What its `raftctl` can save: nothing, snapshots, or also an archive of all changes. */
-  readonly backups: "none" | "snapshot" | "archive";
+  /**
+   * What its `raftctl` can save: nothing, snapshots, also an archive of all changes, or an archive
+   * that is divided into timelines.
+   */
+  readonly backups: "none" | "snapshot" | "archive" | "timelines";
 }
 
 export const FIRST_RELEASE: Release = {
@@ -26,7 +29,11 @@ export const RELEASES: readonly Release[] = [
   { commit: "df0e41b843a3c75b0814f3addd2811f7ef4eb42b", formatVersionMax: 6, backups: "snapshot" },
   { commit: "69a77b2320b4101a3214d0d641d9e55bed663e0c", formatVersionMax: 7, backups: "snapshot" },
   { commit: "c12098344e395c20e6688057d8ea4ddf7c050057", formatVersionMax: 13, backups: "archive" },
-  { commit: "fca20b86ea85ce1fcd72b6aa6cfeb96009a55949", formatVersionMax: 15, backups: "archive" },
+  {
+    commit: "fca20b86ea85ce1fcd72b6aa6cfeb96009a55949",
+    formatVersionMax: 15,
+    backups: "timelines",
+  },
 ];
 
 /**
@@ -44,8 +51,8 @@ export function testedReleases(): readonly Release[] {
 }
 
 /**
- * Whether the release supports every format that this version adopts without a client's request, so
- * that a downgrade works however long ago the upgrade was.
+ * Whether the release supports every format that this version adopts without a client's request or
+ * a long lease, so that a downgrade works however long ago the upgrade was.
  */
 export function hasNewestLayout({ formatVersionMax }: Release): boolean {
   return formatVersionMax >= FORMAT_VERSION_VALUE_FILES;

@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 import { LargeValueClient } from "../../support/large-value-client.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
@@ -228,15 +227,6 @@ export class RollingCluster {
     }
   }
 
-  /** Grants a lease. */
-  async grantLease(nodeId: number): Promise<GrpcAnswer> {
-    return await this.call(
-      nodeId,
-      "/etcdserverpb.Lease/LeaseGrant",
-      etcdserverpb.LeaseGrantRequest.encode({ TTL: 3600 }),
-    );
-  }
-
   /** Creates another user each time, so that it can be repeated. */
   async addUser(nodeId: number): Promise<GrpcAnswer> {
     this.#userCount += 1;
@@ -339,16 +329,16 @@ export class RollingCluster {
     return Math.min(...statuses.map(({ formatVersionUsed }) => formatVersionUsed));
   }
 
-  /** Restarts all members of this version so that they need not wait a day for a new layout. */
-  async useNewestLayout(): Promise<void> {
+  /** Restarts all members of this version so that they need not wait a day for a format. */
+  async useFormatAtOnce(version: number): Promise<void> {
     for (const nodeId of this.membersOf("present")) {
       this.#args.set(nodeId, ["--new-formats-after-seconds=0"]);
       await this.restart(nodeId, "present");
     }
-    await this.until("the newest layout is used without a request", async () => {
-      return (await this.formatVersionUsed()) === FORMAT_VERSION_VALUE_FILES;
+    await this.until(`format version ${version} is used without a request`, async () => {
+      return (await this.formatVersionUsed()) === version;
     });
-    this.#dependencies.report(`format version ${FORMAT_VERSION_VALUE_FILES} is in use`);
+    this.#dependencies.report(`format version ${version} is in use`);
   }
 
   /**

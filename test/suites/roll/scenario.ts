@@ -4,6 +4,7 @@ import {
   FORMAT_VERSION_VALUE_FILES,
 } from "../../../src/model/format-versions.ts";
 import type { Random } from "../../support/random.ts";
+import { grantLongLease, revokeLongLease, useCheckpoints } from "./long-lease.ts";
 import { hasNewestLayout, type Release } from "./released-build.ts";
 import type { RollingCluster, Version } from "./rolling-cluster.ts";
 import {
@@ -31,9 +32,10 @@ const WRITES_PER_STEP = 50;
 /**
  * Three members of the released version become ones of this version, released ones again, and a
  * mixture; leaders move, states go from one version to the other, members come and go meanwhile. In
- * the end all formats are used, one of them because all members support it. Until then, the
+ * the end all formats are used, two of them because all members support them. Until then, the
  * released version can be put back if it knows the others; afterwards it is refused. A release that
- * knows the newest layout can be put back until a request needs a format that it lacks.
+ * knows the newest layout can be put back until a request or a long lease needs a format that it
+ * lacks.
  *
  * With `isShort`, the members are upgraded only once, and none comes or goes.
  *
@@ -62,6 +64,7 @@ export async function rollUnderWrites(parts: RollParts): Promise<void> {
     }
   }
   await sendNewerRequests(parts, (format) => format >= FORMAT_VERSION_COMPARES);
+  await useCheckpoints(cluster, report);
   await refuseRelease(parts);
   await untilWritten(parts);
   await writers.stop();
@@ -108,7 +111,7 @@ async function changeMembers(parts: RollParts): Promise<void> {
 /** What each request that the first release does not know needs, in the order of the formats. */
 const NEWER_REQUESTS = [
   { name: "Compact", format: 2, send: (cluster, nodeId) => cluster.compact(nodeId) },
-  { name: "LeaseGrant", format: 4, send: (cluster, nodeId) => cluster.grantLease(nodeId) },
+  { name: "LeaseGrant", format: 4, send: grantLongLease },
   {
     name: "Txn over many keys",
     format: 5,
@@ -187,7 +190,8 @@ async function useNewerFormats(parts: RollParts): Promise<void> {
     report("the released version can still be put back");
     await cluster.restart(nodeId, "present");
   }
-  await cluster.useNewestLayout();
+  await revokeLongLease(cluster, random.pick(cluster.members));
+  await cluster.useFormatAtOnce(FORMAT_VERSION_VALUE_FILES);
   await sendNewerRequests(
     parts,
     (format) => format > FORMAT_VERSION_VALUE_FILES && format < FORMAT_VERSION_COMPARES,

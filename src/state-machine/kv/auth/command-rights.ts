@@ -52,10 +52,11 @@ export function isPermitted(
     case "closeSpace":
     case "copyToSpace":
     case "openSpace":
-    // Only cluster members, which have all rights, propose sweeps (removals of compacted rows) and
-    // lease expiries.
+    // Only cluster members, which have all rights, propose sweeps (removals of compacted rows),
+    // lease expiries and lease checkpoints.
     case "sweep":
     case "leaseExpire":
+    case "leaseCheckpoint":
       return false;
     default:
       return assertNever(command);

@@ -72,6 +72,7 @@ export function whyNotValidCommand(command: KvCommand): ProposalRefusal | null {
     case "leaseGrant":
     case "leaseRevoke":
     case "leaseExpire":
+    case "leaseCheckpoint":
     case "auth":
       return null;
     default:

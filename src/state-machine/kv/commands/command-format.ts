@@ -1,4 +1,5 @@
 import {
+  FORMAT_VERSION_CHECKPOINTS,
   FORMAT_VERSION_COMPACTION,
   FORMAT_VERSION_COMPARES,
   FORMAT_VERSION_COUNTED_KEYS,
@@ -49,6 +50,8 @@ export const KV_FORMAT_TENANTS = 9;
 export const KV_FORMAT_COMPARES = 10;
 /** Command format 11 adds the commands that close, fill and open a key space. */
 export const KV_FORMAT_SPACES = 11;
+/** Command format 12 adds lease checkpoints. */
+export const KV_FORMAT_CHECKPOINTS = 12;
 
 /**
  * The newest format of commands and results that this code reads. Every command uses the lowest
@@ -57,13 +60,16 @@ export const KV_FORMAT_SPACES = 11;
  * (`formatVersionOf`). No released version reads only format 1, so format 2 needs no such
  * agreement.
  */
-const KV_COMMAND_FORMAT: number = KV_FORMAT_SPACES;
+const KV_COMMAND_FORMAT: number = KV_FORMAT_CHECKPOINTS;
 
 /**
  * Maps a command's encoding format to the cluster-wide format version that all members must support
  * before such a command may be appended to the Raft log.
  */
 export function formatVersionOf(format: number): number {
+  if (format >= KV_FORMAT_CHECKPOINTS) {
+    return FORMAT_VERSION_CHECKPOINTS;
+  }
   if (format >= KV_FORMAT_SPACES) {
     return FORMAT_VERSION_SPACES;
   }

@@ -35,6 +35,7 @@ export const TYPE_DELETE_TENANT = 16;
 export const TYPE_SHORT_SWEEP = 17;
 /** The type byte of all commands that close, fill or open a key space, and of their result. */
 export const TYPE_SPACE = 18;
+export const TYPE_LEASE_CHECKPOINT = 19;
 
 const FLAG_PREV_KV = 1;
 const FLAG_IGNORE_VALUE = 2;

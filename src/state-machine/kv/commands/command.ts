@@ -14,6 +14,7 @@ import { readAuthChange, readName, writeAuthChange, writeName } from "./auth-cha
 import {
   checkFormat,
   formatVersionOf,
+  KV_FORMAT_CHECKPOINTS,
   KV_FORMAT_COMPACTION,
   KV_FORMAT_COMPARES,
   KV_FORMAT_FIRST,
@@ -37,6 +38,7 @@ import {
   TYPE_DELETE_RANGE,
   TYPE_DELETE_TENANT,
   TYPE_LEASE,
+  TYPE_LEASE_CHECKPOINT,
   TYPE_LEASE_EXPIRE,
   TYPE_LEASE_GRANT,
   TYPE_LEASE_REVOKE,
@@ -55,6 +57,7 @@ import { isManagedChange, readManagedChange, writeManagedChange } from "./manage
 import type {
   KvCommand,
   KvDeleteLargeRangeCommand,
+  KvLeaseCheckpointCommand,
   KvLeaseGrantCommand,
   KvPutCommand,
   KvResult,
@@ -122,6 +125,8 @@ export function encodeKvCommand(command: KvCommand): Uint8Array {
       }
       return writer.finish();
     }
+    case "leaseCheckpoint":
+      return encodeCheckpoints(command);
     case "auth": {
       const { change } = command;
       return isManagedChange(change)
@@ -195,6 +200,15 @@ function encodePut(command: KvPutCommand): Uint8Array {
   return bytes;
 }
 
+function encodeCheckpoints({ term, clockMs, leases }: KvLeaseCheckpointCommand): Uint8Array {
+  const writer = commandWriter(KV_FORMAT_CHECKPOINTS).byte(TYPE_LEASE_CHECKPOINT);
+  writer.varint(term).varint(clockMs);
+  for (const { id, number, endMs, opening } of leases) {
+    writer.int64(id).varint(number).varint(endMs).varint(opening);
+  }
+  return writer.finish();
+}
+
 /** The format version that every member must support before this command may be appended. */
 export function formatVersionOfCommand(bytes: Uint8Array): number {
   return formatVersionOf(bytes[MAGIC.length] ?? KV_FORMAT_FIRST);
@@ -253,6 +267,8 @@ function readCommand(reader: ByteReader, { format, type }: Head): KvCommand {
       return { ...readDeleteLargeRange(reader), endsTenant: true };
     case TYPE_LEASE_EXPIRE:
       return { type: "leaseExpire", term: reader.varint("the term"), leases: readLeases(reader) };
+    case TYPE_LEASE_CHECKPOINT:
+      return readCheckpoints(reader);
     case TYPE_AUTH:
       return { type: "auth", change: readAuthChange(reader) };
     case TYPE_SPACE:
@@ -285,6 +301,21 @@ function readLeases(reader: ByteReader): readonly NumberedLease[] {
     leases.push({ id, number: reader.varint("the number of the lease") });
   }
   return leases;
+}
+
+function readCheckpoints(reader: ByteReader): KvLeaseCheckpointCommand {
+  const term = reader.varint("the term");
+  const clockMs = reader.varint("the lease clock");
+  const leases: KvLeaseCheckpointCommand["leases"][number][] = [];
+  while (reader.left() > 0) {
+    leases.push({
+      id: reader.int64("the lease"),
+      number: reader.varint("the number of the lease"),
+      endMs: reader.varint("the end of the lease"),
+      opening: reader.varint("the opening of the lease's space"),
+    });
+  }
+  return { type: "leaseCheckpoint", term, clockMs, leases };
 }
 
 export function encodeKvResult(result: KvResult): Uint8Array {
@@ -363,7 +394,8 @@ function readHead(reader: ByteReader, what: "command" | "result"): Head {
     (type < TYPE_AUTH || format >= KV_FORMAT_USERS) &&
     (type < TYPE_MANAGED || format >= KV_FORMAT_TENANTS) &&
     (type < TYPE_SHORT_SWEEP || format >= KV_FORMAT_COMPARES) &&
-    (type < TYPE_SPACE || format >= KV_FORMAT_SPACES);
+    (type < TYPE_SPACE || format >= KV_FORMAT_SPACES) &&
+    (type < TYPE_LEASE_CHECKPOINT || format >= KV_FORMAT_CHECKPOINTS);
   if (!isKnown) {
     // The type is newer than the format version that the bytes claim. Older releases, which do not
     // know the type at all, refuse it with this same message. The message must match, because all

@@ -202,6 +202,29 @@ export interface KvLeaseExpireCommand {
   readonly leases: readonly NumberedLease[];
 }
 
+/** Tells a later leader how long it must keep a lease alive. */
+export interface LeaseCheckpoint {
+  /** The reading of the lease clock before which the lease must not expire. */
+  readonly endMs: number;
+  /**
+   * A number that changes whenever the lease's key space is closed or opened, or the cluster is
+   * recovered from a lost majority. A checkpoint with an outdated number is ignored, so these steps
+   * need not rewrite the rows of all leases.
+   */
+  readonly opening: number;
+}
+
+/**
+ * Stores a reading of the lease clock, and the checkpoints of some leases. Like an expiry, it has
+ * no effect if its entry is not of `term`, and it skips a lease that was granted again.
+ */
+export interface KvLeaseCheckpointCommand {
+  readonly type: "leaseCheckpoint";
+  readonly term: Term;
+  readonly clockMs: number;
+  readonly leases: readonly (NumberedLease & LeaseCheckpoint)[];
+}
+
 export interface KvAuthCommand {
   readonly type: "auth";
   readonly change: AuthChange | ManagedChange;
@@ -218,6 +241,7 @@ export type KvCommand =
   | KvLeaseGrantCommand
   | KvLeaseRevokeCommand
   | KvLeaseExpireCommand
+  | KvLeaseCheckpointCommand
   | KvAuthCommand
   | SpaceCommand;
 

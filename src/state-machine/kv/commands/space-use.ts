@@ -3,7 +3,8 @@ import { mayPut } from "./txn-contents.ts";
 
 /**
  * Returns whether a command is allowed when space is short, because it may free space. As in etcd,
- * that is every command that contains no put and grants no lease.
+ * that is every command that contains no put and grants no lease. It includes lease checkpoints,
+ * which are small, and without which a long lease could not be renewed.
  */
 export function freesSpace(data: Uint8Array): boolean {
   const command = decodeKvCommand(data);

@@ -29,6 +29,8 @@ import { StateMachineError } from "../../errors.ts";
  *   one entry deletes, in the same way.
  * - AUTH, key `9, kind, name`: a user, a role, a tenant, the default limits, whether users are
  *   in force, or whether a key space is closed. Written by each change of them.
+ * - CHECKPOINTS, key `10`: the latest reading of the lease clock. Key `10, id`: the checkpoint of a
+ *   long lease, deleted when the lease ends. Backups leave this table out.
  *
  * LATEST alone is the current state: a get reads one key and a range scans only existing keys,
  * however often they were overwritten. A put of a new key writes two rows. If it replaces a record,
@@ -88,6 +90,7 @@ export const TABLE_LEASE_KEYS = 6;
 export const TABLE_ENDED_LEASES = 7;
 export const TABLE_ENDED_RANGES = 8;
 export const TABLE_AUTH = 9;
+export const TABLE_CHECKPOINTS = 10;
 
 export const REVISION_KEY: Uint8Array = Buffer.concat([
   Buffer.of(TABLE_META),

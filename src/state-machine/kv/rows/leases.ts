@@ -2,6 +2,7 @@ import type { KeyValueView } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import type { LeaseId } from "../commands/operations.ts";
 import { LEASE_NUMBER_KEY, TABLE_LEASES } from "./layout.ts";
+import { type CheckpointChanges, CheckpointTable } from "./lease-checkpoints.ts";
 import {
   decodeLease,
   decodeLeaseNumber,
@@ -13,6 +14,14 @@ import {
 } from "./lease-rows.ts";
 import { scanPages } from "./pages.ts";
 import type { PastRecords } from "./records-at.ts";
+
+/** A lease with a TTL of at most this many seconds gets its full TTL again at each election. */
+const SHORT_TTL_MAX = 300;
+
+/** Returns true if the lease keeps its remaining time across elections, by a checkpoint. */
+export function isLongLease({ ttl }: Pick<Lease, "ttl">): boolean {
+  return ttl > SHORT_TTL_MAX;
+}
 
 /** A listener that is told which leases have changed in the applied state. */
 export interface LeaseListener {
@@ -28,7 +37,17 @@ export class LeaseTable {
   readonly #leases = new Map<LeaseId, Lease>();
   readonly #owned = new Map<number, Set<LeaseId>>();
   readonly #listeners = new Set<LeaseListener>();
+  readonly #checkpoints = new CheckpointTable();
   #lastNumber = 0;
+  #longCount = 0;
+
+  get checkpoints(): Pick<CheckpointTable, "get" | "size" | "clock"> {
+    return this.#checkpoints;
+  }
+
+  get longCount(): number {
+    return this.#longCount;
+  }
 
   get size(): number {
     return this.#leases.size;
@@ -64,6 +83,8 @@ export class LeaseTable {
   load(view: KeyValueView): void {
     this.#leases.clear();
     this.#owned.clear();
+    this.#longCount = 0;
+    this.#checkpoints.load(view);
     const number = view.get(LEASE_NUMBER_KEY);
     this.#lastNumber = number === null ? 0 : decodeLeaseNumber(number);
     const bounds = { start: Uint8Array.of(TABLE_LEASES), end: Uint8Array.of(TABLE_LEASES + 1) };
@@ -85,11 +106,16 @@ export class LeaseTable {
   take({
     changes,
     lastNumber,
+    checkpointed,
   }: {
     readonly changes: Iterable<readonly [LeaseId, Lease | null]>;
     readonly lastNumber: number;
+    readonly checkpointed?: CheckpointChanges;
   }): void {
     this.#lastNumber = lastNumber;
+    if (checkpointed !== undefined) {
+      this.#checkpoints.take(checkpointed);
+    }
     for (const [id, lease] of changes) {
       this.#delete(id);
       if (lease !== null) {
@@ -107,13 +133,16 @@ export class LeaseTable {
 
   #add(id: LeaseId, lease: Lease): void {
     this.#leases.set(id, lease);
+    this.#longCount += isLongLease(lease) ? 1 : 0;
     if (lease.owner !== undefined) {
       this.#owned.set(lease.owner, (this.#owned.get(lease.owner) ?? new Set<LeaseId>()).add(id));
     }
   }
 
   #delete(id: LeaseId): void {
-    const owner = this.#leases.get(id)?.owner;
+    const lease = this.#leases.get(id);
+    const owner = lease?.owner;
+    this.#longCount -= lease !== undefined && isLongLease(lease) ? 1 : 0;
     this.#leases.delete(id);
     if (owner !== undefined) {
       const ids = this.#owned.get(owner);

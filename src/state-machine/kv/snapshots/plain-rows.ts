@@ -19,11 +19,12 @@ import { nextPage, type RowSteps, storedRowSteps } from "./row-steps.ts";
 
 /**
  * All rows in the layout of the first release, in key order. They are the same on all members,
- * whichever layout each one has, so backups and the hash of the state consist of them.
+ * whichever layout each one has, so backups and the hash of the state consist of them. If `end` is
+ * given, the tables from that one on are left out.
  */
-export function* plainRowSteps(view: KeyValueView): RowSteps {
+export function* plainRowSteps(view: KeyValueView, end: number | null = null): RowSteps {
   if (!storesOnce(view)) {
-    yield* storedRowSteps(view);
+    yield* storedRowSteps(view, { start: 0, end });
     return;
   }
   const { next } = storedCompaction(view);
@@ -32,7 +33,7 @@ export function* plainRowSteps(view: KeyValueView): RowSteps {
   yield* plainLatest(view, overwritten);
   yield* plainHistorySteps(view, { overwritten, next });
   yield* plainChanges(view, next);
-  yield* storedRowSteps(view, { start: TABLE_CHANGES + 1, end: null });
+  yield* storedRowSteps(view, { start: TABLE_CHANGES + 1, end });
 }
 
 /**

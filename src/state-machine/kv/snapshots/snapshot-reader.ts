@@ -8,7 +8,7 @@ import type { KeyValueWrite } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import { corruptSnapshot, type StateMachineError } from "../../errors.ts";
 import type { StateStage } from "../../types.ts";
-import { REVISION_KEY, TABLE_AUTH, TABLE_META } from "../rows/layout.ts";
+import { REVISION_KEY, TABLE_CHECKPOINTS, TABLE_META } from "../rows/layout.ts";
 import { decodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 import { LargeValueStage } from "./large-value-stage.ts";
 import { decodeChunk, SNAPSHOT_ROW_BYTES_MAX, type SnapshotChunk } from "./snapshot-format.ts";
@@ -228,8 +228,8 @@ class SnapshotReader {
 
   #takeRow(key: Buffer, value: Buffer): void {
     const table = key[0] ?? 0;
-    if (table < TABLE_META || table > TABLE_AUTH) {
-      throw this.#fail(`a row of table ${table}, known are ${TABLE_META} to ${TABLE_AUTH}`);
+    if (table < TABLE_META || table > TABLE_CHECKPOINTS) {
+      throw this.#fail(`a row of table ${table}, known are ${TABLE_META} to ${TABLE_CHECKPOINTS}`);
     }
     if (this.#lastKey !== null && compareBytes(this.#lastKey, key) >= 0) {
       throw this.#fail("the rows are not in order");

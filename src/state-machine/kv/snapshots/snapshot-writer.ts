@@ -4,6 +4,7 @@ import { varintBytes, writeVarint } from "../../../utils/bytes.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../../model/format-versions.ts";
 import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
 import type { SnapshotOptions } from "../../types.ts";
+import { TABLE_CHECKPOINTS } from "../rows/layout.ts";
 import { plainRowSteps } from "./plain-rows.ts";
 import { type RowSteps, storedRowSteps } from "./row-steps.ts";
 import {
@@ -73,11 +74,13 @@ export function* snapshotChunks(
  * its cluster can read each layout. That takes a single scan, which reads the files of large values
  * from start to end, and it gives the peer the layout of a member that applied the log. Every
  * release stores whatever rows it is sent.
+ *
+ * A backup has no lease checkpoints, because a restored lease starts again with its full TTL.
  */
 function rowStepsFor(reader: SnapshotOptions["reader"], view: KeyValueView): RowSteps {
   return reader?.kind === "peer" && reader.formatVersion >= FORMAT_VERSION_VALUE_FILES
     ? storedRowSteps(view)
-    : plainRowSteps(view);
+    : plainRowSteps(view, reader?.kind === "client" ? TABLE_CHECKPOINTS : null);
 }
 
 /** Encodes the rows of a snapshot one after another, and divides the bytes into snapshot chunks. */

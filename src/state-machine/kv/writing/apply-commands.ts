@@ -114,6 +114,7 @@ function addKeysOf(command: KvCommand | KvTxnOperation, keys: Uint8Array[]): voi
     case "leaseGrant":
     case "leaseRevoke":
     case "leaseExpire":
+    case "leaseCheckpoint":
     case "auth":
     case "closeSpace":
     case "copyToSpace":

@@ -5,9 +5,11 @@ import { toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import { LEASE_EXISTS, LEASE_NOT_FOUND } from "../commands/etcd-errors.ts";
 import type {
+  KvLeaseCheckpointCommand,
   KvLeaseExpireCommand,
   KvLeaseGrantCommand,
   KvSweepCommand,
+  LeaseCheckpoint,
   LeaseId,
 } from "../commands/operations.ts";
 import type { ChangePosition } from "../rows/change-rows.ts";
@@ -30,6 +32,12 @@ import {
   SHORT_SWEEP_FRACTION,
 } from "../rows/large-deletions.ts";
 import { corruptRow, LEASE_NUMBER_KEY } from "../rows/layout.ts";
+import {
+  checkpointKey,
+  checkpointRow,
+  type ClockReading,
+  clockRow,
+} from "../rows/lease-checkpoints.ts";
 import {
   encodeLease,
   encodeLeaseNumber,
@@ -86,6 +94,8 @@ export class LeaseBatch {
   readonly #table: LeaseTable;
   readonly #rows: LeaseRows;
   readonly #changed = new Map<LeaseId, Lease | null>();
+  readonly #checkpoints = new Map<LeaseId, LeaseCheckpoint | null>();
+  #clock: ClockReading | null = null;
   /** The serial numbers of the leases that have gained or lost a key in this batch of commands. */
   readonly #touched = new Set<number>();
   /**
@@ -136,7 +146,8 @@ export class LeaseBatch {
    * Returns the batch's lease changes, to be passed to `LeaseTable.take` once the batch is written.
    */
   changes(): Parameters<LeaseTable["take"]>[0] {
-    return { changes: this.#changed, lastNumber: this.#lastNumber };
+    const checkpointed = { clock: this.#clock, checkpoints: this.#checkpoints };
+    return { changes: this.#changed, lastNumber: this.#lastNumber, checkpointed };
   }
 
   /** Returns true if this batch of commands has changed which keys belong to the lease. */
@@ -195,8 +206,7 @@ export class LeaseBatch {
       this.#changed.set(id, lease);
       this.#rows.write({ key: leaseKey(id), value: encodeLease(lease) });
     } else if (countLeaseKeys(this.#rows.view(), known, 1) === 0) {
-      this.#changed.set(id, null);
-      this.#rows.remove(leaseKey(id));
+      this.#remove(id);
     }
   }
 
@@ -228,6 +238,44 @@ export class LeaseBatch {
       }
     }
     return null;
+  }
+
+  /** Stores the lease clock and checkpoints. A valid checkpoint is never moved back. */
+  checkpoint(command: KvLeaseCheckpointCommand, entryTerm: Term): ProposalRefusal | null {
+    if (command.term !== entryTerm) {
+      return {
+        code: "FAILED_PRECONDITION",
+        message: `the leader of term ${command.term} made these lease checkpoints, but this entry is of term ${entryTerm}`,
+      };
+    }
+    this.#clock = { ms: command.clockMs };
+    this.#rows.write(clockRow(this.#clock));
+    for (const { id, number, endMs, opening } of command.leases) {
+      const before = this.#checkpointOf(id);
+      if (
+        this.get(id)?.number === number &&
+        (before?.opening !== opening || before.endMs < endMs)
+      ) {
+        const checkpoint = { endMs, opening };
+        this.#checkpoints.set(id, checkpoint);
+        this.#rows.write(checkpointRow(id, checkpoint));
+      }
+    }
+    return null;
+  }
+
+  #checkpointOf(id: LeaseId): LeaseCheckpoint | null {
+    const changed = this.#checkpoints.get(id);
+    return changed === undefined ? this.#table.checkpoints.get(id) : changed;
+  }
+
+  #remove(id: LeaseId): void {
+    this.#changed.set(id, null);
+    this.#rows.remove(leaseKey(id));
+    if (this.#checkpointOf(id) !== null) {
+      this.#checkpoints.set(id, null);
+      this.#rows.remove(checkpointKey(id));
+    }
   }
 
   /**
@@ -364,8 +412,7 @@ export class LeaseBatch {
   ): void {
     const { number } = lease;
     budget.keys -= 1;
-    this.#changed.set(id, null);
-    this.#rows.remove(leaseKey(id));
+    this.#remove(id);
     const next = this.#firstKey(number, budget);
     if (next !== null) {
       const revision = this.#rows.openRevision();

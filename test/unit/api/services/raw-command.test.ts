@@ -44,6 +44,7 @@ describe("a command that a client has encoded itself", () => {
   it.each<KvCommand>([
     { type: "sweep" },
     { type: "leaseExpire", term: 3, leases: [{ id: 7, number: 1 }] },
+    { type: "leaseCheckpoint", term: 3, clockMs: 0, leases: [] },
     { type: "deleteLargeRange", key: KEY, rangeEnd: KEY, counted: { revision: 1, keys: 0 } },
   ])("may not be $type, which only members propose", (command) => {
     expect(() => check(command)).toThrow(

@@ -172,6 +172,16 @@ describe("format 4", () => {
       },
       "6b760409 ac02 01 07 8080808080808010 08",
     ],
+    [
+      "a lease checkpoint",
+      {
+        type: "leaseCheckpoint",
+        term: 300,
+        clockMs: 5,
+        leases: [{ id: 1, number: 7, endMs: 128, opening: 2 }],
+      },
+      "6b760c13 ac02 05 01 07 8001 02",
+    ],
   ])("writes %s to the byte, for ever", (_what, command, bytes) => {
     expect(hex(encodeKvCommand(command))).toBe(bytes.replaceAll(" ", ""));
     expect(decodeKvCommand(Buffer.from(bytes.replaceAll(" ", ""), "hex"))).toEqual(command);
