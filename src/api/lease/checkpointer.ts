@@ -152,11 +152,11 @@ export class Checkpointer {
       return;
     }
     this.#isWriting = true;
-    let isFull = false;
+    let hasMore = false;
     do {
       const written = await this.#writeEntry(this.#offsetMs);
-      isFull = written === this.#options.entryLeasesMax;
-    } while (isFull || this.#renewed.size > 0);
+      hasMore = written === this.#options.entryLeasesMax && this.#unsaved.size > 0;
+    } while (hasMore || this.#renewed.size > 0);
     this.#isWriting = false;
   }
 

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { bytes, text, TestClient } from "./grpc-client.ts";
@@ -93,6 +94,12 @@ describe("leases of three processes", () => {
       expect(grantedTTL).toBe(HOUR);
       expect(keys.map(text)).toEqual(["long"]);
     }
+  });
+
+  it("make a new cluster use checkpoints at once if they are long", async () => {
+    await eventually(async () => {
+      expect((await cluster.node(1).status()).formatVersionUsed).toBe(FORMAT_VERSION_CHECKPOINTS);
+    });
   });
 
   it("are kept alive by any member", async () => {

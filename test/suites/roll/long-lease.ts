@@ -45,7 +45,7 @@ export async function useCheckpoints(
     await cluster.lead(leader);
     return ((await secondsLeft(cluster, leader)) ?? LEASE.TTL) < LEASE.TTL - USED_SECONDS;
   });
-  await cluster.restartBySnapshot(other, "present");
+  await cluster.restartBySnapshot(other, "present", "present");
   await cluster.lead(other);
   let left = 0;
   await cluster.until("the new leader reports the remaining time", async () => {

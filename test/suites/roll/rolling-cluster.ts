@@ -152,15 +152,17 @@ export class RollingCluster {
   }
 
   /**
-   * The member comes back as `version`, to a log that is cut where it stood: a leader of the other
-   * version sends it the state.
+   * The member comes back as `version`, to a log that is cut where it stood: a leader of the
+   * version `from` sends it the state.
    */
-  async restartBySnapshot(nodeId: number, version: Version): Promise<void> {
-    const [sender] = this.membersOf(version === "released" ? "present" : "released").filter(
-      (other) => other !== nodeId,
-    );
+  async restartBySnapshot(
+    nodeId: number,
+    version: Version,
+    from: Version = version === "released" ? "present" : "released",
+  ): Promise<void> {
+    const [sender] = this.membersOf(from).filter((other) => other !== nodeId);
     if (sender === undefined) {
-      throw new Error(`no member of the other version could send node ${nodeId} its state`);
+      throw new Error(`no member of the ${from} version could send node ${nodeId} its state`);
     }
     await this.lead(sender);
     const { lastIndex } = await this.#cluster.node(nodeId).status();
