@@ -60,8 +60,8 @@ export interface LessorDependencies {
 /**
  * Tracks the remaining time of leases while this node is the leader, and proposes log entries that
  * revoke expired leases. Most renewals are not written to the log. Therefore a new leader gives a
- * lease its full TTL again unless the lease has a checkpoint, and an expiry entry has no effect in a
- * term later than the one in which the lease expired.
+ * lease its full TTL again unless the lease has a checkpoint, and an expiry entry has no effect in
+ * a term later than the one in which the lease expired.
  */
 export class Lessor implements Disposable {
   readonly #options: LessorOptions;

@@ -200,7 +200,7 @@ describe("newer formats", () => {
 
     await expect(kv.applyBytes([encodeKvCommand(put("a")), newerFormat()])).rejects.toMatchObject({
       code: "NEWER_FORMAT",
-      message: expect.stringContaining("format version 12, but this node understands up to 11"),
+      message: expect.stringContaining("format version 13, but this node understands up to 12"),
     });
     expect(kv.machine.checkProposal(newerFormat())).toMatchObject({ code: "FAILED_PRECONDITION" });
   });

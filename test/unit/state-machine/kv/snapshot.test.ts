@@ -88,8 +88,8 @@ describe("snapshot", () => {
     ],
     [
       "a row of no table",
-      sealed({ revision: 1, stream: row(Buffer.of(10), Buffer.of(1)), rowCount: 1 }),
-      /table 10/,
+      sealed({ revision: 1, stream: row(Buffer.of(11), Buffer.of(1)), rowCount: 1 }),
+      /table 11/,
     ],
     [
       "fewer rows than its end says",
