@@ -30,7 +30,7 @@ import { ALL, hex, KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
 const NEVER = new AbortController().signal;
-const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 12);
+const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 13);
 
 function plainRows(
   writes: readonly { readonly op: string; readonly key: Uint8Array }[],
