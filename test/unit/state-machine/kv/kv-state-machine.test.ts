@@ -30,7 +30,7 @@ import { ALL, hex, KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
 const NEVER = new AbortController().signal;
-const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 12);
+const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 13);
 
 function plainRows(
   writes: readonly { readonly op: string; readonly key: Uint8Array }[],
@@ -200,7 +200,7 @@ describe("newer formats", () => {
 
     await expect(kv.applyBytes([encodeKvCommand(put("a")), newerFormat()])).rejects.toMatchObject({
       code: "NEWER_FORMAT",
-      message: expect.stringContaining("format version 12, but this node understands up to 11"),
+      message: expect.stringContaining("format version 13, but this node understands up to 12"),
     });
     expect(kv.machine.checkProposal(newerFormat())).toMatchObject({ code: "FAILED_PRECONDITION" });
   });
