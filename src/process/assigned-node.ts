@@ -18,6 +18,7 @@ import { FORMAT_VERSION_VALUE_FILES, FORMAT_VERSIONS } from "../model/format-ver
 import type { Logger } from "../utils/logger.ts";
 import { toError } from "../utils/thrown.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
+import { createCheckpointSwitch } from "./chores/checkpoint-switch.ts";
 import { FormatSwitch } from "./chores/format-switch.ts";
 import { guardStateStore } from "./hosting/guarded-state-store.ts";
 import { createHostedStateMachine } from "./hosting/hosted-state-machine.ts";
@@ -210,6 +211,7 @@ export class AssignedNode {
               { version: FORMAT_VERSION_VALUE_FILES, delayMs: options.newFormatsAfterMs },
               { node, clock, logger },
             ),
+            createCheckpointSwitch(options, { node, machine: kv, clock, logger }),
             new KeyCounter({
               machine: kv,
               isStateMissing: () => storage.isStateMissing?.() === true,
@@ -225,6 +227,7 @@ export class AssignedNode {
               clusterId: options.identity.clusterId,
               electionTimeoutMs: options.electionTicks * options.tickMs,
               heapBytes: memory.heapBytes,
+              proposalBytesMax: limits.requestBytesMax,
             },
             { ...dependencies, node, machine: kv, transport },
           );

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { formatVersionOfBackup } from "../../model/format-versions.ts";
 import { asBuffer, compareBytes } from "../../state-machine/bytes.ts";
 import { authWrites } from "../../state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
@@ -75,7 +76,7 @@ async function observe(
   return {
     clusterId,
     revision,
-    formatVersion: formats.used,
+    formatVersion: formatVersionOfBackup(formats.used),
     usersVersion: version,
     users: isKnown ? [] : [...rows],
     leases,

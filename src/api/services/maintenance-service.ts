@@ -7,6 +7,7 @@ import {
   streamMethod,
   unaryMethod,
 } from "../../grpc/rpc.ts";
+import { formatVersionOfBackup } from "../../model/format-versions.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { alarmOfFullVolumes } from "../../storage/space/full-volume.ts";
 import { tenantOfCaller } from "../../model/caller.ts";
@@ -315,7 +316,12 @@ class MaintenanceService {
     }
     const { clusterId, formats } = node.status();
     const pieces = snapshotFile(
-      { program: this.#version, formatVersion: formats.used, clusterId, revision },
+      {
+        program: this.#version,
+        formatVersion: formatVersionOfBackup(formats.used),
+        clusterId,
+        revision,
+      },
       chunks,
     );
     const expectedBytes = this.#dependencies.control.status().diskBytes;

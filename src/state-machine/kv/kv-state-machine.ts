@@ -325,7 +325,7 @@ export class KvStateMachine implements StateMachine {
   }
 
   /** The leases of the applied state. */
-  leases(): Pick<LeaseTable, "get" | "owned" | "entries" | "size" | "observe"> {
+  leases(): Omit<LeaseTable, "load" | "take"> {
     return this.#leases;
   }
 

@@ -274,6 +274,8 @@ export class KvBatch {
         return this.#leaseResult(this.#leases.revoke(command.id));
       case "leaseExpire":
         return this.#leaseResult(this.#leases.expire(this.#ofOpenSpaces(command), term));
+      case "leaseCheckpoint":
+        return this.#leaseResult(this.#leases.checkpoint(command, term));
       case "closeSpace":
       case "copyToSpace":
       case "openSpace":
@@ -483,7 +485,9 @@ export class KvBatch {
    * this at the same position in the log. Commands that only members propose have no caller.
    */
   #whyNotCaller(command: KvCommand, caller: Caller): ProposalRefusal | null {
-    if (this.#auth.mode === "Off" || command.type === "sweep" || command.type === "leaseExpire") {
+    const { type } = command;
+    const isOwn = type === "sweep" || type === "leaseExpire" || type === "leaseCheckpoint";
+    if (this.#auth.mode === "Off" || isOwn) {
       return null;
     }
     const rights = this.#auth.rightsOf(caller);

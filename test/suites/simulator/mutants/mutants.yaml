@@ -1627,13 +1627,11 @@ mutants:
     killedBy: sim
     quick: true
     edits:
-      - file: src/api/lease/lessor.ts
+      - file: src/api/lease/reign.ts
         before: |-
-          nowMs: this.#time.now(),
-                  // A client may count
+          this.#sinceMs = dependencies.time.now() + extraMs;
         after: |-
-          nowMs: 0,
-                  // A client may count
+          this.#sinceMs = extraMs;
   - name: users-of-a-snapshot-not-loaded
     group: state-machine
     rule: "a member knows the users and roles that a snapshot brings"
