@@ -318,6 +318,20 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
   ],
   "Locks and elections": [
     {
+      text: "etcdserver: too many requests: waiting for this lock or election needs more of this member's … (… of … bytes are in use, … of them by …): try again later, or use another member",
+      code: "RESOURCE_EXHAUSTED",
+      meaning:
+        "The member has [no memory for another waiting call](../reference/limits.md#watches).",
+      retry: "Later, or at another member.",
+    },
+    {
+      text: "etcdserver: …: wait with fewer calls, or use another member",
+      code: "UNAVAILABLE",
+      meaning:
+        "The user's waiting calls held more than its [fair share](fair-sharing.md) of the memory, and another user needed it.",
+      retry: "With fewer calls, or at another member.",
+    },
+    {
       text: "mutex: session is expired",
       code: "UNKNOWN",
       meaning:

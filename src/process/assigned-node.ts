@@ -14,7 +14,11 @@ import { Http2Dialer } from "../transport/http2-dialer.ts";
 import type { TransportMetrics } from "../transport/transport-metrics.ts";
 import type { Introduction } from "../transport/types.ts";
 import type { Clock } from "../utils/clock.ts";
-import { FORMAT_VERSION_VALUE_FILES, FORMAT_VERSIONS } from "../model/format-versions.ts";
+import {
+  FORMAT_VERSION_CHECKPOINTS,
+  FORMAT_VERSION_VALUE_FILES,
+  FORMAT_VERSIONS,
+} from "../model/format-versions.ts";
 import type { Logger } from "../utils/logger.ts";
 import { toError } from "../utils/thrown.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
@@ -150,7 +154,8 @@ export class AssignedNode {
       store,
       memory,
       formatUsed: () => storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min,
-      hasOlderMembers: (): boolean => node.status().formats.knownByAll < FORMAT_VERSIONS.max,
+      // Lease checkpoints came with the first release that loads only the values it needs.
+      hasOlderMembers: (): boolean => node.status().formats.knownByAll < FORMAT_VERSION_CHECKPOINTS,
       sessionMetrics,
       repairs: dependencies.repairs,
       logger: dependencies.logger,

@@ -37,7 +37,7 @@ export async function createHostedStateMachine(
     readonly memory: Pick<MemoryPlan, "recordCacheBytes" | "rangeBytes">;
     /** Returns the newest storage format version that the cluster uses. */
     readonly formatUsed: () => number;
-    /** Returns true unless every member is known to support this program's newest format. */
+    /** Returns true unless every member is known to load only the values that it needs. */
     readonly hasOlderMembers?: () => boolean;
     readonly sessionMetrics: SessionMetrics;
     readonly repairs?: ValueRepairs | null;

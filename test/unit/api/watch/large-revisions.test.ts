@@ -39,7 +39,9 @@ async function receiveParts(client: WatchClient): Promise<readonly etcdserverpb.
   return parts;
 }
 
-/** Describes each response by its header and the number of each kind of event, as in `r3: 2 put@3`. */
+/**
+ * Describes each response by its header and the number of each kind of event, as in `r3: 2 put@3`.
+ */
 function summarize(responses: readonly etcdserverpb.WatchResponse[]): readonly string[] {
   return responses.map(({ header, events }) => {
     const counts = new Map<string, number>();
