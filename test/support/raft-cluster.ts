@@ -19,6 +19,10 @@ const ELECTIONS = ["--election-ticks=50", "--heartbeat-ticks=5"];
 export interface RaftClusterOptions {
   readonly clusterId?: string;
   readonly tickMs?: number;
+  /** Options for the election and heartbeat timers. An empty list keeps the node's defaults. */
+  readonly elections?: readonly string[];
+  /** Returns the command that is put before a node's program. */
+  readonly wrapperOf?: (nodeId: number) => readonly string[];
   readonly args?: readonly string[];
   /** Of single nodes, after those of all. */
   readonly argsOf?: ReadonlyMap<number, readonly string[]>;
@@ -88,11 +92,12 @@ export class RaftCluster {
       },
       tickMs: this.#options.tickMs ?? 20,
       args: [
-        ...ELECTIONS,
+        ...(this.#options.elections ?? ELECTIONS),
         ...(this.#options.args ?? []),
         ...(this.#options.argsOf?.get(nodeId) ?? []),
       ],
       environment: this.#options.environment ?? {},
+      wrapper: this.#options.wrapperOf?.(nodeId) ?? [],
     });
     this.nodes.set(nodeId, node);
     if (!(await node.listening())) {

@@ -5,7 +5,7 @@ const HANG_MS = 10_000;
 
 const SYNCS = "fsync,fdatasync";
 
-interface Disturbance {
+export interface Disturbance {
   release(): Promise<void>;
 }
 

@@ -21,6 +21,8 @@ export interface EtcdOptions {
   /** With these, the members require TLS and client certificates. */
   readonly certificates?: Certificates;
   readonly args?: readonly string[];
+  /** Returns the command that is put before the program of a member. The first member is 1. */
+  readonly wrapperOf?: (number: number) => readonly string[];
 }
 
 export interface EtcdMember {
@@ -164,7 +166,7 @@ export class EtcdStore implements Store {
   }
 
   #spawn(member: EtcdMember): void {
-    const { certificates, args = [] } = this.#options;
+    const { certificates, args = [], wrapperOf } = this.#options;
     const url = this.#urlOf(member.client.address);
     const tls = certificates && [
       `--cert-file=${certificates.members}/tls.crt`,
@@ -182,7 +184,9 @@ export class EtcdStore implements Store {
       ...args,
     ];
     member.log = "";
-    member.child = spawn(this.#program, all, { stdio: ["ignore", "ignore", "pipe"] });
+    const wrapper = wrapperOf?.(this.members.indexOf(member) + 1) ?? [];
+    const [program = "", ...words] = [...wrapper, this.#program, ...all];
+    member.child = spawn(program, words, { stdio: ["ignore", "ignore", "pipe"] });
     member.child.stderr?.setEncoding("utf8").on("data", (text: string) => {
       member.log += text;
     });
