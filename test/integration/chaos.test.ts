@@ -29,6 +29,7 @@ describe(`under faults of every kind for ${SECONDS} s (npm run chaos -- --minute
     const { witnesses } = await run({ members: 5, rows: false });
 
     expect(witnesses?.watches.events).toBeGreaterThan(0);
+    expect(witnesses?.locks.attempts).toBeGreaterThan(0);
   });
 
   it("three members with their own state machine carry out each command of a session once", async () => {

@@ -14,7 +14,7 @@ import {
   pause,
   rowBallast,
 } from "./faults.ts";
-import { DISK_HANGS } from "./hanging-disk.ts";
+import { DISK_HANGS, DISK_IS_SLOW } from "./hanging-disk.ts";
 import { ChaosCluster } from "./members.ts";
 import { MembershipKeeper, type MembershipKeeperResult } from "./membership.ts";
 import { RegisterHistory, type WorkloadResult } from "./register-history.ts";
@@ -200,6 +200,7 @@ class ChaosRun {
     this.#faults = [
       ...createFaults(this.#counts),
       DISK_HANGS,
+      DISK_IS_SLOW,
       ...(diskFull.kind === "possible" ? [diskFull.fault] : []),
     ];
     this.#notPossibleHere = diskFull.kind === "possible" ? [] : [`disk full: ${diskFull.reason}`];
@@ -263,7 +264,7 @@ class ChaosRun {
     };
   }
 
-  /** What clients asked and were told so far: a line a request, a watch, a lease. */
+  /** What clients asked and were told so far: a line a request, a watch, a lease, a lock. */
   async writeHistories(folder: string): Promise<void> {
     const histories = { history: this.#history.operations, ...this.#witnesses?.histories };
     for (const [name, records] of Object.entries(histories)) {

@@ -3,6 +3,7 @@ import { cp, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
+import type { TcpProxy } from "../../support/tcp-proxy.ts";
 import type { ChaosCluster } from "./members.ts";
 import { mountSmallDisk } from "./small-disk.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -50,6 +51,16 @@ export async function pause(ms: number, signal: AbortSignal): Promise<void> {
 
 function drawOne({ random }: FaultContext, places: readonly number[]): number | null {
   return places[random(places.length)] ?? null;
+}
+
+/** Draws a member, which is the leader at least half of the time. */
+export async function drawVictim({
+  cluster,
+  random,
+}: FaultContext): Promise<{ readonly place: number; readonly name: string }> {
+  const leader = random(2) === 0 ? await cluster.findLeader() : null;
+  const place = leader?.place ?? random(cluster.places.length);
+  return { place, name: `${leader === null ? "" : "the leader at "}place ${place}` };
 }
 
 async function killFor(
@@ -145,21 +156,26 @@ export function createFaults(counts: FaultCounts): readonly Fault[] {
     {
       name: "pause",
       weight: 14,
-      run: async ({ cluster, random, signal }) => {
-        const leader = random(2) === 0 ? await cluster.findLeader() : null;
-        const place = leader?.place ?? random(cluster.places.length);
+      run: async (context) => {
+        const { cluster, random, signal } = context;
+        const { place, name } = await drawVictim(context);
         // Long enough for others to elect a leader while this one still thinks that it is.
         const pauseMs = 100 + random(4000);
         cluster.pause(place);
         await pause(pauseMs, signal);
         cluster.resume(place);
-        return `SIGSTOP of ${leader === null ? "" : "the leader at "}place ${place} for ${pauseMs} ms`;
+        return `SIGSTOP of ${name} for ${pauseMs} ms`;
       },
     },
     {
       name: "cut",
       weight: 16,
       run: cutLinks,
+    },
+    {
+      name: "one way",
+      weight: 6,
+      run: loseOneWay,
     },
     {
       name: "set back",
@@ -282,6 +298,44 @@ async function splitLeader(context: FaultContext): Promise<string | null> {
   );
   const kind = minorityCut(leader.place, follower ?? leader.place);
   return await cutFor(context, { kind, cutMs: 2000 + random(2000) });
+}
+
+/**
+ * A member's links work in only one direction, for long enough that it stops serving. Each member
+ * dials its own connections, so the direction of dialing and that of the bytes can fail separately.
+ */
+async function loseOneWay(context: FaultContext): Promise<string> {
+  const { cluster, random, signal } = context;
+  const { place, name } = await drawVictim(context);
+  const kinds: readonly {
+    readonly text: string;
+    readonly lose: (dialed: TcpProxy, accepted: TcpProxy) => void;
+  }[] = [
+    { text: "could not dial its peers", lose: (dialed) => dialed.blackHole() },
+    { text: "could not be dialed", lose: (_, accepted) => accepted.blackHole() },
+    {
+      text: "lost all that it sent",
+      lose: (dialed, accepted) => {
+        dialed.blackHole("forward");
+        accepted.blackHole("backward");
+      },
+    },
+    {
+      text: "lost all that was sent to it",
+      lose: (dialed, accepted) => {
+        dialed.blackHole("backward");
+        accepted.blackHole("forward");
+      },
+    },
+  ];
+  const { text, lose } = kinds[random(kinds.length)]!;
+  for (const peer of cluster.places.filter((other) => other !== place)) {
+    lose(cluster.network.link(place, peer), cluster.network.link(peer, place));
+  }
+  const lostMs = 5000 + random(5000);
+  await pause(lostMs, signal);
+  cluster.network.heal();
+  return `${name} ${text} for ${lostMs} ms`;
 }
 
 function minorityCut(left: number, right: number): CutKind {

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
-import { type Fault, pause } from "./faults.ts";
+import { drawVictim, type Fault, type FaultContext, pause } from "./faults.ts";
 
-const HANG_MS = 10_000;
+const DISTURBED_MS = 10_000;
 
 const SYNCS = "fsync,fdatasync";
 
@@ -76,20 +76,37 @@ async function delayCalls(
   };
 }
 
-/** The disk of one member, of the leader half of the time, takes nothing for ten seconds. */
+/** The disk of one member takes nothing for ten seconds. */
 export const DISK_HANGS: Fault = {
   name: "disk hangs",
   weight: 4,
-  run: async ({ cluster, random, signal }) => {
-    const leader = random(2) === 0 ? await cluster.findLeader() : null;
-    const place = leader?.place ?? random(cluster.places.length);
-    const pid = cluster.processId(place);
-    const disk = pid === null ? null : await hangDisk(pid);
-    if (disk === null) {
-      return null;
-    }
-    await pause(HANG_MS, signal);
-    await disk.release();
-    return `the disk of ${leader === null ? "" : "the leader at "}place ${place} hung for ${HANG_MS} ms`;
+  run: (context) => disturbDisk(context, { disturb: hangDisk, text: "hung" }),
+};
+
+/** Each sync of one member takes up to a second, which can be longer than an election timeout. */
+export const DISK_IS_SLOW: Fault = {
+  name: "slow disk",
+  weight: 4,
+  run: (context) => {
+    const syncMs = 100 + context.random(900);
+    return disturbDisk(context, {
+      disturb: (pid) => slowDisk(pid, { writeMs: 0, syncMs, files: [] }),
+      text: `took ${syncMs} ms for each sync`,
+    });
   },
 };
+
+async function disturbDisk(
+  context: FaultContext,
+  fault: { readonly disturb: (pid: number) => Promise<Disturbance | null>; readonly text: string },
+): Promise<string | null> {
+  const { place, name } = await drawVictim(context);
+  const pid = context.cluster.processId(place);
+  const disk = pid === null ? null : await fault.disturb(pid);
+  if (disk === null) {
+    return null;
+  }
+  await pause(DISTURBED_MS, context.signal);
+  await disk.release();
+  return `for ${DISTURBED_MS} ms, the disk of ${name} ${fault.text}`;
+}

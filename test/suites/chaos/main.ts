@@ -33,12 +33,13 @@ const HELP = `npm run chaos -- [options]: real raft-node processes under faults
 
 RAFT_NODE_PROGRAM=FILE runs another build of raft-node than dist/.
 
-The profile faults: SIGKILL of the leader, of one, of all; SIGSTOP; links cut, made black holes or slowed, each direction by itself; the leader split off with one follower; a full disk; a volume lost and its member
+The profile faults: SIGKILL of the leader, of one, of all; SIGSTOP; links cut, made black holes or slowed, each direction by itself; a member whose links work in only one direction; the leader split off with one follower; a hung, slow or full disk; a volume lost and its member
 replaced, one set back by a copy of it; the log cut; leadership handed over. Each kind once, in a random order, then by weight. At the end everything heals, and the history of all requests must be linearizable,
 every write that was acknowledged be there, and the state of all members have the same hash.
 
 Without --rows, clients meanwhile watch ranges at all members and go on where they were after every break, others hold leases with keys, and the history is compacted every 200 ms. No watch may miss, double,
 split or reorder what has happened, or be told progress too early; no lease may end before its time, or never.
+Other clients call Lock and Campaign. No lock may have two holders whose leases are both alive, or be granted without a lease.
 
 The profile together runs these features at once, on volumes of ${VOLUME_MIB} MiB and with compactions: ${Object.keys(FEATURES).join(", ")}.
 The history must be linearizable, no acknowledged write may be lost, no member may exit by itself, writes must resume, and each restore must give a state that the cluster really had.
@@ -106,10 +107,16 @@ function readSettings(): Settings | string | null {
   };
 }
 
-function describeWitnesses({ watches, leases, compactions }: WitnessResult): readonly string[] {
+function describeWitnesses({
+  watches,
+  leases,
+  locks,
+  compactions,
+}: WitnessResult): readonly string[] {
   return [
     `${watches.events} events and ${watches.progressNotifications} progress notifications told as etcd promises, on ${watches.streams} streams; watches resumed at a compacted revision ${watches.resumedAtCompaction}, compactions ${compactions}`,
     `leases granted ${leases.granted}, renewed ${leases.renewals} times, revoked ${leases.revoked}, gone ${leases.gone}: none early, none left, their keys with them`,
+    `Lock and Campaign were called ${locks.attempts} times and granted ${locks.granted} times, never to two clients or without a lease; ${locks.revokedFirst} calls lost their lease first`,
     ...[...watches.endings].map(([reason, count]) => `  watches ended ${count} times: ${reason}`),
   ];
 }

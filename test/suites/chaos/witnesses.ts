@@ -2,6 +2,8 @@ import { etcdserverpb } from "../../../src/gen/proto.js";
 import { pause } from "./faults.ts";
 import { checkLeases, type LeaseHistory } from "./lease-check.ts";
 import { type LeaseResult, LeasingClients } from "./leasing.ts";
+import { checkLocks, type LockAttempt } from "./lock-check.ts";
+import { LockingClients, type LockResult } from "./locking.ts";
 import { type ClientDependencies, RoamingClient } from "./roaming-client.ts";
 import { ChaosViolation } from "./violation.ts";
 import { checkWatches, type WatchHistory } from "./watch-check.ts";
@@ -23,14 +25,17 @@ export interface WitnessDependencies extends ClientDependencies {
 export interface WitnessResult {
   readonly watches: WatchResult;
   readonly leases: LeaseResult;
+  readonly locks: LockResult;
   readonly compactions: number;
 }
 
-/** Clients that watch and hold leases beside those that write, while the history is compacted. */
+/** Clients that watch, lease and lock beside those that write, while the history is compacted. */
 export class Witnesses {
   readonly #dependencies: WitnessDependencies;
   readonly #watching: WatchingClients;
   readonly #leasing: LeasingClients;
+  readonly #locking: LockingClients;
+  #lockingRun: Promise<void> = Promise.resolve();
   readonly #compacting = new AbortController();
   #compactions = 0;
   #calmSinceMs = Infinity;
@@ -40,12 +45,14 @@ export class Witnesses {
     this.#dependencies = dependencies;
     this.#watching = new WatchingClients(dependencies);
     this.#leasing = new LeasingClients(dependencies);
+    this.#locking = new LockingClients(dependencies);
   }
 
   get result(): WitnessResult {
     return {
       watches: this.#watching.result,
       leases: this.#leasing.result,
+      locks: this.#locking.result,
       compactions: this.#compactions,
     };
   }
@@ -53,18 +60,26 @@ export class Witnesses {
   get histories(): {
     readonly watches: readonly WatchHistory[];
     readonly leases: readonly LeaseHistory[];
+    readonly locks: readonly LockAttempt[];
     readonly writes: readonly AcknowledgedWrite[];
   } {
     return {
       watches: this.#watching.histories,
       leases: this.#leasing.histories,
+      locks: this.#locking.attempts,
       writes: this.#dependencies.writes.writes,
     };
   }
 
   /** Resolves after `finish` or `stop`. */
   async run(): Promise<void> {
-    await Promise.all([this.#watching.run(), this.#leasing.run(), this.#compact()]);
+    this.#lockingRun = this.#locking.run();
+    await Promise.all([
+      this.#watching.run(),
+      this.#leasing.run(),
+      this.#lockingRun,
+      this.#compact(),
+    ]);
   }
 
   /**
@@ -76,6 +91,8 @@ export class Witnesses {
   async finish({ withinMs }: { readonly withinMs: number }): Promise<void> {
     this.#calmSinceMs = performance.now();
     this.#withinMs = withinMs;
+    this.#locking.stop();
+    await this.#lockingRun;
     await this.#leasing.finish({ withinMs });
     this.#compacting.abort();
     await this.#watching.finish(this.#dependencies.writes.lastRevision, { withinMs });
@@ -84,20 +101,22 @@ export class Witnesses {
   async stop(): Promise<void> {
     this.#compacting.abort();
     this.#leasing.stop();
+    this.#locking.stop();
     await this.#watching.stop();
   }
 
-  /** @throws ChaosViolation when a watch or a lease was not what etcd promises. */
+  /** @throws ChaosViolation when a watch, a lease or a lock was not what etcd promises. */
   check(): void {
-    const { watches, leases, writes } = this.histories;
+    const { watches, leases, locks, writes } = this.histories;
     const violation = checkWatches(watches, writes);
     if (violation !== null) {
       throw new ChaosViolation(`watches are not ${violation.guarantee}: ${violation.message}`);
     }
-    const wrong = checkLeases(leases, {
-      calmSinceMs: this.#calmSinceMs,
-      lateMsMax: this.#withinMs / 2,
-    });
+    const wrong =
+      checkLeases(leases, {
+        calmSinceMs: this.#calmSinceMs,
+        lateMsMax: this.#withinMs / 2,
+      }) ?? checkLocks(locks);
     if (wrong !== null) {
       throw new ChaosViolation(wrong);
     }
