@@ -85,12 +85,26 @@ export class SimVolume {
   health: VolumeHealth = "good";
   /** How much slower than usual. */
   slowness = 1;
+  /** The writes that wait for a hung disk, or null while the disk works. */
+  #hungWrites: (() => void)[] | null = null;
 
   constructor(options: SimVolumeOptions, dependencies: { readonly random: Random }) {
     this.storeId = options.storeId;
     this.isSmall = options.isSmall;
     this.#options = options;
     this.#random = dependencies.random;
+  }
+
+  /** No write completes until `release`, even if the process is restarted meanwhile. */
+  hang(): void {
+    this.#hungWrites ??= [];
+  }
+
+  release(): void {
+    for (const resume of this.#hungWrites ?? []) {
+      resume();
+    }
+    this.#hungWrites = null;
   }
 
   /** What no crash can take away. */
@@ -208,6 +222,13 @@ export class SimVolume {
     const { syncMeanUs, slowWritePercent } = this.#options;
     if (sync || this.#random.chance(slowWritePercent)) {
       await user.sleep((1 + this.#random.exponential(syncMeanUs)) * this.slowness);
+    }
+    while (this.#hungWrites !== null) {
+      await new Promise<void>((resolve) => {
+        this.#hungWrites?.push(resolve);
+      });
+      // A process that has died or is paused must not go on with its write.
+      await user.sleep(0);
     }
     const { health } = this;
     if (health === "good") {

@@ -116,6 +116,8 @@ export class Nemesis {
       case "failingDisk":
       case "fullDisk":
         return this.#spoilDisk(kind, random);
+      case "hungDisk":
+        return this.#hangDisk(random);
       case "loseVolume":
         return this.#loseVolume(random);
       case "transfer":
@@ -340,6 +342,19 @@ export class Nemesis {
       volume.health = "good";
     });
     return `node ${process.nodeId}`;
+  }
+
+  /** Unlike a paused process, one with a hung disk still runs its timers and accepts calls. */
+  #hangDisk(random: Random): string | null {
+    const process = this.#pickRunning(random);
+    if (process === null) {
+      return null;
+    }
+    const { volume } = process;
+    const durationUs = this.#electionUs * (1 + random.exponential(4));
+    volume.hang();
+    this.#simulation.world.schedule(durationUs, () => volume.release());
+    return `node ${process.nodeId} for ${Math.round(durationUs)} µs`;
   }
 
   #loseVolume(random: Random): string | null {

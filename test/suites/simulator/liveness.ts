@@ -326,6 +326,7 @@ export class Liveness {
   #mend(process: SimProcess): void {
     process.armedCrashPoint = null;
     process.volume.health = "good";
+    process.volume.release();
     const { syncMeanUs } = this.#simulation.options.disk;
     process.volume.slowness = Math.min(1, (this.#electionUs * BROADCAST_SHARE) / syncMeanUs);
     process.resume();

@@ -33,6 +33,7 @@ export const FAULT_KINDS = [
   "setBack",
   "setBackOne",
   "flipBit",
+  "hungDisk",
 ] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
@@ -217,7 +218,10 @@ export function drawOptions(seed: number): SimOptions {
     leases: new Random(seed).fork("leases").chance(15),
     users: new Random(seed).fork("users").chance(15),
     damage: null,
-    faultWeights: drawFaultWeights(random),
+    faultWeights: {
+      ...drawFaultWeights(random),
+      hungDisk: new Random(seed).fork("hung-disk").pick([0, 0, 0, 4, 20]),
+    },
     faultMeanUs: tickUs * random.pick([1, 3, 8, 20]),
     membershipMeanUs: tickUs * random.pick([3, 6, 12, 40]),
   };
@@ -233,8 +237,8 @@ const ONLY_BY_PROFILE = { setBack: 0, setBackOne: 0, flipBit: 0 } as const;
  * A seed leaves some kinds out and has much of others: what always comes together hides what only
  * comes alone.
  */
-function drawFaultWeights(random: Random): Record<FaultKind, number> {
-  const usual: Record<FaultKind, number> = {
+function drawFaultWeights(random: Random): Record<Exclude<FaultKind, "hungDisk">, number> {
+  const usual = {
     crash: 12,
     crashAtPoint: 10,
     powerFailure: 2,
@@ -256,8 +260,9 @@ function drawFaultWeights(random: Random): Record<FaultKind, number> {
     leaveBehind: 3,
     ...ONLY_BY_PROFILE,
   };
-  const weights = { ...usual };
-  for (const kind of FAULT_KINDS.filter((name) => !(name in ONLY_BY_PROFILE))) {
+  const weights: Record<keyof typeof usual, number> = { ...usual };
+  const kinds = FAULT_KINDS.filter((name) => name !== "hungDisk");
+  for (const kind of kinds.filter((name) => !(name in ONLY_BY_PROFILE))) {
     weights[kind] = random.weighted([
       [3, 0],
       [5, usual[kind]],
@@ -281,6 +286,7 @@ export const NO_FAULTS: Readonly<Record<FaultKind, number>> = {
   clog: 0,
   lossBurst: 0,
   slowDisk: 0,
+  hungDisk: 0,
   failingDisk: 0,
   fullDisk: 0,
   loseVolume: 0,
