@@ -44,6 +44,7 @@ export const COUNTERS = [
   "damagedReads",
   "stuckReplaced",
   "comparisons",
+  "grayFailures",
 ] as const;
 
 export type Counter = (typeof COUNTERS)[number];
@@ -88,6 +89,7 @@ const REQUIRED: Requirements = [
   ["pastReads", 1000],
   ["writesPermitted", 200],
   ["writesForbidden", 200],
+  ["grayFailures", 40],
 ];
 const REQUIRED_DELIVERIES = 100;
 /** Of a profile that leaves the rest out: what it is there for. */

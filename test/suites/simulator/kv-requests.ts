@@ -56,7 +56,7 @@ export class KvRequests implements GroupRequests {
       JSON.stringify(input),
       async ({ node, machine }, deadlineMs) => {
         if (!isSerializable) {
-          await node.read({ deadlineMs });
+          await node.read({ deadlineMs, failsFast: true });
         }
         const { signal } = new AbortController();
         const query = application.encodeRead(input.group);
@@ -124,7 +124,7 @@ export class KvRequests implements GroupRequests {
 
   async #propose(data: Uint8Array, text: string): Promise<Outcome<Uint8Array>> {
     return await this.#calls.ask(text, async ({ node }, deadlineMs, life) => {
-      const { index, term, result } = await node.propose(data, { deadlineMs });
+      const { index, term, result } = await node.propose(data, { deadlineMs, failsFast: true });
       if (!life.isDead) {
         this.#simulation.checks.answered(life, { index, term, data });
       }

@@ -4,6 +4,7 @@ import { createClients } from "./clients.ts";
 import type { CoverageCounts } from "./coverage.ts";
 import { DamageDriver } from "./damage/damage-driver.ts";
 import { Nemesis } from "./faults.ts";
+import { findNotServing, GrayFailure } from "./gray-failure.ts";
 import { History } from "./history.ts";
 import { Liveness } from "./liveness.ts";
 import { Administrator, type MembershipDriver } from "./membership.ts";
@@ -117,6 +118,7 @@ class Run {
       this.#underFaults();
       this.#heal();
       this.#lookBack();
+      this.#checkServing();
     } catch (error) {
       // The checks read the members' rows themselves. Any other error is the simulator's own.
       if (!(error instanceof StateMachineError)) {
@@ -190,9 +192,7 @@ class Run {
             ["converged", findUnconverged],
           ];
     for (const [check, findLack] of goals) {
-      if (this.#world.violation === null) {
-        this.#await(check, this.#liveness.convergedWithinUs, findLack);
-      }
+      this.#await(check, this.#liveness.convergedWithinUs, findLack);
     }
   }
 
@@ -212,8 +212,26 @@ class Run {
     }
   }
 
+  /** Every member must serve again after the faults, and must say so if it then cannot. */
+  #checkServing(): void {
+    const { availableWithinUs } = this.#liveness;
+    const untilAllServe = (): void =>
+      this.#await("serves-again", availableWithinUs, () => findNotServing(this.#simulation));
+    untilAllServe();
+    const failure = this.#world.violation === null ? GrayFailure.begin(this.#simulation) : null;
+    if (failure !== null) {
+      this.#await("says-it-cannot-serve", failure.noticedWithinUs, () => failure.findUnnoticed());
+      this.#await("clients-move-on", availableWithinUs, () => failure.findUnavoided());
+      failure.end();
+      untilAllServe();
+    }
+  }
+
   /** Steps until nothing is lacking; past the bound what is lacking is a violation. */
   #await(check: string, withinUs: number, findLack: () => string | null): void {
+    if (this.#world.violation !== null) {
+      return;
+    }
     const endUs = this.#world.nowUs + withinUs;
     const stepsMax = this.#world.steps + HEALING_STEPS_MAX;
     let lack = findLack();
@@ -225,7 +243,7 @@ class Run {
       }
       lack = findLack();
       if (lack !== null && (this.#world.nowUs > endUs || this.#world.steps > stepsMax)) {
-        this.#world.violate(check, `without faults for ${withinUs / 1e6} s and still: ${lack}`);
+        this.#world.violate(check, `without new faults for ${withinUs / 1e6} s and still: ${lack}`);
         return;
       }
     }

@@ -131,6 +131,21 @@ describe("SimVolume", () => {
     expect({ last: lastIndex(volume), isAnswered }).toEqual({ last: before, isAnswered: false });
   });
 
+  it("completes a write to a hung disk only after the disk is released", async () => {
+    const volume = createVolume();
+    const user = new TestUser();
+    volume.hang();
+    const writing = volume.open(user, OBSERVER).writeBatch(batch(2, false));
+    await user.wake();
+    await user.wake();
+    expect(lastIndex(volume)).toBe(1);
+    volume.release();
+    await user.wake();
+    await user.wake();
+    await writing;
+    expect(lastIndex(volume)).toBe(2);
+  });
+
   it("fails one write where it is failing, and all of them where it is full", async () => {
     const volume = createVolume();
     const storage = volume.open(new TestUser(), OBSERVER);
