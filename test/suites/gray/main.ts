@@ -9,7 +9,7 @@
  * Exit codes: 0 raftcluster passed or the suite was skipped, 1 it failed, 64 wrong option.
  */
 import { execFile, spawnSync } from "node:child_process";
-import { rm } from "node:fs/promises";
+import { appendFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { errorText } from "../../../src/utils/thrown.ts";
@@ -100,7 +100,7 @@ async function runInNamespaces(trial: Trial, files: TrialFiles, folder: string):
     [...NAMESPACES, ...program, JSON.stringify([trial, files])],
     { env: { ...process.env, TMPDIR: folder } },
   );
-  process.stderr.write(stderr);
+  await appendFile(files.log, `\n${stderr}`);
   return JSON.parse(stdout) as Outcome;
 }
 
@@ -130,7 +130,8 @@ async function main({ cases, products, jobs }: Settings): Promise<number> {
   const work = async (): Promise<void> => {
     for (const one of queue) {
       await runCase(one).catch((error: unknown) => {
-        failures.push(`${nameOf(one)} could not be run: ${errorText(error)}`);
+        console.error(`${nameOf(one)}: ${errorText(error)}`);
+        failures.push(`${nameOf(one)}: the trial could not be run`);
       });
     }
   };
@@ -138,7 +139,7 @@ async function main({ cases, products, jobs }: Settings): Promise<number> {
 
   console.log(formatTable(cases.flatMap((one) => rows.get(one) ?? [])));
   if (failures.length > 0) {
-    console.error(`gray: FAILED. The members' logs are in ${folder}\n${failures.join("\n")}`);
+    console.error(`gray: FAILED. The logs are in ${folder}\n${failures.join("\n")}`);
     return 1;
   }
   await rm(folder, { recursive: true });

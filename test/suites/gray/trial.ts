@@ -3,7 +3,9 @@ import { writeFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { poll } from "../../support/poll.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 import { UserClient } from "../../support/user-client.ts";
+import { mountSmallDisk } from "../chaos/small-disk.ts";
 import { retried, Scene } from "../mirror/scene.ts";
 import { GROUP_IDS, type Member, type Product, startCluster } from "./clusters.ts";
 import { type FaultName, FAULTS, markConnections, prepareNetwork } from "./faults.ts";
@@ -27,6 +29,7 @@ const FAULT_MS = 25_000;
 const RETURN_MS_MAX = 60_000;
 /** The clients go on for a while after the member's return, which could also disturb them. */
 const AFTERMATH_MS = 3000;
+const VOLUMES_MIB = 8192;
 const PROBE_EVERY_MS = 200;
 const PROBE_TIMEOUT_MS = 2000;
 
@@ -34,6 +37,7 @@ const PROBE_TIMEOUT_MS = 2000;
 export async function runTrial(trial: Trial, files: TrialFiles): Promise<Outcome> {
   prepareNetwork();
   markConnections(GROUP_IDS);
+  await keepFilesInMemory();
   await using scene = await Scene.create(false);
   const members = await startCluster(trial.product, scene);
   const notes: string[] = [];
@@ -59,6 +63,17 @@ export async function runTrial(trial: Trial, files: TrialFiles): Promise<Outcome
   const readyAfterMs = await timeUntil(() => isReady(faulty), RETURN_MS_MAX);
   await sleep(AFTERMATH_MS);
   return { ...summarize(await finishClients()), unreadyAfterMs, readyAfterMs, hasLeaderChanged };
+}
+
+/** On a busy machine, the real disk would give the healthy members slow disks too. */
+async function keepFilesInMemory(): Promise<void> {
+  const folder = await createTempFolder("volumes-");
+  const disk = await mountSmallDisk(folder, VOLUMES_MIB);
+  if (disk.kind === "notPossible") {
+    throw new Error(`the members' volumes cannot be mounted: ${disk.reason}`);
+  }
+  // The mount ends with the trial's namespace.
+  process.env["TMPDIR"] = folder;
 }
 
 /** Resolves once all clients are at work, with the function that ends them. */

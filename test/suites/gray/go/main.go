@@ -111,8 +111,12 @@ func keepLease(member uint64) (isKept func() bool) {
 	})
 	lost, lose := context.WithCancel(context.Background())
 	go func() {
-		for range renewals {
+		renewed, last := time.Now(), member
+		for renewal := range renewals {
+			renewed, last = time.Now(), renewal.MemberId
 		}
+		fmt.Fprintf(os.Stderr, "lease %x is lost; member %x had last renewed it at %s\n",
+			lease, last, renewed.UTC().Format("15:04:05.000"))
 		lose()
 	}()
 	return func() bool {

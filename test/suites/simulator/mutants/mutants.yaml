@@ -1758,3 +1758,53 @@ mutants:
           [NOT_DONE_TRAILER, LEADER_TRAILER]
         after: |-
           [NOT_DONE_TRAILER]
+  - name: hung-disk-stops-the-verdict
+    group: serving
+    rule: "a member finds out that it cannot serve even while its run loop waits for the disk"
+    source: "etcd issue 16276"
+    killedBy: sim
+    quick: true
+    edits:
+      - file: src/core/serving-watch.ts
+        before: |-
+          tick(turnMs: number): void {
+        after: |-
+          tick(turnMs: number): void {
+            if (turnMs > this.#options.tickMs) {
+              return;
+            }
+  - name: heartbeats-prove-that-it-serves
+    group: serving
+    rule: "a member that hears its leader but is not heard cannot serve"
+    source: "CockroachDB issue 37899"
+    killedBy: sim
+    edits:
+      - file: src/core/serving-watch.ts
+        before: |-
+          this.#ticksSinceLeaderHeard = 0;
+        after: |-
+          this.#ticksSinceLeaderHeard = 0;
+          this.#progressAt = this.#now;
+          this.#answeredAt = this.#now;
+  - name: never-serves-again
+    group: serving
+    rule: "a member returns to service by itself"
+    source: "src/core/serving-watch.ts"
+    killedBy: sim
+    edits:
+      - file: src/core/serving-watch.ts
+        before: |-
+          this.#isOverdue &&=
+        after: |-
+          this.#isOverdue ||=
+  - name: proposed-write-called-refused
+    group: serving
+    rule: "a write that was proposed before its member stopped serving has an unknown outcome"
+    source: "docs/using/errors.md"
+    killedBy: sim
+    edits:
+      - file: src/core/requests/proposals.ts
+        before: |-
+          this.#abandon(waiter, refusal, { why: "this member cannot serve", cause: refusal });
+        after: |-
+          this.#fail(waiter, refusal, "dropped");
