@@ -836,10 +836,10 @@ mutants:
       - file: src/core/requests/proposals.ts
         before: |-
           if (waiter.stage.kind === "queued") {
-                  const error
+            this.#fail(waiter, dropped
         after: |-
           if (["queued", "appended"].includes(waiter.stage.kind)) {
-                  const error
+            this.#fail(waiter, dropped
   - name: persist-forgets-the-commit-index
     group: output
     rule: "a commit index alone is something to write"

@@ -33,6 +33,7 @@ describe("the list of mutants", () => {
         "state-machine",
         "transport",
         "operator",
+        "serving",
         "sessions",
         "damage",
         "mirror",
