@@ -155,7 +155,9 @@ export function drawOptions(seed: number): SimOptions {
       maxInflightBytes: Math.max(maxAppendBytes, random.pick([1, 500, 16 * 1024 * 1024])),
       maxCommittedBytesPerReady: random.pick([1, 200, 8 * 1024 * 1024]),
       maxUncommittedBytes: Math.max(batchBytesMax, random.pick([1, 300, 32 * 1024 * 1024])),
-      maxPendingReads: random.pick([1, 4, 4096]),
+      // Every member reads at the same interval to learn whether it can serve. In a queue with
+      // fewer slots than members, the same member can be left out every time.
+      maxPendingReads: random.pick([PLACES_MAX, 2 * PLACES_MAX, 4096]),
       preVote: random.chance(75),
       checkQuorum: random.chance(85),
       disableProposalForwarding: random.chance(15),
