@@ -85,6 +85,7 @@ export function createNodeParts(
   const config: RaftConfig = {
     ...DEFAULT_RAFT_CONFIG,
     termsSkippedMax: TERMS_SKIPPED_MAX,
+    namesSuccessor: true,
     ...options.raft,
     nodeId,
     applied: storage.appliedIndex(),

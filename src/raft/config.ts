@@ -133,6 +133,12 @@ export interface RaftConfig {
    */
   readonly followersConfirmReads?: boolean;
   /**
+   * A leader that steps down because it hears no quorum tells one of the silent voters to campaign
+   * at once. If only the way to the leader is broken, that saves the others an election timeout.
+   * Default false, as in etcd and raft-rs.
+   */
+  readonly namesSuccessor?: boolean;
+  /**
    * raft-rs: vote requests and refusals carry the sender's commit index. Default true. Danger when
    * false: a node that does not know of a committed membership change can block the election that
    * would inform it.
@@ -207,6 +213,10 @@ const TRUE_OR_FALSE: Rule = {
   allowed: "true or false",
   allows: (value) => typeof value === "boolean",
 };
+const OPTIONAL_TRUE_OR_FALSE: Rule = {
+  allowed: TRUE_OR_FALSE.allowed,
+  allows: (value) => value === undefined || TRUE_OR_FALSE.allows(value),
+};
 
 /**
  * One rule for each option, which the type enforces. Types are checked again at run time, because
@@ -235,10 +245,8 @@ const RULES: { readonly [Option in keyof RaftConfig]: Rule } = {
   priority: ANY_INTEGER,
   batchAppend: TRUE_OR_FALSE,
   quietCommits: TRUE_OR_FALSE,
-  followersConfirmReads: {
-    allowed: TRUE_OR_FALSE.allowed,
-    allows: (value) => value === undefined || TRUE_OR_FALSE.allows(value),
-  },
+  followersConfirmReads: OPTIONAL_TRUE_OR_FALSE,
+  namesSuccessor: OPTIONAL_TRUE_OR_FALSE,
   commitInVotes: TRUE_OR_FALSE,
   lightReady: TRUE_OR_FALSE,
   termsSkippedMax: integerFrom(0),

@@ -148,7 +148,20 @@ export function checkQuorum(raft: Raft, role: LeaderRole): void {
   }
   if (jointVoteResult(raft.confState, active) !== "won") {
     raft.logger.warning(`${hex(raft.id)} stepped down to follower since quorum is not active`);
+    if (raft.config.namesSuccessor === true) {
+      nameSuccessor(raft, role, active);
+    }
     raft.becomeFollower(raft.term, null);
+  }
+}
+
+/** Tells the silent voter with the longest known log to campaign, in case it can still hear. */
+function nameSuccessor(raft: Raft, role: LeaderRole, active: ReadonlyMap<NodeId, boolean>): void {
+  const [best] = [...role.progress]
+    .filter(([id]) => active.get(id) === false)
+    .toSorted(([, left], [, right]) => right.match - left.match);
+  if (best !== undefined) {
+    sendTimeoutNow(raft, best[0]);
   }
 }
 

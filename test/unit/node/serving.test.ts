@@ -98,6 +98,19 @@ it("a leader whose heartbeats arrive, but whose entries do not, is replaced", as
   expect(await cluster.write(2, TIMEOUT)).toMatchObject({ failed: 0, done: TIMEOUT });
 });
 
+it("a leader that hears nobody is replaced before its followers give up", async () => {
+  const cluster = await GrayCluster.of(3);
+  for (const id of [2, 3]) {
+    cluster.member(id).transport.loses = ({ to }) => to === 1;
+  }
+
+  await cluster.pass(() => !cluster.node(1).isLeader());
+
+  expect(await cluster.ticksUntil(() => cluster.leaders.length === 2)).toBeLessThanOrEqual(1);
+  await cluster.idle(5 * TIMEOUT);
+  expect([2, 3].map((id) => cluster.verdicts.get(id))).toEqual(ALWAYS_SERVING.slice(1));
+});
+
 it("a leader stays while the only follower that answers is being sent its entries", async () => {
   const cluster = await GrayCluster.of(3);
   cluster.network.cut(1, 3);
