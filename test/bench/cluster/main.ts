@@ -48,8 +48,8 @@
  *     --runtime FLAG       one for its Node.js
  *     --no-etcd            ours alone          --json            figures for programs
  *
- * Exit codes: 0, 1 where something failed or one of our rows of --neighbours missed its target, 64
- * for wrong options.
+ * Exit codes: 0, 1 where something failed, the load made one of our members unready or moved the
+ * leadership, or one of our rows of --neighbours missed its target, 64 for wrong options.
  */
 import { rm } from "node:fs/promises";
 import { cpus } from "node:os";
@@ -95,11 +95,13 @@ interface Bench {
   readonly generators: readonly Generator[];
   /** For people; programs get all at the end. */
   readonly say: (line: string) => void;
+  /** Reports a failure, after which the benchmark goes on. */
+  readonly fail: (sentence: string) => void;
 }
 
 /** Starts members on fresh volumes, and stops them whatever happens. */
 async function withSubjects<Found>(
-  { options, tlsDir }: Bench,
+  { options, tlsDir, fail }: Bench,
   use: (subjects: readonly Subject[]) => Promise<Found>,
 ): Promise<Found> {
   const { isSingle, programs, nodeArgs, runtimeFlags, hasEtcd } = options;
@@ -109,7 +111,7 @@ async function withSubjects<Found>(
     for (const [at, program] of (programs.length === 0 ? [null] : programs).entries()) {
       const name = at === 0 ? "ours" : `ours ${at + 1}`;
       const own = { name, members, program, args: nodeArgs, runtimeFlags, tlsDir };
-      subjects.push(await OurCluster.start(own));
+      subjects.push(await OurCluster.start({ ...own, onUpset: fail }));
     }
     const etcd = hasEtcd ? findEtcd() : null;
     if (etcd !== null) {
@@ -297,12 +299,15 @@ async function main(options: BenchOptions): Promise<number> {
   const folder = await createTempFolder("bench-load-");
   const figures: Record<string, unknown> = {};
   const failures: string[] = [];
+  const fail = (sentence: string): void => {
+    failures.push(sentence);
+    console.error(`bench: ${sentence}`);
+  };
   const attempt = async (part: string, measure: () => Promise<unknown>): Promise<void> => {
     try {
       figures[part] = await measure();
     } catch (error) {
-      failures.push(`${part}: ${error instanceof Error ? error.message : String(error)}`);
-      console.error(`bench: ${failures.at(-1)}`);
+      fail(`${part}: ${error instanceof Error ? error.message : String(error)}`);
     }
   };
   try {
@@ -311,6 +316,7 @@ async function main(options: BenchOptions): Promise<number> {
     }
     const bench: Bench = {
       options,
+      fail,
       generators: await prepareGenerators(options, folder),
       tlsDir: options.hasTls ? await createTlsDir(folder) : null,
       say: (line) => {
@@ -367,6 +373,7 @@ async function main(options: BenchOptions): Promise<number> {
           program: programs[0] ?? null,
           args,
           runtimeFlags,
+          onUpset: fail,
           progress: console.error,
         };
         const found = await measureNeighbours({ ...neighbours, variants }, setting);

@@ -17,6 +17,7 @@ import {
 } from "../../support/joining.ts";
 
 const CLUSTER_ID = "bench";
+const UPSET = /"msg":"(?:this member cannot serve|the leader changed)"/;
 
 export interface OurOptions {
   readonly name: string;
@@ -31,6 +32,8 @@ export interface OurOptions {
   readonly runtimeFlags: readonly string[];
   /** Of the RaftCluster whose pods they are like; by default, it sets nothing. */
   readonly spec?: object;
+  /** Is told if the load alone has made a member unready, or has moved the leadership. */
+  readonly onUpset?: (sentence: string) => void;
 }
 
 interface Place {
@@ -54,6 +57,8 @@ export class OurCluster implements Subject {
   readonly #pod: DefaultPod;
   /** Members take nobody in who has another one. */
   readonly #token: string = randomUUID();
+  /** How many log lines each member had when the cluster was complete. */
+  readonly #calmFrom = new Map<RaftNodeProcess, number>();
 
   private constructor(options: OurOptions, parts: { folder: string; places: Place[] }) {
     this.#pod = defaultPod(options.spec);
@@ -81,6 +86,9 @@ export class OurCluster implements Subject {
     } catch (error) {
       await cluster.stop();
       throw error;
+    }
+    for (const node of cluster.nodes()) {
+      cluster.#calmFrom.set(node, node.logLines.length);
     }
     return cluster;
   }
@@ -118,6 +126,7 @@ export class OurCluster implements Subject {
     if (place?.node === null || place === undefined) {
       throw new Error(`no member runs as process ${member.pid}`);
     }
+    this.#reportUpsets();
     place.node.kill("SIGKILL");
     await place.node.exited;
     place.node = null;
@@ -148,11 +157,23 @@ export class OurCluster implements Subject {
   }
 
   async stop(): Promise<void> {
+    this.#reportUpsets();
     for (const { node } of this.#running()) {
       node.kill("SIGTERM");
     }
     await Promise.all(this.#running().map(async ({ node }) => await node.exited));
     await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  /** Covers the time up to the first member that is stopped, because upsets are expected then. */
+  #reportUpsets(): void {
+    const [first] = [...this.#calmFrom].flatMap(([node, from]) =>
+      node.logLines.slice(from).filter((line) => UPSET.test(line)),
+    );
+    this.#calmFrom.clear();
+    if (first !== undefined) {
+      this.#options.onUpset?.(`the load has upset ${this.name}: ${first}`);
+    }
   }
 
   async #startStopped(): Promise<void> {

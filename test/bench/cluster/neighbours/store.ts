@@ -20,7 +20,7 @@ const PUTS_IN_A_TXN = 128;
 const TXN_BYTES_MAX = 512 * 1024;
 const FILLING_AT_ONCE = 16;
 
-export type MemberSetting = Pick<OurOptions, "program" | "args" | "runtimeFlags">;
+export type MemberSetting = Pick<OurOptions, "program" | "args" | "runtimeFlags" | "onUpset">;
 
 export interface Filling {
   readonly tenant: Tenant;

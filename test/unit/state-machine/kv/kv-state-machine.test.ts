@@ -481,7 +481,7 @@ describe("query", () => {
     await expect(kv.machine.query(Uint8Array.of(1, 9), { signal: NEVER })).rejects.toMatchObject({
       code: "UNDECODABLE",
     });
-    await expect(kv.machine.query(future.with(0, 12), { signal: NEVER })).rejects.toMatchObject({
+    await expect(kv.machine.query(future.with(0, 13), { signal: NEVER })).rejects.toMatchObject({
       code: "NEWER_FORMAT",
     });
   });
