@@ -65,7 +65,7 @@ const EXPIRED_TEXT = "etcdserver: no answer in time, the request was not carried
  * The error text of a member that knows a leader but cannot serve. etcd's Go client repeats a write
  * at its next endpoint only after this exact text.
  */
-const CANNOT_SERVE_TEXT = "there is no connection available";
+export const CANNOT_SERVE_TEXT = "there is no connection available";
 
 const REJECTION_CODES: Readonly<Record<CommandRejection, RpcCode>> = {
   INVALID_ARGUMENT: RPC_CODE.INVALID_ARGUMENT,

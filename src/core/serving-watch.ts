@@ -300,7 +300,7 @@ export class ServingWatch {
       return `a majority has not answered this leader for ${time}`;
     }
     return confirmed === undefined
-      ? `the leader, node ${leader}, has not answered this member for ${time}: check the network between them, in both directions`
+      ? `the leader, node ${leader}, has not answered this member for ${time}: check the leader, and the network in both directions`
       : `this member has been behind its leader for ${time}: it has applied index ${storage.appliedIndex()} of ${confirmed.index}`;
   }
 

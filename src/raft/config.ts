@@ -134,8 +134,8 @@ export interface RaftConfig {
   readonly followersConfirmReads?: boolean;
   /**
    * A leader that steps down because it hears no quorum tells one of the silent voters to campaign
-   * at once. If only the way to the leader is broken, that saves the others an election timeout.
-   * Default false, as in etcd and raft-rs.
+   * at once, and itself campaigns last. If only the way to the leader is broken, that saves the
+   * others an election timeout. Default false, as in etcd and raft-rs.
    */
   readonly namesSuccessor?: boolean;
   /**

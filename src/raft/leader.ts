@@ -150,9 +150,20 @@ export function checkQuorum(raft: Raft, role: LeaderRole): void {
     raft.logger.warning(`${hex(raft.id)} stepped down to follower since quorum is not active`);
     if (raft.config.namesSuccessor === true) {
       nameSuccessor(raft, role, active);
+      standAside(raft);
+    } else {
+      raft.becomeFollower(raft.term, null);
     }
-    raft.becomeFollower(raft.term, null);
   }
+}
+
+/**
+ * Makes a leader a follower. It waits one election timeout longer than the others before it
+ * campaigns, so that one of them is elected if they can do without it.
+ */
+export function standAside(raft: Raft): void {
+  raft.becomeFollower(raft.term, null);
+  raft.electionElapsed = -raft.config.electionTicks;
 }
 
 /** Tells the silent voter with the longest known log to campaign, in case it can still hear. */

@@ -3,7 +3,7 @@ import { encodeConfChange } from "./conf-change-codec.ts";
 import { whyNotValidRaftConfig, type RaftConfig } from "./config.ts";
 import type { RaftDependencies } from "./dependencies.ts";
 import { requestSnapshot } from "./follower.ts";
-import { type ProposedEntry, propose, sendWaitingReads } from "./leader.ts";
+import { type ProposedEntry, propose, sendWaitingReads, standAside } from "./leader.ts";
 import { isMember } from "./membership.ts";
 import type { Message } from "./message.ts";
 import { Raft } from "./raft.ts";
@@ -204,15 +204,10 @@ export class RawNode {
     return requestSnapshot(this.#raft);
   }
 
-  /**
-   * Makes a leader a follower. It waits one election timeout longer than the others before it
-   * campaigns, so that one of them is elected if they can do without it.
-   */
+  /** Makes a leader a follower, which lets the others campaign first. */
   stepDown(): void {
-    const raft = this.#raft;
-    if (raft.role.name === "leader") {
-      raft.becomeFollower(raft.term, null);
-      raft.electionElapsed = -raft.config.electionTicks;
+    if (this.#raft.role.name === "leader") {
+      standAside(this.#raft);
     }
   }
 

@@ -1,6 +1,5 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcMethod, type RpcService, withSignal } from "../../grpc/rpc.ts";
-import type { NodeStatus } from "../../node.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { checkServedState } from "../served-state.ts";
@@ -26,12 +25,14 @@ const LOOK_INTERVAL_MS = 250;
  */
 const LEADERLESS_MAX_MS = 3000;
 /**
- * How long a member that knows a leader, but cannot serve, refuses watches with an error after
- * which clients resume them elsewhere by themselves. A client that still comes here afterwards may
- * know no other member, so it is told "no leader", which Go and Java clients pass to the
- * application.
+ * A member that knows a leader, but cannot serve, refuses watches with an error after which clients
+ * resume them elsewhere by themselves. A client that keeps coming back may know no other member, so
+ * it is told "no leader", which Go and Java clients pass to the application. That happens once the
+ * member has refused for RETURNS_MS, and one connection has tried RETURNS_MAX times in such a
+ * period.
  */
-const RESUMABLE_MS = 3000;
+const RETURNS_MS = 3000;
+const RETURNS_MAX = 8;
 
 export interface LeaderRequirementDependencies {
   readonly access: NodeAccess;
@@ -62,6 +63,7 @@ export function honorLeaderRequirement(
   const isRefused = (context: RpcContext): boolean =>
     requiresLeader(context) && access.running().node.status().leader === null;
   const streams = new LeaderStreams(dependencies);
+  const returns = new Returns();
   const guarded = (method: RpcMethod): RpcMethod =>
     method.kind === "stream"
       ? {
@@ -77,9 +79,14 @@ export function honorLeaderRequirement(
             if (!needs.requiresLeader && !needs.isLease) {
               return method.call(requests, context);
             }
-            const refusal = isRefused(context) ? noLeader() : whyNotStream(needs, node.status());
-            if (refusal !== null) {
-              throw refusal;
+            const { serving } = node.status();
+            if (isRefused(context)) {
+              throw noLeader();
+            }
+            if (serving.kind === "refusing") {
+              const isStuck =
+                !needs.isLease && returns.isTooOften(context.peer ?? "", serving.forMs);
+              throw isStuck ? noLeader() : cannotServe(serving.reason);
             }
             return streams.run(needs, context, (limited) => method.call(requests, limited));
           },
@@ -99,20 +106,31 @@ function noLeader(): RpcError {
   return new RpcError(RPC_CODE.UNAVAILABLE, NO_LEADER_TEXT);
 }
 
-/** Returns the error for a stream that needs the leader if this member refuses clients, or null. */
-function whyNotStream(
-  { requiresLeader, isLease }: StreamNeeds,
-  { leader, serving }: Pick<NodeStatus, "leader" | "serving">,
-): RpcError | null {
-  if (serving.kind !== "refusing") {
-    return null;
+function cannotServe(reason: string): RpcError {
+  return new RpcError(
+    RPC_CODE.UNAVAILABLE,
+    `etcdserver: this member cannot serve, so use another one: ${reason}`,
+  );
+}
+
+/** Counts how often each connection has been refused a stream, in periods of RETURNS_MS. */
+class Returns {
+  readonly #counts = new Map<string, number>();
+  #period = 0;
+
+  /** Counts one more refusal. `refusingMs` is how long this member has been refusing clients. */
+  isTooOften(connection: string, refusingMs: number): boolean {
+    const period = Math.floor(refusingMs / RETURNS_MS);
+    if (period !== this.#period) {
+      this.#period = period;
+      this.#counts.clear();
+    }
+    const count = (this.#counts.get(connection) ?? 0) + 1;
+    if (period > 0) {
+      this.#counts.set(connection, count);
+    }
+    return count >= RETURNS_MAX;
   }
-  return requiresLeader && (leader === null || (!isLease && serving.forMs >= RESUMABLE_MS))
-    ? noLeader()
-    : new RpcError(
-        RPC_CODE.UNAVAILABLE,
-        `etcdserver: this member cannot serve, so use another one: ${serving.reason}`,
-      );
 }
 
 /** Tracks the open gRPC streams that need the leader, and ends them if this node has lost it. */
@@ -163,14 +181,14 @@ class LeaderStreams {
     try {
       const status = access.running().node.status();
       checkServedState(status);
-      if (status.leader !== null) {
+      const { leader, serving } = status;
+      if (leader !== null) {
         this.#leaderSeenMs = clock.now();
       }
       const isLeaderless = clock.now() - this.#leaderSeenMs >= LEADERLESS_MAX_MS;
-      if (isLeaderless || status.serving.kind === "refusing") {
-        this.#end((needs) =>
-          isLeaderless && needs.requiresLeader ? noLeader() : whyNotStream(needs, status),
-        );
+      if (isLeaderless || serving.kind === "refusing") {
+        const other = serving.kind === "refusing" ? cannotServe(serving.reason) : null;
+        this.#end(({ requiresLeader }) => (requiresLeader && leader === null ? noLeader() : other));
       }
     } catch (error) {
       this.#end(() => error);

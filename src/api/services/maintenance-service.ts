@@ -189,6 +189,9 @@ class MaintenanceService {
       isLearner: status.confState.learners.includes(status.nodeId),
       errors: [
         ...(status.leader === null ? ["etcdserver: no leader"] : []),
+        ...(status.leader !== null && status.serving.kind === "refusing"
+          ? [`this member cannot serve: ${status.serving.reason}`]
+          : []),
         ...this.#shortMembers().map(alarmText),
       ],
       downgradeInfo: { enabled: false },

@@ -1,4 +1,4 @@
-import { NOT_DONE_TRAILER } from "../../../api/status.ts";
+import { CANNOT_SERVE_TEXT, NOT_DONE_TRAILER } from "../../../api/status.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { type CallError, isCallError } from "../../../grpc/unary-client.ts";
 import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
@@ -59,7 +59,11 @@ export function callFailed(facts: {
     return new CliError(message, EXIT_CODE.unavailable, { cause: error });
   }
   const hint = error.details === USER_EMPTY.message ? "; log in with --login NAME:PASSWORD" : "";
-  const said = `${method} at ${endpoint}: ${error.details}${hint}`;
+  const details =
+    error.details === CANNOT_SERVE_TEXT
+      ? "this member cannot serve: raftctl status names the cause"
+      : error.details;
+  const said = `${method} at ${endpoint}: ${details}${hint}`;
   if (writes && UNKNOWN_OUTCOME.has(error.code) && !isNotDone(error)) {
     return new CliError(
       `${said}; it may or may not have taken effect: read before you write again`,

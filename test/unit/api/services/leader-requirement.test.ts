@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { honorLeaderRequirement } from "../../../../src/api/services/leader-requirement.ts";
 import { toEtcdStatus } from "../../../../src/api/status.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import type { NodeStatus } from "../../../../src/node.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { callUnary, FAKE_STATUS, FakeClock, fakeContext } from "../../../support/service-fakes.ts";
@@ -78,11 +79,25 @@ describe("a new stream at a member that knows a leader but refuses clients", () 
     message: "etcdserver: this member cannot serve, so use another one: the disk hangs",
   };
 
-  it("is sent elsewhere if it requires a leader, and later told that there is none", async () => {
-    const watchAfter = (ms: number) => callUnary(refusing(ms), "Watch", REQUEST, requiring);
+  async function refusalsOf(service: RpcService, peers: readonly string[]): Promise<unknown[]> {
+    const watches = peers.map((peer) =>
+      callUnary(service, "Watch", REQUEST, { ...requiring, peer }),
+    );
+    return await Promise.all(watches.map((watch) => watch.catch((error: unknown) => error)));
+  }
+  const same = Array.from({ length: 8 }, () => "10.0.0.1:5000");
 
-    await expect(watchAfter(2900)).rejects.toMatchObject(resumable);
-    await expect(watchAfter(3000)).rejects.toMatchObject({ message: "etcdserver: no leader" });
+  it("is sent elsewhere if it requires a leader, however long the fault has lasted", async () => {
+    const others = same.map((peer, at) => `${peer}${at}`);
+
+    expect(await refusalsOf(refusing(2900), same)).toMatchObject(same.map(() => resumable));
+    expect(await refusalsOf(refusing(60_000), others)).toMatchObject(same.map(() => resumable));
+  });
+
+  it("is told that there is no leader if its client keeps coming back", async () => {
+    const refusals = await refusalsOf(refusing(3000), same);
+
+    expect(refusals.slice(-2)).toMatchObject([resumable, { message: "etcdserver: no leader" }]);
   });
 
   it("is always sent elsewhere if it renews leases, which `no leader` would give up", async () => {

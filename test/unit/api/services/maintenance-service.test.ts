@@ -141,6 +141,14 @@ describe("the status for etcd's clients", () => {
     expect(status.isLearner).toBe(true);
     expect(status.errors).toEqual(["etcdserver: no leader", "memberID:8 alarm:NOSPACE "]);
   });
+
+  it("says why a member that knows a leader cannot serve", async () => {
+    const serving = { kind: "refusing", reason: "the disk hangs", forMs: 0 } as const;
+
+    const { errors } = await statusOf({ status: { serving } });
+
+    expect(errors).toEqual(["this member cannot serve: the disk hangs"]);
+  });
 });
 
 describe("alarms", () => {
