@@ -7,6 +7,7 @@ import { type Callers, type TokenHolder, whyNotAnonymousCall, whyNotCall } from 
 import { type MethodRule, ruleOf } from "./method-rules.ts";
 import { asTenant, TENANT_HEADER, withoutTenants } from "./named-tenant.ts";
 import { servesSpaces, whyNotEnter } from "../spaces/closed-calls.ts";
+import { toResumable } from "../resumable-stream.ts";
 import { pauseAtFreshFence } from "../spaces/fence-pause.ts";
 
 /**
@@ -50,7 +51,9 @@ export function guardService(service: RpcService, dependencies: GuardDependencie
         const waiting = guard.admit(context);
         return waiting === null
           ? method.call(requests, context)
-          : after(waiting, () => method.call(guard.paced(requests, context), context));
+          : after(waiting.catch(throwResumable), () =>
+              method.call(guard.paced(requests, context), context),
+            );
       },
     };
   };
@@ -83,6 +86,11 @@ export function actAsCluster(service: RpcService): RpcService {
 function asCluster(context: RpcContext): RpcContext {
   context.caller = CLUSTER;
   return context;
+}
+
+/** The read that precedes a second check fails at a member that cannot serve. */
+function throwResumable(error: unknown): never {
+  throw toResumable(error);
 }
 
 async function* after(

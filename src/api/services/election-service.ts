@@ -20,7 +20,7 @@ import {
 } from "../lock/lease-queue.ts";
 import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toKeyValue } from "../kv/range-response.ts";
-import { resumable } from "./resumable-stream.ts";
+import { resumable } from "../resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
 

@@ -84,6 +84,9 @@ export function honorLeaderRequirement(
               throw noLeader();
             }
             if (serving.kind === "refusing") {
+              if (!needs.requiresLeader) {
+                return failFirstRequest(requests, cannotServe(serving.reason));
+              }
               const isStuck =
                 !needs.isLease && returns.isTooOften(context.peer ?? "", serving.forMs);
               throw isStuck ? noLeader() : cannotServe(serving.reason);
@@ -111,6 +114,21 @@ function cannotServe(reason: string): RpcError {
     RPC_CODE.UNAVAILABLE,
     `etcdserver: this member cannot serve, so use another one: ${reason}`,
   );
+}
+
+/**
+ * Refuses a stream once its first request has arrived. Python's gRPC library reports an internal
+ * error, and not the stream's status, if the stream has ended before it could write.
+ */
+function failFirstRequest(
+  requests: AsyncIterable<Uint8Array>,
+  refusal: RpcError,
+): AsyncIterable<Uint8Array> {
+  const next = async (): Promise<never> => {
+    await requests[Symbol.asyncIterator]().next();
+    throw refusal;
+  };
+  return { [Symbol.asyncIterator]: () => ({ next }) };
 }
 
 /** Counts how often each connection has been refused a stream, in periods of RETURNS_MS. */

@@ -21,7 +21,7 @@ import { rejectionError, toEtcdStatus } from "../status.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { ProposalStream } from "./proposal-stream.ts";
-import { resumable } from "./resumable-stream.ts";
+import { resumable } from "../resumable-stream.ts";
 import { checkOpen } from "../spaces/closed-calls.ts";
 
 /** The memory that one lease takes in a LeaseLeases response, including temporary objects. */

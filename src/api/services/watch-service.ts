@@ -5,7 +5,7 @@ import type { Clock } from "../../utils/clock.ts";
 import { WatchRights } from "../watch/watch-rights.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { ResponseHeaders } from "../response-header.ts";
-import { resumable } from "./resumable-stream.ts";
+import { resumable } from "../resumable-stream.ts";
 import type { ServedNode } from "../served-node.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";

@@ -38,6 +38,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
@@ -301,6 +302,7 @@ public final class JetcdClient {
     var store = client.getKVClient();
     BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     var created = new CountDownLatch(1);
+    var lastError = new AtomicReference<Throwable>();
     var now = answered(() -> store.get(bytes("watched/"))).getHeader().getRevision();
     var option =
         WatchOption.builder().isPrefix(true).withCreateNotify(true).withRevision(now + 1).build();
@@ -313,8 +315,8 @@ public final class JetcdClient {
               }
             },
             // It tells of each lost connection, and goes on by itself.
-            error -> {},
-            () -> seen.add("the watch ended"));
+            lastError::set,
+            () -> seen.add("the watch ended after " + lastError.get()));
     try (var watcher = client.getWatchClient().watch(bytes("watched/"), option, listener)) {
       if (!created.await(HANGS_AFTER_S, TimeUnit.SECONDS)) {
         throw new TimeoutException("the watch was not created");

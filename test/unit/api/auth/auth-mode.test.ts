@@ -11,7 +11,10 @@ import {
   FORMAT_VERSION_TENANTS,
   FORMAT_VERSION_USERS,
 } from "../../../../src/model/format-versions.ts";
-import type { Caller } from "../../../../src/model/caller.ts";
+import { toEtcdStatus } from "../../../../src/api/status.ts";
+import { RefusalError } from "../../../../src/core/errors.ts";
+import type { RpcMethod } from "../../../../src/grpc/rpc.ts";
+import { type Caller, UNPROVEN } from "../../../../src/model/caller.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { callUnary, type FakeNode, fakeContext, fakeNode } from "../../../support/service-fakes.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
@@ -111,4 +114,24 @@ describe("the last anonymous call", () => {
     expect(await call("cluster", "UserList")).toBeNull();
     expect(await call("anonymous", "UserList")).toBe("etcdserverpb.Auth/UserList 10.0.0.7:4");
   });
+});
+
+it("lets a client resume its watch elsewhere if the member cannot check a login", async () => {
+  await change({ type: "setMode", mode: "Allow", command: COMMAND });
+  const read = () => Promise.reject(new RefusalError("no leader for 4 s", "noLeader"));
+  const access = fakeAccess({ node: { ...node, read }, kv: driver.machine });
+  const methods = [
+    { kind: "stream", name: "Watch", call: (requests) => requests },
+  ] satisfies RpcMethod[];
+  const guarded = guardService(
+    { name: "etcdserverpb.Watch", toStatus: toEtcdStatus, methods },
+    {
+      access: { ...access, anonymousCalls: new AnonymousCalls() },
+      callers: { identify: () => UNPROVEN },
+    },
+  );
+
+  await expect(callUnary(guarded, "Watch", new Uint8Array())).rejects.toThrow(
+    "etcdserver: this member cannot serve",
+  );
 });

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { resumable } from "../../../../src/api/services/resumable-stream.ts";
-import { toEtcdStatus } from "../../../../src/api/status.ts";
-import { RaftError } from "../../../../src/core/errors.ts";
-import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
-import { StateMachineError } from "../../../../src/state-machine/errors.ts";
-import { StorageError } from "../../../../src/storage/types.ts";
-import { callUnary } from "../../../support/service-fakes.ts";
+import { resumable } from "../../../src/api/resumable-stream.ts";
+import { toEtcdStatus } from "../../../src/api/status.ts";
+import { RaftError } from "../../../src/core/errors.ts";
+import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
+import { StateMachineError } from "../../../src/state-machine/errors.ts";
+import { StorageError } from "../../../src/storage/types.ts";
+import { callUnary } from "../../support/service-fakes.ts";
 
 async function failureOf(error: Error): Promise<RpcError> {
   const method = resumable({

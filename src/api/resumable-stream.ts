@@ -1,6 +1,6 @@
-import { RPC_CODE, type RpcCode, RpcError } from "../../grpc/rpc-error.ts";
-import type { RpcContext, RpcMethod } from "../../grpc/rpc.ts";
-import { NO_LEADER_TEXT, toEtcdStatus } from "../status.ts";
+import { RPC_CODE, type RpcCode, RpcError } from "../grpc/rpc-error.ts";
+import type { RpcContext, RpcMethod } from "../grpc/rpc.ts";
+import { NO_LEADER_TEXT, toEtcdStatus } from "./status.ts";
 
 /**
  * Maps the codes of failures that are this member's fault, not the request's, to codes that make
@@ -38,7 +38,8 @@ export function resumable(method: RpcMethod): RpcMethod {
   };
 }
 
-function toResumable(error: unknown): unknown {
+/** Returns the error with which a stream must end so that its client resumes it elsewhere. */
+export function toResumable(error: unknown): unknown {
   if (error instanceof RpcError) {
     return error;
   }
