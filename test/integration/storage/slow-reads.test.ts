@@ -124,7 +124,10 @@ describe("large values on a slow disk", () => {
     const handedOver = await noticeSlowDisk();
     await truncate(join(folder, "000001.values"), 0);
 
-    await expect(range(onDisk, request)).rejects.toThrow("do not match their checksum");
+    await expect(range(onDisk, request)).rejects.toMatchObject({
+      message: expect.stringContaining("a stored value is damaged"),
+      cause: { message: expect.stringContaining("do not match their checksum") },
+    });
     expect(handedOver).toHaveBeenCalled();
     expect(onDisk.fatalErrors).toEqual([]);
   });
