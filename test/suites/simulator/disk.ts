@@ -95,9 +95,18 @@ export class SimVolume {
     this.#random = dependencies.random;
   }
 
-  /** No write completes until `release`, even if the process is restarted meanwhile. */
-  hang(): void {
-    this.#hungWrites ??= [];
+  /**
+   * No write completes until `release`, even if the process is restarted meanwhile. The returned
+   * function ends this hang, but not one that has begun since.
+   */
+  hang(): () => void {
+    const hung = [...(this.#hungWrites ?? [])];
+    this.#hungWrites = hung;
+    return () => {
+      if (this.#hungWrites === hung) {
+        this.release();
+      }
+    };
   }
 
   release(): void {

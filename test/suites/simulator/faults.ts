@@ -352,8 +352,7 @@ export class Nemesis {
     }
     const { volume } = process;
     const durationUs = this.#electionUs * (1 + random.exponential(4));
-    volume.hang();
-    this.#simulation.world.schedule(durationUs, () => volume.release());
+    this.#simulation.world.schedule(durationUs, volume.hang());
     return `node ${process.nodeId} for ${Math.round(durationUs)} µs`;
   }
 

@@ -152,7 +152,7 @@ export class Administrator implements MembershipDriver {
       [size < MEMBERS_MAX ? 6 : 0, () => this.#addLearner(lead)],
       [learners.length > 0 ? 8 : 0, () => this.#promote(lead, this.#random.pick(learners), null)],
       [
-        learners.length > 0 && voters.length > 1 ? 6 : 0,
+        learners.length > 0 && voters.length > 1 ? 10 : 0,
         () => this.#promote(lead, this.#random.pick(learners), this.#random.pick(voters)),
       ],
       [voters.length > 1 ? 3 : 0, () => this.#remove(lead, this.#random.pick(voters))],
