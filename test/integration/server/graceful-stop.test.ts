@@ -24,6 +24,11 @@ it("a member that is stopped refuses no write, whether or not it leads", async (
   await cluster.add(3);
 
   for (const nodeId of [1, 2, 3]) {
+    // As in a rolling update, the previous member must be back, or the cluster loses its majority.
+    await cluster.until("all members are ready", async () => {
+      const statuses = await Promise.all([1, 2, 3].map((id) => cluster.node(id).status()));
+      return statuses.every(({ ready }) => ready);
+    });
     const channel = GrpcChannel.open(cluster.node(nodeId).addresses.client);
     const clients = Array.from({ length: CLIENTS }, (_, at) => putUntilClosed(channel, `k${at}`));
     await cluster.put(nodeId, "first", "1");

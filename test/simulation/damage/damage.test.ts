@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Coverage } from "../../suites/simulator/coverage.ts";
 import { simulate } from "../../suites/simulator/run.ts";
 
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 10, 11];
 
 describe("a simulated cluster whose values are damaged", () => {
   it("repairs all of them, answers correctly, and finds its healthy members equal", async () => {
