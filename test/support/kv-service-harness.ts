@@ -13,13 +13,8 @@ import type { Storage } from "../../src/storage/types.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../src/model/format-versions.ts";
 import type { KeyValueWrite } from "../../src/model/key-value.ts";
 import { fakeAccess } from "./fake-access.ts";
-import {
-  FakeClock,
-  fakeFairness,
-  type FakeNode,
-  fakeNode,
-  fakeRangeMetrics,
-} from "./service-fakes.ts";
+import { ManualClock } from "./manual-clock.ts";
+import { fakeFairness, type FakeNode, fakeNode, fakeRangeMetrics } from "./service-fakes.ts";
 
 export interface KvServiceHarness {
   readonly service: RpcService;
@@ -27,7 +22,7 @@ export interface KvServiceHarness {
   readonly leases: RpcService;
   readonly node: FakeNode;
   readonly machine: KvStateMachine;
-  readonly clock: FakeClock;
+  readonly clock: ManualClock;
   readonly metrics: ReturnType<typeof fakeRangeMetrics>;
   readonly keyBudget: FairBudget;
   readonly rangeBudget: FairBudget;
@@ -119,7 +114,7 @@ export async function createKvServiceHarness(options: {
       return index;
     },
   });
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const metrics = fakeRangeMetrics();
   const budget = (bytesMax: number): FairBudget =>
     new FairBudget(

@@ -18,44 +18,6 @@ export const WITHOUT_TLS: NodeTlsStatus = {
   distrustedConnections: 0,
 };
 
-/** A clock that stands still until a test moves it; due callbacks run in `advance`. */
-export class FakeClock implements Clock {
-  #nowMs = 0;
-  readonly #timers = new Set<{ atMs: number; everyMs: number | null; callback: () => void }>();
-
-  now(): number {
-    return this.#nowMs;
-  }
-
-  every(intervalMs: number, callback: () => void): Disposable {
-    return this.#add({ atMs: this.#nowMs + intervalMs, everyMs: intervalMs, callback });
-  }
-
-  after(delayMs: number, callback: () => void): Disposable {
-    return this.#add({ atMs: this.#nowMs + delayMs, everyMs: null, callback });
-  }
-
-  advance(ms: number): void {
-    this.#nowMs += ms;
-    const due = Array.from(this.#timers).filter((timer) => timer.atMs <= this.#nowMs);
-    for (const timer of due) {
-      if (this.#timers.has(timer)) {
-        if (timer.everyMs === null) {
-          this.#timers.delete(timer);
-        } else {
-          timer.atMs = this.#nowMs + timer.everyMs;
-        }
-        timer.callback();
-      }
-    }
-  }
-
-  #add(timer: { atMs: number; everyMs: number | null; callback: () => void }): Disposable {
-    this.#timers.add(timer);
-    return { [Symbol.dispose]: () => void this.#timers.delete(timer) };
-  }
-}
-
 const CONNECTION = createParty("connection", "the connection of a test");
 
 /** The dependencies of a `FairBudget`. `events` lists what it has reported. */

@@ -9,7 +9,7 @@ import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { OpenFilesWatch } from "../../../src/utils/open-files.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { CODE, ServingNode, failureOf, newFolder } from "./bad-input-node.ts";
 
 /** The preface and the settings of an HTTP/2 client, and its acknowledgement of the server's. */
@@ -90,7 +90,7 @@ describe.skipIf(process.platform !== "linux")("a member with few file descriptor
   });
 
   it("takes descriptors back from clients as its database grows", async () => {
-    const clock = new FakeClock();
+    const clock = new ManualClock();
     const accepted: Socket[] = [];
     const openCount = (): number => accepted.filter(({ destroyed }) => !destroyed).length;
     let filesCount = 10;

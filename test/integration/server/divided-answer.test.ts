@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { GrpcFront } from "../../../src/grpc/grpc-front.ts";
 import type { RpcService } from "../../../src/grpc/rpc.ts";
 import { eventually } from "../../support/eventually.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { startTestFront } from "../../support/test-front.ts";
 import { CODE } from "../bad-input/bad-input-node.ts";
 import { answerOf, framed, GrpcProbe } from "../bad-input/grpc-probe.ts";
@@ -15,7 +15,7 @@ const PARTS_AHEAD_MAX = 10;
 describe("an answer in parts", () => {
   let front: GrpcFront;
   let probe: GrpcProbe;
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   let read = 0;
   let isOver = false;
   /** Fails before this part. */

@@ -16,7 +16,7 @@ import type { RpcContext, RpcMethod } from "../../../src/grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
 import { CallMetrics } from "../../../src/grpc/call-metrics.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 
 /** Passes on the fake clock alone, however long a call takes on this machine. */
@@ -33,7 +33,7 @@ interface Front {
   readonly front: GrpcFront;
   readonly client: Client;
   readonly port: number;
-  readonly clock: FakeClock;
+  readonly clock: ManualClock;
   readonly stopping: AbortController;
   readonly registry: Registry;
 }
@@ -42,7 +42,7 @@ async function start(
   methods: readonly RpcMethod[],
   options: { readonly connectionsMax?: number } = {},
 ): Promise<Front> {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const registry = new Registry();
   const stopping = new AbortController();
   const health = new GrpcHealth([""]);
@@ -221,7 +221,7 @@ describe("the gRPC front", () => {
     const { signal } = await called;
     expect(signal.aborted).toBe(false);
 
-    clock.advance(REQUEST_TIMEOUT_MS + 20);
+    clock.stall(REQUEST_TIMEOUT_MS + 20);
 
     expect(signal.aborted).toBe(true);
     open();
@@ -245,7 +245,7 @@ describe("the gRPC front", () => {
 
     const late = call(client, "Long");
     await called;
-    clock.advance(REQUEST_TIMEOUT_MS + 20);
+    clock.stall(REQUEST_TIMEOUT_MS + 20);
 
     await expect(late).rejects.toMatchObject({ code: GRPC_STATUS.DEADLINE_EXCEEDED });
     expect(await registry.getSingleMetricAsString("grpc_server_handled_total")).toContain(

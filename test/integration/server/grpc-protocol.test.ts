@@ -10,7 +10,7 @@ import type { GrpcFrontOptions } from "../../../src/grpc/grpc-front.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
 import { startTestFront } from "../../support/test-front.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -24,11 +24,11 @@ afterEach(() => {
  */
 async function start(options: Partial<GrpcFrontOptions> = {}): Promise<{
   readonly session: ClientHttp2Session;
-  readonly clock: FakeClock;
+  readonly clock: ManualClock;
   readonly slowCount: () => number;
   readonly finish: () => void;
 }> {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const slow: (() => void)[] = [];
   const { front, port } = await startTestFront(
     {

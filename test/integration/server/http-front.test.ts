@@ -5,7 +5,7 @@ import type { HttpExchange, HttpService } from "../../../src/grpc/http/http-exch
 import type { RpcMethod } from "../../../src/grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
 import { Gate } from "../../support/gate.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { startTestFront } from "../../support/test-front.ts";
 
 const cleanups: (() => void)[] = [];
@@ -46,7 +46,7 @@ const CALL: HttpService = async (exchange, calls) => {
 
 async function start(
   http: HttpService,
-  options: { readonly methods?: readonly RpcMethod[]; readonly clock?: FakeClock } = {},
+  options: { readonly methods?: readonly RpcMethod[]; readonly clock?: ManualClock } = {},
 ): Promise<Awaited<ReturnType<typeof startTestFront>>> {
   const { methods = [], clock } = options;
   const started = await startTestFront(
@@ -136,7 +136,7 @@ describe("HTTP/1.1 beside gRPC", () => {
   });
 
   it("closes a connection that is silent or goes on sending after its answer", async () => {
-    const clock = new FakeClock();
+    const clock = new ManualClock();
     const answer: HttpService = async (exchange) =>
       exchange.answer({ status: 200, fields: TEXT }, "early");
     const { port } = await start(answer, { clock });

@@ -23,14 +23,13 @@ import {
   mergePatch,
   type WriteScope,
 } from "../../support/fake-api-objects.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 import { MapDestination } from "./world.ts";
 import { FOLDER, LATENCY_MAX_MS, type World, Writer, type WriterSettings } from "./writer.ts";
 
 const KEY = { namespace: "default", name: "demo" };
 const METRICS = new RuntimeMetrics({ registry: new Registry() });
-const NO_TIMER: Disposable = { [Symbol.dispose]: () => undefined };
-const NO_CLOCK = { now: () => 0, every: () => NO_TIMER, after: () => NO_TIMER };
 const CONTROLLER_INTERVAL_MS = 1000;
 /** For so long an old pod runs beside the one that replaces it. */
 const OVERLAP_MS = 4000;
@@ -123,7 +122,7 @@ export class OperatedArchive {
     const reconciler = new ArchiveReconciler({
       client: new KubeClient(KUBE_CLIENT_DEFAULTS, {
         transport,
-        clock: NO_CLOCK,
+        clock: new ManualClock(),
         metrics: METRICS,
       }),
       events: { record: () => undefined },

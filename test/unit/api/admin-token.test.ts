@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { AdminToken, AdminTokenError, requireToken } from "../../../src/api/admin-token.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "token-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -20,7 +20,7 @@ function tokenFile(text: string): string {
 
 function setup(text = `${GOOD}\n`) {
   const path = tokenFile(text);
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   return { path, clock, token: new AdminToken({ path }, { clock, logger: SILENT_LOGGER }) };
 }
 
@@ -76,7 +76,7 @@ describe("admin token", () => {
   );
 
   it("refuses to start without the file, naming it", () => {
-    const clock = new FakeClock();
+    const clock = new ManualClock();
 
     expect(() => new AdminToken({ path: "/no/such" }, { clock, logger: SILENT_LOGGER })).toThrow(
       "/no/such",

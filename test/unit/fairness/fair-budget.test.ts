@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { FairBudget, PATIENCE_MS } from "../../../src/fairness/fair-budget.ts";
 import type { Hold } from "../../../src/fairness/holds.ts";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../../src/fairness/party.ts";
-import { FakeClock, fakeContext, fakeFairness } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
+import { fakeContext, fakeFairness } from "../../support/service-fakes.ts";
 
 const CONNECTION = createParty("connection", "a connection");
 const ANN = createParty("user", "ann");
@@ -10,7 +11,7 @@ const BOB = createParty("user", "bob");
 const EVE = createParty("user", "eve");
 
 function setup(options: { readonly waitersMax?: number; readonly floor?: number } = {}) {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const fairness = fakeFairness(clock);
   const metrics = {
     bytes: 0,

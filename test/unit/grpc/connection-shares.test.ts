@@ -7,19 +7,20 @@ import {
 } from "../../../src/grpc/connection-shares.ts";
 import { RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RpcError } from "../../../src/grpc/rpc-error.ts";
-import { FakeClock, fakeFairness } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
+import { fakeFairness } from "../../support/service-fakes.ts";
 
 const ANN = createParty("user", "ann");
 const BOB = createParty("user", "bob");
 
 /** A port of 160 connections, of which users can have 150. */
 function openPort({ isLoginRequired = true, tlsConnectionsMax = 160 } = {}): {
-  readonly clock: FakeClock;
+  readonly clock: ManualClock;
   readonly dismissed: readonly string[];
   /** Opens connections that each make a call for `party`, and returns how many were served. */
   readonly connect: (count: number, party: Party | null) => number;
 } {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const dismissed: string[] = [];
   const shares = new ConnectionShares(
     { connectionsMax: 160, tlsConnectionsMax },
@@ -95,7 +96,7 @@ describe("the connections of the client port", () => {
 
 describe("the memory for requests", () => {
   it("is never all held by one user", () => {
-    const fairness = fakeFairness(new FakeClock());
+    const fairness = fakeFairness(new ManualClock());
     const memory = new RequestMemory({ bytesMax: 1_000_000 }, { name: "memory", fairness });
     const holds = Array.from({ length: 8 }, () => memory.share(ANN, 100_000));
 
@@ -121,7 +122,7 @@ it.each([
   using shares = new ConnectionShares(
     { connectionsMax: 160, tlsConnectionsMax: 160 },
     {
-      fairness: fakeFairness(new FakeClock()),
+      fairness: fakeFairness(new ManualClock()),
       isLoginRequired: () => isRequired,
       hasSeveralUsers: () => isShared,
     },

@@ -2,17 +2,17 @@ import { beforeEach, expect, it } from "vitest";
 import { revocationsOf } from "../../../src/api/auth/callers.ts";
 import { type CallerConnection, unsharedConnection } from "../../../src/grpc/connection-shares.ts";
 import { RevokedConnections } from "../../../src/grpc/revoked-connections.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { KvDriver } from "../../support/kv-driver.ts";
 
-let clock: FakeClock;
+let clock: ManualClock;
 let connections: RevokedConnections;
 let revoked: string | null;
 let checks: number;
 let closed: string[];
 
 beforeEach(() => {
-  clock = new FakeClock();
+  clock = new ManualClock();
   revoked = null;
   checks = 0;
   closed = [];

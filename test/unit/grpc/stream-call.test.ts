@@ -9,7 +9,8 @@ import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { StreamCall } from "../../../src/grpc/stream-call.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
 import { eventually } from "../../support/eventually.ts";
-import { FakeClock, fakeFairness } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
+import { fakeFairness } from "../../support/service-fakes.ts";
 import { REQUEST_BLOCK, TestConnection, frameBytes, turn } from "./http2/connection-harness.ts";
 
 const HEADER_BYTES = 28;
@@ -32,7 +33,7 @@ async function openStream(
       connection,
       stream: request!.stream,
       headers: request!.headers,
-      timers: new DeadlineTimers({ stepMs: 20 }, { clock: new FakeClock() }),
+      timers: new DeadlineTimers({ stepMs: 20 }, { clock: new ManualClock() }),
       stopping: new AbortController().signal,
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,
@@ -147,7 +148,7 @@ it.each([
 ])(
   "reads $atOnce of 3 requests on $stream while its user must wait",
   async ({ isExempt, atOnce }) => {
-    const sharing = { name: "memory", fairness: fakeFairness(new FakeClock()) };
+    const sharing = { name: "memory", fairness: fakeFairness(new ManualClock()) };
     const waiting: (() => void)[] = [];
     const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }, sharing), undefined, {
       party: createParty("user", "ann"),

@@ -9,7 +9,7 @@ import { RequestHeaders } from "../../../src/grpc/http2/request-headers.ts";
 import { UnaryCall } from "../../../src/grpc/unary-call.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
 import { eventually } from "../../support/eventually.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { REQUEST_BLOCK, TestConnection, frameBytes, uint32 } from "./http2/connection-harness.ts";
 
 const MESSAGE_BYTES_MAX = 1000;
@@ -42,7 +42,7 @@ async function openCall(
       connection: unsharedConnection(),
       stream: request!.stream,
       headers: withMetadata(request!.headers, metadata),
-      timers: new DeadlineTimers({ stepMs: 20 }, { clock: new FakeClock() }),
+      timers: new DeadlineTimers({ stepMs: 20 }, { clock: new ManualClock() }),
       stopping: new AbortController().signal,
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,

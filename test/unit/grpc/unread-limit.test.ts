@@ -2,10 +2,10 @@ import { expect, it } from "vitest";
 import { UNREAD_MS, UnreadLimit } from "../../../src/grpc/unread-limit.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 
 it("disconnects only a client that has read nothing for the whole timeout", () => {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const timers = new DeadlineTimers({ stepMs: 20 }, { clock });
   const limit = new UnreadLimit({ timers, logger: SILENT_LOGGER });
   const closed: string[] = [];

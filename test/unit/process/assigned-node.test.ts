@@ -10,7 +10,7 @@ import { MemoryStorage } from "../../../src/storage/memory/memory-storage.ts";
 import { TransportMetrics } from "../../../src/transport/transport-metrics.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { NodeMetrics } from "../../../src/core/node-metrics.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
 it.each([192, 256, 512, 640, 1024])(
@@ -36,7 +36,7 @@ it.each([192, 256, 512, 640, 1024])(
       {
         storage,
         memory: planned.plan,
-        clock: new FakeClock(),
+        clock: new ManualClock(),
         logger: SILENT_LOGGER,
         metrics: new NodeMetrics({ registry: new Registry() }),
         sessionMetrics: new SessionMetrics({ registry: new Registry() }),

@@ -4,6 +4,7 @@ import {
   Readiness,
   type ReadinessFacts,
 } from "../../../src/process/readiness.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 
 const FACTS: ReadinessFacts = {
   nodeId: 1,
@@ -15,20 +16,13 @@ const FACTS: ReadinessFacts = {
 };
 
 function setup() {
-  let nowMs = 0;
   let condition: NodeCondition = { kind: "running", facts: FACTS };
-  const clock = {
-    now: () => nowMs,
-    every: () => ({ [Symbol.dispose]: () => undefined }),
-    after: () => ({ [Symbol.dispose]: () => undefined }),
-  };
+  const clock = new ManualClock();
   const readiness = new Readiness({ clock, condition: () => condition });
   return {
     check: () => readiness.check(),
     leaderlessMs: () => readiness.leaderlessMs(),
-    at: (timeMs: number) => {
-      nowMs = timeMs;
-    },
+    at: (timeMs: number) => clock.advance(timeMs - clock.now()),
     become: (next: Partial<ReadinessFacts>) => {
       condition = { kind: "running", facts: { ...FACTS, ...next } };
     },

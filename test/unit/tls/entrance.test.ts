@@ -7,7 +7,7 @@ import { awaitFirstBytes } from "../../../src/grpc/http/first-bytes.ts";
 import { NodeTls } from "../../../src/tls/node-tls.ts";
 import { listen } from "../../../src/utils/listen.ts";
 import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 
@@ -20,7 +20,7 @@ it("refuses TLS beyond its limit, says why, and accepts it again when one has le
   const logger: Logger = { ...SILENT_LOGGER, warn: (_text, fields) => void logged.push(fields) };
   const tls = new NodeTls(
     { certificateDir, dataDir },
-    { clock: new FakeClock(), logger, memberHosts: () => [] },
+    { clock: new ManualClock(), logger, memberHosts: () => [] },
   );
   let refusals = 0;
   const entrance = tls.entranceOf(

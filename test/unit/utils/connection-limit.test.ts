@@ -9,7 +9,7 @@ import {
 } from "../../../src/utils/connection-limit.ts";
 import { listen } from "../../../src/utils/listen.ts";
 import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
 const cleanups: (() => void)[] = [];
@@ -60,7 +60,7 @@ describe("how many clients may be connected", () => {
 
 describe("a port with as many connections as it may have", () => {
   it("says so in its log once a minute, and how many it refused", async () => {
-    const clock = new FakeClock();
+    const clock = new ManualClock();
     const logged: unknown[] = [];
     const logger: Logger = {
       ...SILENT_LOGGER,

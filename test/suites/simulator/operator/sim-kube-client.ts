@@ -9,6 +9,7 @@ import type {
   KubeTransport,
 } from "../../../../src/operator/kube-runtime/kube-transport.ts";
 import { RuntimeMetrics } from "../../../../src/operator/kube-runtime/runtime-metrics.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import type { Random } from "../../../support/random.ts";
 import type { World } from "../world.ts";
 import type { KubeApi } from "./kube-api.ts";
@@ -38,9 +39,6 @@ export interface KubeClientDependencies {
 /** Of the answers about the StatefulSet. */
 const STALE_PERCENT = 50;
 const METRICS = new RuntimeMetrics({ registry: new Registry() });
-const NO_TIMER: Disposable = { [Symbol.dispose]: () => undefined };
-/** The wire itself gives up what is not answered. */
-const NO_CLOCK = { now: () => 0, every: () => NO_TIMER, after: () => NO_TIMER };
 
 /** The operator's own client of Kubernetes, over the simulated network. */
 export function createKubeClient(
@@ -48,7 +46,9 @@ export function createKubeClient(
   dependencies: KubeClientDependencies,
 ): KubeClient {
   const transport = new SimKubeTransport(options, dependencies);
-  return new KubeClient(KUBE_CLIENT_DEFAULTS, { transport, clock: NO_CLOCK, metrics: METRICS });
+  // This clock never advances, because the simulated network times out unanswered requests itself.
+  const clock = new ManualClock();
+  return new KubeClient(KUBE_CLIENT_DEFAULTS, { transport, clock, metrics: METRICS });
 }
 
 class SimKubeTransport implements KubeTransport {

@@ -10,7 +10,8 @@ import {
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { MemberVolume } from "../../../../src/transport/types.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
-import { FAKE_STATUS, FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { FAKE_STATUS } from "../../../support/service-fakes.ts";
 
 const EVERYTHING = { excludedAlarms: [], isSerializable: false };
 
@@ -67,7 +68,7 @@ function node(
           facts.isDiverged === true ? { leader: 1, term: 2, index: 3, committed: 4 } : null,
       }),
     },
-    clock: new FakeClock(),
+    clock: new ManualClock(),
     requestTimeoutMs: 1000,
   };
 }

@@ -3,7 +3,8 @@ import { RaftError } from "../../../../src/core/errors.ts";
 import type { LeaseId } from "../../../../src/state-machine/kv/commands/operations.ts";
 import type { CommandResult } from "../../../../src/state-machine/types.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { FAKE_STATUS, FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { FAKE_STATUS } from "../../../support/service-fakes.ts";
 import { KvDriver, put } from "../../../support/kv-driver.ts";
 
 /**
@@ -13,7 +14,7 @@ import { KvDriver, put } from "../../../support/kv-driver.ts";
  */
 export class LeaseCluster {
   readonly driver: KvDriver = new KvDriver();
-  readonly clock: FakeClock = new FakeClock();
+  readonly clock: ManualClock = new ManualClock();
   /** What the node believes. */
   leads = true;
   term = 1;

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { LeaseTimes } from "../../../../src/api/lease/lease-times.ts";
 import type { LeaseQuestion, LeaseTime } from "../../../../src/api/lease/lessor.ts";
-import { FAKE_STATUS, FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { FAKE_STATUS } from "../../../support/service-fakes.ts";
 import { settled } from "./lease-cluster.ts";
 
 const SELF = FAKE_STATUS.nodeId;
@@ -17,7 +18,7 @@ interface Asked {
 
 /** Three members, whose answers the test gives. */
 function setup() {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const asked: Asked[] = [];
   const state = { leader: SELF as number | null };
   const source = (of: number) => ({

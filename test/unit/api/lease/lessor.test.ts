@@ -167,7 +167,7 @@ describe("leases are not ended early", () => {
     const { cluster, lessor } = start();
     await cluster.grant(1, 5, "a");
     await cluster.wait(1);
-    cluster.clock.advance(3_600_000);
+    cluster.clock.stall(3_600_000);
 
     expect(await ask(lessor, 1, false)).toBe(3000);
     await cluster.wait(2.5);

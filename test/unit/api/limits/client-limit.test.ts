@@ -10,7 +10,8 @@ import {
   createKvServiceHarness,
   type KvServiceHarness,
 } from "../../../support/kv-service-harness.ts";
-import { callUnary, FakeClock, fakeContext } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
 import { startTestFront } from "../../../support/test-front.ts";
 import { answerOf, framed, GrpcProbe } from "../../../integration/bad-input/grpc-probe.ts";
 
@@ -74,7 +75,7 @@ it("a read ends soon after its client has left, also after the server's limit", 
 });
 
 it("a read ends where the node stops", () => {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const [limited, stopping] = [new AbortController(), new AbortController()];
   const call = { ...fakeContext({ stopping: stopping.signal }), isClosed: false };
   const limit = new ClientLimit({ ...call, signal: limited.signal }, { clock });

@@ -12,12 +12,12 @@ import type { Caller } from "../../../../src/model/caller.ts";
 import type { NodeStatus } from "../../../../src/node.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import {
   callUnary,
   FAKE_STATUS,
   fakeContext,
   fakeFairness,
-  FakeClock,
   fakeNode,
 } from "../../../support/service-fakes.ts";
 import { put } from "../../../support/kv-driver.ts";
@@ -40,7 +40,7 @@ export interface Waiting<Response> {
 /** The services for locks and elections on the real state machine, on a real RocksDB. */
 export class LockDriver {
   readonly kv: StoredKv;
-  readonly clock: FakeClock = new FakeClock();
+  readonly clock: ManualClock = new ManualClock();
   readonly meters: UserMeters;
   readonly locks: RpcService;
   readonly elections: RpcService;

@@ -10,13 +10,8 @@ import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import { type Caller, CLUSTER } from "../../../../src/model/caller.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
-import {
-  FakeClock,
-  fakeFairness,
-  callUnary,
-  fakeContext,
-  fakeNode,
-} from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { fakeFairness, callUnary, fakeContext, fakeNode } from "../../../support/service-fakes.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
 
 const pb = etcdserverpb;
@@ -90,7 +85,7 @@ beforeEach(() => {
     callers: new Callers({ tokens, clusterToken: { accepts: () => false } }),
     meters: { partyOf: () => null },
     passwords: new Passwords(
-      fakeFairness(new FakeClock()),
+      fakeFairness(new ManualClock()),
       async () => await Promise.resolve(bcrypt),
     ),
   });

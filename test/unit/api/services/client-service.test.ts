@@ -15,10 +15,10 @@ import {
 } from "../../../../src/state-machine/sessions/session-envelope.ts";
 import type { StateMachine } from "../../../../src/state-machine/types.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import {
   FAKE_STATUS,
   type FakeNode,
-  FakeClock,
   callUnary,
   fakeContext,
   fakeNode,
@@ -55,7 +55,7 @@ function setup(
     { requestTimeoutMs: 500, streamProposalsMax: 2 },
     {
       access: fakeAccess({ node, stateMachine }),
-      clock: new FakeClock(),
+      clock: new ManualClock(),
       queryBudget: budget === null ? null : { budget, readBytesMax: 100 },
     },
   );
@@ -98,7 +98,7 @@ describe("client Propose", () => {
     const kv = new KvStateMachine({}, { store: new MemoryStateStore() });
     const service = createClientService(
       { requestTimeoutMs: 500, streamProposalsMax: 2 },
-      { access: fakeAccess({ node, kv }), clock: new FakeClock(), queryBudget: null },
+      { access: fakeAccess({ node, kv }), clock: new ManualClock(), queryBudget: null },
     );
     const data = encodeKvCommand({ type: "sweep" });
     const request = ProposeRequest.encode({ sequence: 1, data }).finish();
@@ -387,7 +387,7 @@ describe("client Query within a budget", () => {
   it("holds what its answer takes until the call is over", async () => {
     const budget = new FairBudget(
       { name: "memory for lists", unit: "bytes", capacity: 150, waitersMax: 0 },
-      fakeFairness(new FakeClock()),
+      fakeFairness(new ManualClock()),
     );
     const { service } = setup(fakeNode({}), MACHINE, budget);
     const context = fakeContext({});
@@ -402,7 +402,7 @@ describe("client Query within a budget", () => {
   it("is refused with a sentence where other answers leave no room, and asks the machine nothing", async () => {
     const budget = new FairBudget(
       { name: "memory for lists", unit: "bytes", capacity: 150, waitersMax: 0 },
-      fakeFairness(new FakeClock()),
+      fakeFairness(new ManualClock()),
     );
     await budget.take(CLUSTER_PARTY, 60, fakeContext({}));
     let queries = 0;
@@ -420,7 +420,7 @@ describe("client Query within a budget", () => {
   });
 
   it("waits for its turn until its client's deadline", async () => {
-    const clock = new FakeClock();
+    const clock = new ManualClock();
     const budget = new FairBudget(
       { name: "memory for lists", unit: "bytes", capacity: 150, waitersMax: 1 },
       fakeFairness(clock),
@@ -451,7 +451,7 @@ describe("client Members", () => {
           node: fakeNode({}),
           transport: { introductions: () => introductions },
         }),
-        clock: new FakeClock(),
+        clock: new ManualClock(),
         queryBudget: null,
       },
     );

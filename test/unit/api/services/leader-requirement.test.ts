@@ -5,7 +5,8 @@ import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import type { NodeStatus } from "../../../../src/node.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
-import { callUnary, FAKE_STATUS, FakeClock, fakeContext } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { callUnary, FAKE_STATUS, fakeContext } from "../../../support/service-fakes.ts";
 
 const REQUEST = new Uint8Array(0);
 const ANSWER = Uint8Array.of(7);
@@ -30,7 +31,7 @@ function serviceOf(
     },
     {
       access: fakeAccess({ node: { status: () => ({ ...FAKE_STATUS, ...status, leader }) } }),
-      clock: new FakeClock(),
+      clock: new ManualClock(),
     },
   );
 }

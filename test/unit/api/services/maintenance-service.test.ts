@@ -13,11 +13,11 @@ import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/comma
 import { MemoryStateBatch } from "../../../../src/state-machine/memory-state-store.ts";
 import type { MemberVolume } from "../../../../src/transport/types.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import {
   FAKE_STATUS,
   callUnary,
   fakeContext,
-  FakeClock,
   WITHOUT_TLS,
 } from "../../../support/service-fakes.ts";
 import { KvDriver, put } from "../../../support/kv-driver.ts";
@@ -64,7 +64,7 @@ function setup(facts: Facts = {}) {
       return await (facts.transfer?.() ?? Promise.resolve(nodeId ?? 0));
     },
   };
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const service = createMaintenanceService(
     { version: "1.2.3" },
     {

@@ -15,20 +15,15 @@ import type { RpcMethod, RpcService } from "../../../../src/grpc/rpc.ts";
 import type { AuthChange } from "../../../../src/state-machine/kv/commands/auth-change.ts";
 import type { Caller } from "../../../../src/model/caller.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
-import {
-  FakeClock,
-  callUnary,
-  fakeContext,
-  fakeNode,
-  fakeFairness,
-} from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { callUnary, fakeContext, fakeNode, fakeFairness } from "../../../support/service-fakes.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
 
 const TOKEN = "Bearer 0123456789abcdef";
 
 function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPortServices> {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const budget = new FairBudget(
     { name: "memory for lists", unit: "bytes", capacity: 1000, waitersMax: 1 },
     fakeFairness(clock),
@@ -86,7 +81,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     ),
     anonymousCalls: new AnonymousCalls(),
     meters: { of: () => null, partyOf: () => null },
-    fairness: fakeFairness(new FakeClock()),
+    fairness: fakeFairness(new ManualClock()),
     activity: { measure: refuse("the activity was asked") },
     etcdRelease: () => ETCD_3_7,
     ...facts,

@@ -2,12 +2,13 @@ import { describe, expect, it } from "vitest";
 import { EXEMPT_STREAMS_MAX, RecentRenewals } from "../../../../src/api/tenants/recent-renewals.ts";
 import { UserWork, WorkShares } from "../../../../src/api/tenants/work-share.ts";
 import { createParty } from "../../../../src/fairness/party.ts";
-import { FakeClock, fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 
 const CALL = fakeContext({ deadlineMs: Infinity });
 
 function setup({ hasSeveralUsers = true } = {}) {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const shares = new WorkShares({
     fairness: fakeFairness(clock),
     hasSeveralUsers: () => hasSeveralUsers,
@@ -118,7 +119,7 @@ describe("lists", () => {
 });
 
 it("tells the renewal that a lease needs from a repeated one", () => {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const renewals = new RecentRenewals({ clock });
   const renew = (id: number): boolean => renewals.isNeeded(Uint8Array.of(8, id));
 
@@ -128,7 +129,7 @@ it("tells the renewal that a lease needs from a repeated one", () => {
 });
 
 it("exempts a limited number of open keep-alive streams from the user's share of memory", () => {
-  const renewals = new RecentRenewals({ clock: new FakeClock() });
+  const renewals = new RecentRenewals({ clock: new ManualClock() });
   const ends: (() => void)[] = [];
   const open = (): boolean => renewals.exempts({ onEnd: (end) => void ends.push(end) });
 

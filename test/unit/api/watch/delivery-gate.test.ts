@@ -4,13 +4,14 @@ import { PATIENCE_MS } from "../../../../src/fairness/fair-budget.ts";
 import { CLUSTER_PARTY, createParty, type Party } from "../../../../src/fairness/party.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
-import { FakeClock, fakeFairness } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { fakeFairness } from "../../../support/service-fakes.ts";
 
 const BUSY = createParty("user", "busy");
 const QUIET = createParty("user", "quiet");
 
 function setup(bytesMax: number) {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const fairness = fakeFairness(clock);
   const batchEnds: (() => void)[] = [];
   const gate = new DeliveryGate(

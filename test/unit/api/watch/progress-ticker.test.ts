@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { ProgressTicker, TICK_MS } from "../../../../src/api/watch/progress-ticker.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 const INTERVAL_MS = 10_000;
 
 function setup() {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const ticker = new ProgressTicker(INTERVAL_MS, clock);
   const add = () => {
     const times: number[] = [];

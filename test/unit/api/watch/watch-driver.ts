@@ -11,9 +11,9 @@ import type {
 } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import {
   FAKE_STATUS,
-  FakeClock,
   type FakeContext,
   fakeContext,
   fakeFairness,
@@ -36,7 +36,7 @@ export function txn(...success: readonly KvTxnOperation[]): KvTxnCommand {
 /** The Watch service on the real state machine and a real RocksDB. */
 export class WatchDriver {
   readonly kv: StoredKv;
-  readonly clock: FakeClock = new FakeClock();
+  readonly clock: ManualClock = new ManualClock();
   readonly meters: UserMeters;
   readonly hubs: WatchHubs;
   readonly service: RpcService;

@@ -10,7 +10,8 @@ import { WatchMemory } from "../../../../src/api/watch/watch-memory.ts";
 import { WatchStream } from "../../../../src/api/watch/watch-stream.ts";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
-import { FakeClock, fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 import { pullWritten } from "../../../support/watch-client.ts";
 
 const { WatchRequest, WatchResponse } = etcdserverpb;
@@ -29,7 +30,7 @@ function batchOf(key: string, next: EventPosition): EventBatch {
 
 /** Its reads have these answers, one after another. Each watch has events at `REVISION`. */
 function hubWith(answers: ReturnType<WatchHub["read"]>[]): WatchHub {
-  const fairness = fakeFairness(new FakeClock());
+  const fairness = fakeFairness(new ManualClock());
   const hub: Partial<WatchHub> = {
     gate: new DeliveryGate({ bytesMax: 1024 * 1024 }, { fairness, yieldToIo }),
     revision: REVISION - 1,

@@ -7,6 +7,7 @@ import type { ConfState, Message, NodeId } from "../../../../src/raft/index.ts";
 import type { PeerContact } from "../../../../src/transport/types.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { FakeTransport } from "../../../support/fake-transport.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 const TICK_MS = 100;
 const ELECTION_TICKS = 10;
@@ -18,7 +19,7 @@ const APPEND = { type: "append" } as Message;
 /** Node 1 of three voters. */
 function setup(options: { readonly leader?: NodeId | null } = {}) {
   const world = {
-    nowMs: 0,
+    clock: new ManualClock(),
     leader: options.leader ?? null,
     contacts: new Map<NodeId, PeerContact>(),
     redialled: [] as NodeId[],
@@ -50,7 +51,7 @@ function setup(options: { readonly leader?: NodeId | null } = {}) {
       contactOf: (nodeId: NodeId) => world.contacts.get(nodeId) ?? "none",
       redial: (nodeId: NodeId) => void world.redialled.push(nodeId),
     }),
-    clock: { now: () => world.nowMs },
+    clock: world.clock,
     logger: SILENT_LOGGER,
   } as unknown as ElectionGuardDependencies;
   const guard = new ElectionGuard(
@@ -61,8 +62,8 @@ function setup(options: { readonly leader?: NodeId | null } = {}) {
   /** True if it may take part in an election at the end. */
   const pass = (ms: number): boolean => {
     let mayElect = false;
-    for (const endMs = world.nowMs + ms; world.nowMs < endMs; ) {
-      world.nowMs += TICK_MS;
+    for (const endMs = world.clock.now() + ms; world.clock.now() < endMs; ) {
+      world.clock.advance(TICK_MS);
       guard.observe();
       mayElect = guard.tick();
     }
@@ -141,7 +142,7 @@ describe("a member that had a leader", () => {
   it("no longer believes in it after its machine stood still", () => {
     const { world, guard } = setup({ leader: 1 });
     world.contacts.set(2, "member").set(3, "member");
-    world.nowMs += 60 * ELECTION_MS;
+    world.clock.advance(60 * ELECTION_MS);
 
     guard.observe();
 

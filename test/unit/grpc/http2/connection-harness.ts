@@ -11,7 +11,7 @@ import { SlabPool } from "../../../../src/grpc/http2/slab-pool.ts";
 import { RequestMemory } from "../../../../src/grpc/request-memory.ts";
 import { DeadlineTimers } from "../../../../src/utils/deadline.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 export const OK_HEAD: HeaderBlock = new HeaderBlock({
   fields: [
@@ -157,7 +157,7 @@ interface TestConnectionOptions {
 /** A connection with a client that is the test. */
 export class TestConnection {
   readonly socket: MemorySocket = new MemorySocket();
-  readonly clock: FakeClock = new FakeClock();
+  readonly clock: ManualClock = new ManualClock();
   readonly requests: TestRequest[] = [];
   readonly connection: Http2Connection;
   readonly memory: RequestMemory;

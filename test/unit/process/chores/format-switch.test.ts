@@ -6,7 +6,7 @@ import {
   type FormatSwitchOptions,
 } from "../../../../src/process/chores/format-switch.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -19,7 +19,7 @@ describe("the use of a new storage format", () => {
 
   /** A leader with two others, of which each knows a version or is not connected. */
   class Leader {
-    readonly clock = new FakeClock();
+    readonly clock = new ManualClock();
     readonly begun: number[] = [];
     readonly known = new Map<number, number | null>([
       [1, 7],

@@ -8,7 +8,7 @@ import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { KvDriver, put } from "../../../support/kv-driver.ts";
 import { copyAndOpen } from "../../../support/revision-jumps.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 const MINUTE: HistoryBounds = { maxAgeSeconds: 60, maxRevisions: 0 };
 const THOUSAND: HistoryBounds = { maxAgeSeconds: 0, maxRevisions: 1000 };
@@ -16,7 +16,7 @@ const THOUSAND: HistoryBounds = { maxAgeSeconds: 0, maxRevisions: 1000 };
 /** Starts a leader's compactor. The result lets seconds pass, and gives the compacted revision. */
 function lead(kv: KvDriver, bounds: HistoryBounds): (seconds: number) => Promise<number> {
   const { machine } = kv;
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const compactor = new KvCompactor({
     node: {
       isLeader: () => true,

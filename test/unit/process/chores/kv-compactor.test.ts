@@ -9,7 +9,7 @@ import {
 } from "../../../../src/state-machine/kv/history-window.ts";
 import type { Logger } from "../../../../src/utils/logger.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 const MINUTE: HistoryBounds = { maxAgeSeconds: 60, maxRevisions: 0 };
 const THOUSAND: HistoryBounds = { maxAgeSeconds: 0, maxRevisions: 1000 };
@@ -29,7 +29,7 @@ describe("compaction by itself", () => {
 
   /** One store, as all members have it, and what they propose for it. */
   class Cluster {
-    readonly clock = new FakeClock();
+    readonly clock = new ManualClock();
     readonly compactions: number[] = [];
     readonly told: string[] = [];
     bounds: HistoryBounds = UNBOUNDED_HISTORY;

@@ -4,7 +4,7 @@ import { KvSweeper } from "../../../../src/process/chores/kv-sweeper.ts";
 import { decodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 /** Longer than the sweeper waits between two looks. */
 const A_WHILE_MS = 1000;
@@ -33,11 +33,11 @@ describe("the removal of compacted rows", () => {
   });
 
   function create(state: State): {
-    readonly clock: FakeClock;
+    readonly clock: ManualClock;
     readonly deleteMany: () => void;
     readonly proposed: string[];
   } {
-    const clock = new FakeClock();
+    const clock = new ManualClock();
     const proposed: string[] = [];
     const node = {
       isLeader: () => state.isLeader,

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { AbandonedClusters } from "../../../../src/process/identity/abandoned-clusters.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import { createTempFolder } from "../../../support/temp-folder.ts";
 
 let folder = "";
@@ -14,7 +14,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-function open(clock = new FakeClock()): AbandonedClusters {
+function open(clock = new ManualClock()): AbandonedClusters {
   return new AbandonedClusters(
     { adminTokenFile: join(folder, "token"), dataDir: join(folder, "data") },
     { clock, logger: SILENT_LOGGER },
@@ -22,7 +22,7 @@ function open(clock = new FakeClock()): AbandonedClusters {
 }
 
 it("follows the list beside the token", async () => {
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const abandoned = open(clock);
   expect(abandoned.has("a")).toBe(false);
 

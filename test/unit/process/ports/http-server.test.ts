@@ -7,7 +7,7 @@ import type { ReadinessResult } from "../../../../src/api/process-control.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
-import { FakeClock } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 let server: HttpServer | null = null;
 afterEach(async () => {
@@ -20,7 +20,7 @@ async function start(
   const registry = new Registry();
   const etcdRegistry = new Registry();
   void new Gauge({ name: "etcd_name", help: "one of etcd's", registers: [etcdRegistry] });
-  const clock = new FakeClock();
+  const clock = new ManualClock();
   const health: HealthAccess = {
     ...failingAccess(
       fakeAccess({ transport: { volumeReports: () => [] } }),
