@@ -1,15 +1,11 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { rm } from "node:fs/promises";
-import { join } from "node:path";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { ByteReader } from "../../../src/utils/bytes.ts";
-import type { EtcdProgram } from "../../support/etcd-process.ts";
+import { EtcdProcess, type EtcdProgram } from "../../support/etcd-process.ts";
 import { freeAddress } from "../../support/free-port.ts";
-import { connect, TLS_SCHEME } from "./endpoint.ts";
+import { connect } from "./endpoint.ts";
 import { settle, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
-import { createTempFolder } from "../../support/temp-folder.ts";
 
-export interface EtcdOptions {
+interface ClusterOptions {
   readonly members: number;
   /** A folder as for `raft-node --tls-dir`; null for plaintext. */
   readonly tlsDir: string | null;
@@ -25,52 +21,29 @@ const QUOTA_BYTES = 8 * 1024 ** 3;
 
 const PROMOTION_MS_MAX: number = 30 * 60_000;
 
-interface Place {
-  readonly name: string;
-  /** A URL, as the next one. */
-  readonly client: string;
-  readonly peer: string;
-  readonly metrics: string;
-  child: ChildProcess | null;
-}
-
 /**
  * etcd as its documentation runs it on Kubernetes: the defaults, and the log in a folder of its own
  * on the same volume.
  */
 export class EtcdCluster implements Subject {
   readonly #program: EtcdProgram;
-  readonly #tlsDir: string | null;
-  readonly #args: readonly string[];
-  readonly #folder: string;
-  readonly #places: Place[];
+  readonly #options: ClusterOptions;
+  readonly #members: EtcdProcess[] = [];
 
-  private constructor(parts: {
-    readonly program: EtcdProgram;
-    readonly tlsDir: string | null;
-    readonly args: readonly string[];
-    readonly folder: string;
-    readonly places: Place[];
-  }) {
-    this.#program = parts.program;
-    this.#tlsDir = parts.tlsDir;
-    this.#args = parts.args;
-    this.#folder = parts.folder;
-    this.#places = parts.places;
+  private constructor(options: ClusterOptions, program: EtcdProgram) {
+    this.#options = options;
+    this.#program = program;
   }
 
-  static async start(options: EtcdOptions, program: EtcdProgram): Promise<EtcdCluster> {
-    const { tlsDir, args = [] } = options;
-    const folder = await createTempFolder("bench-etcd-");
-    const places: Place[] = [];
-    for (let at = 0; at < options.members; at += 1) {
-      places.push(await createPlace(at, tlsDir));
+  static async start(options: ClusterOptions, program: EtcdProgram): Promise<EtcdCluster> {
+    const cluster = new EtcdCluster(options, program);
+    while (cluster.#members.length < options.members) {
+      cluster.#members.push(await cluster.#createMember());
     }
-    const cluster = new EtcdCluster({ program, tlsDir, args, folder, places });
-    cluster.#startStopped("new");
+    await cluster.#startStopped("new");
     try {
-      for (const { client } of places) {
-        await waitForPut(client);
+      for (const { url } of cluster.#members) {
+        await waitForPut(url);
       }
     } catch (error) {
       await cluster.stop();
@@ -84,7 +57,7 @@ export class EtcdCluster implements Subject {
   }
 
   members(): readonly SubjectMember[] {
-    return this.#places.flatMap((place) => (place.child === null ? [] : [memberOf(place)]));
+    return this.#members.flatMap((etcd) => (etcd.pid === null ? [] : [memberOf(etcd)]));
   }
 
   async leader(): Promise<SubjectMember> {
@@ -93,26 +66,25 @@ export class EtcdCluster implements Subject {
       const leading = statuses.find(
         ({ status }) => status.leader !== 0 && status.leader === status.header?.memberId,
       );
-      return leading === undefined ? null : memberOf(leading.place);
+      return leading === undefined ? null : memberOf(leading.etcd);
     });
   }
 
   async kill(member: SubjectMember): Promise<void> {
-    const place = this.#places.find(({ child }) => child?.pid === member.pid);
-    if (place?.child === null || place === undefined) {
+    const etcd = this.#members.find(({ pid }) => pid === member.pid);
+    if (etcd === undefined) {
       throw new Error(`no member runs as process ${member.pid}`);
     }
-    await end(place.child, "SIGKILL");
-    place.child = null;
+    await etcd.kill();
   }
 
   async restartKilled(): Promise<void> {
-    this.#startStopped("existing");
+    await this.#startStopped("existing");
     await settle("all members of etcd caught up", async () => {
       const statuses = await this.#statuses();
       const applied = statuses.map(({ status }) => status.raftAppliedIndex);
       const isLevel =
-        statuses.length === this.#places.length &&
+        statuses.length === this.#members.length &&
         new Set(applied).size === 1 &&
         statuses.every(({ status }) => status.leader !== 0);
       return isLevel ? true : null;
@@ -121,80 +93,67 @@ export class EtcdCluster implements Subject {
 
   /** Adds a learner and promotes it as soon as etcd agrees, as our operator does. */
   async grow(): Promise<SubjectMember> {
-    const place = await createPlace(this.#places.length, this.#tlsDir);
+    const etcd = await this.#createMember();
     const connection = await connect((await this.leader()).endpoint);
     const call = async (method: string, request: Uint8Array): Promise<Uint8Array | null> =>
       (await connection.unary(`/etcdserverpb.Cluster/${method}`, request)).message;
     try {
-      const add = etcdserverpb.MemberAddRequest.encode({ peerURLs: [place.peer], isLearner: true });
+      const add = etcdserverpb.MemberAddRequest.encode({
+        peerURLs: [etcd.peerUrl],
+        isLearner: true,
+      });
       const request = add.finish();
       const added = await settle("a learner of etcd's", () => call("MemberAdd", request));
-      this.#places.push(place);
-      this.#startStopped("existing");
+      this.#members.push(etcd);
+      await this.#startStopped("existing");
       const promote = promotionOf(added);
       const waitMs = PROMOTION_MS_MAX;
       await settle("the promotion of etcd's learner", () => call("MemberPromote", promote), waitMs);
     } finally {
       connection.close();
     }
-    return memberOf(place);
+    return memberOf(etcd);
   }
 
   async stop(): Promise<void> {
-    await Promise.all(
-      this.#places.map(async ({ child }) => {
-        if (child !== null) {
-          await end(child, "SIGTERM");
-        }
-      }),
-    );
-    await rm(this.#folder, { recursive: true, force: true });
+    await Promise.all(this.#members.map((etcd) => etcd.stop()));
   }
 
-  #startStopped(state: "new" | "existing"): void {
-    const tlsDir = this.#tlsDir;
-    const initial = this.#places.map(({ name, peer }) => `${name}=${peer}`).join(",");
-    for (const place of this.#places.filter(({ child }) => child === null)) {
-      place.child = spawn(
-        this.#program.path,
-        [
-          `--name=${place.name}`,
-          `--data-dir=${join(this.#folder, place.name)}`,
-          `--wal-dir=${join(this.#folder, place.name, "wal")}`,
-          `--listen-client-urls=${place.client}`,
-          `--advertise-client-urls=${place.client}`,
-          `--listen-peer-urls=${place.peer}`,
-          `--initial-advertise-peer-urls=${place.peer}`,
-          `--initial-cluster=${initial}`,
-          `--initial-cluster-state=${state}`,
-          `--listen-metrics-urls=http://${place.metrics}`,
-          `--quota-backend-bytes=${QUOTA_BYTES}`,
-          ...(tlsDir === null ? [] : tlsArguments(tlsDir)),
-          ...this.#args,
-        ],
-        { stdio: "ignore" },
+  /** With TLS, members present certificates and clients do not, as in our cluster. */
+  #createMember(): Promise<EtcdProcess> {
+    const { tlsDir } = this.#options;
+    return EtcdProcess.create({
+      program: this.#program.path,
+      name: `m${this.#members.length}`,
+      tlsFolder: tlsDir ?? undefined,
+      hasPeerTls: tlsDir !== null,
+    });
+  }
+
+  async #startStopped(state: "new" | "existing"): Promise<void> {
+    for (const etcd of this.#members.filter(({ pid }) => pid === null)) {
+      etcd.launch(
+        this.#members,
+        `--wal-dir=${etcd.folder}/wal`,
+        `--initial-cluster-state=${state}`,
+        `--listen-metrics-urls=http://${await freeAddress()}`,
+        `--quota-backend-bytes=${QUOTA_BYTES}`,
+        ...(this.#options.args ?? []),
       );
     }
   }
 
   async #statuses(): Promise<
-    readonly { readonly place: Place; readonly status: etcdserverpb.StatusResponse }[]
+    readonly { readonly etcd: EtcdProcess; readonly status: etcdserverpb.StatusResponse }[]
   > {
     const answers = await Promise.all(
-      this.#places.map(async (place) => {
-        const status = place.child === null ? null : await readStatus(place.client);
-        return status === null ? [] : [{ place, status }];
+      this.#members.map(async (etcd) => {
+        const status = etcd.pid === null ? null : await readStatus(etcd.url);
+        return status === null ? [] : [{ etcd, status }];
       }),
     );
     return answers.flat();
   }
-}
-
-async function createPlace(number: number, tlsDir: string | null): Promise<Place> {
-  const scheme = tlsDir === null ? "http://" : TLS_SCHEME;
-  const client = `${scheme}${await freeAddress()}`;
-  const peer = `${scheme}${await freeAddress()}`;
-  return { name: `m${number}`, client, peer, metrics: await freeAddress(), child: null };
 }
 
 /**
@@ -226,30 +185,6 @@ async function readStatus(client: string): Promise<etcdserverpb.StatusResponse |
   }
 }
 
-/** Clients show no certificate, and members do, as ours. */
-function tlsArguments(tlsDir: string): readonly string[] {
-  const [certificate, key] = [join(tlsDir, "tls.crt"), join(tlsDir, "tls.key")];
-  return [
-    `--cert-file=${certificate}`,
-    `--key-file=${key}`,
-    `--peer-cert-file=${certificate}`,
-    `--peer-key-file=${key}`,
-    `--peer-trusted-ca-file=${join(tlsDir, "ca.crt")}`,
-    "--peer-client-cert-auth",
-  ];
-}
-
-function memberOf({ client, child }: Place): SubjectMember {
-  return { endpoint: client, pid: child?.pid ?? 0 };
-}
-
-async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  await new Promise<void>((resolve) => {
-    if (child.exitCode !== null || child.signalCode !== null) {
-      resolve();
-      return;
-    }
-    child.once("exit", () => resolve());
-    child.kill(signal);
-  });
+function memberOf({ url, pid }: EtcdProcess): SubjectMember {
+  return { endpoint: url, pid: pid ?? 0 };
 }

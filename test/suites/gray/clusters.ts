@@ -58,11 +58,11 @@ async function startRaftCluster(scene: Scene): Promise<readonly Member[]> {
 async function startEtcd(scene: Scene): Promise<readonly Member[]> {
   const { members } = await EtcdStore.start(scene, { size: MEMBERS, wrapperOf });
   return members.map((member, index) => ({
-    pid: member.child?.pid ?? 0,
+    pid: member.pid ?? 0,
     groupId: groupIdOf(index + 1),
-    clientAddress: member.client.address,
+    clientAddress: member.endpoint,
     peerPort: new URL(member.peerUrl).port,
-    readinessUrl: `http://${member.client.address}/readyz`,
+    readinessUrl: `http://${member.endpoint}/readyz`,
     log: () => member.log,
   }));
 }

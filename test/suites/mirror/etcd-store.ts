@@ -1,9 +1,8 @@
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { freeAddress } from "../../support/free-port.ts";
+import { EtcdProcess } from "../../support/etcd-process.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { poll } from "../../support/poll.ts";
 import { latin1, type Login, UserClient } from "../../support/user-client.ts";
@@ -14,7 +13,7 @@ import type { Store } from "./store.ts";
 
 const run = promisify(execFile);
 
-export interface EtcdOptions {
+interface StoreOptions {
   readonly size: number;
   /** The default is the release that `npm run etcd` builds. */
   readonly version?: string | undefined;
@@ -25,30 +24,19 @@ export interface EtcdOptions {
   readonly wrapperOf?: (number: number) => readonly string[];
 }
 
-export interface EtcdMember {
-  readonly name: string;
-  readonly folder: string;
-  readonly peerUrl: string;
-  readonly client: UserClient;
-  child: ChildProcess | null;
-  /** What the member has logged since its last start. */
-  log: string;
-}
-
 /** A real etcd cluster on loopback, whose members can be killed and started again. */
 export class EtcdStore implements Store {
-  readonly members: EtcdMember[] = [];
+  readonly members: EtcdProcess[] = [];
   readonly login: Login;
-  readonly #program: string;
-  readonly #options: EtcdOptions;
+  readonly #clients = new Map<EtcdProcess, UserClient>();
+  readonly #options: StoreOptions;
 
-  private constructor(program: string, options: EtcdOptions) {
-    this.#program = program;
+  private constructor(options: StoreOptions) {
     this.#options = options;
     this.login = options.certificates?.root.login ?? {};
   }
 
-  static async start(scene: Scene, options: EtcdOptions): Promise<EtcdStore> {
+  static async start(scene: Scene, options: StoreOptions): Promise<EtcdStore> {
     const build = await buildEtcd(report);
     if (build.kind === "missing") {
       throw new Skipped(build.reason);
@@ -56,64 +44,73 @@ export class EtcdStore implements Store {
     const { version, size } = options;
     const program =
       version === undefined ? join(build.folder, "etcd") : await buildEtcdServer(version);
-    const store = new EtcdStore(program, options);
+    const store = new EtcdStore(options);
     for (let number = 1; number <= size; number += 1) {
-      const member: EtcdMember = {
+      const member = await EtcdProcess.create({
+        program,
         name: `etcd-${number}`,
         folder: await scene.newFolder("etcd"),
-        peerUrl: `http://${await freeAddress()}`,
-        client: new UserClient(await freeAddress(), store.login),
-        child: null,
-        log: "",
-      };
+        tlsFolder: options.certificates?.members,
+        clientCa: "client-ca.crt",
+        wrapper: options.wrapperOf?.(number),
+        keepsLog: true,
+      });
+      const client = new UserClient(member.endpoint, store.login);
       store.members.push(member);
-      scene.defer(() => store.kill([member]));
-      scene.defer(() => member.client.close());
+      store.#clients.set(member, client);
+      scene.defer(() => member.kill());
+      scene.defer(() => client.close());
     }
     await store.start();
     return store;
   }
 
   get addresses(): readonly string[] {
-    return this.members.map(({ client }) => client.address);
+    return this.members.map(({ endpoint }) => endpoint);
   }
 
   get urls(): readonly string[] {
-    return this.addresses.map((address) => this.#urlOf(address));
+    return this.members.map(({ url }) => url);
   }
 
   get client(): UserClient {
-    return this.members[0]!.client;
+    return this.clientOf(this.members[0]!);
+  }
+
+  clientOf(member: EtcdProcess): UserClient {
+    return this.#clients.get(member)!;
   }
 
   /** Resolves once the members have caught up. It needs authentication to be off. */
-  async start(members: readonly EtcdMember[] = this.members): Promise<void> {
+  async start(members: readonly EtcdProcess[] = this.members): Promise<void> {
     for (const member of members) {
-      this.#spawn(member);
+      member.launch(this.members, "--max-txn-ops=1000", ...(this.#options.args ?? []));
     }
     for (const member of members) {
       await poll(`${member.name} is ready`, () => {
-        if (member.child?.exitCode !== null) {
+        if (member.pid === null) {
           throw new Error(`${member.name} has exited:\n${member.log.slice(-3000)}`);
         }
         return member.log.includes("ready to serve client requests");
       });
-      await retried(`${member.name} responds`, () => member.client.range({ key: latin1("-") }));
+      await retried(`${member.name} responds`, () =>
+        this.clientOf(member).range({ key: latin1("-") }),
+      );
     }
   }
 
-  async kill(members: readonly EtcdMember[] = this.members): Promise<void> {
-    for (const { child } of members) {
-      if (child?.kill("SIGKILL") === true) {
-        await once(child, "exit");
-      }
+  async kill(members: readonly EtcdProcess[] = this.members): Promise<void> {
+    for (const member of members) {
+      await member.kill();
     }
   }
 
   async killLeader(): Promise<() => Promise<void>> {
     const found = await poll("etcd has a leader", async () => {
       for (const member of this.members) {
-        const { header, leader } = await retried("etcd responds", () => member.client.status());
+        const { header, leader } = await retried("etcd responds", () =>
+          this.clientOf(member).status(),
+        );
         if (String(header?.memberId) === String(leader)) {
           return member;
         }
@@ -147,48 +144,8 @@ export class EtcdStore implements Store {
     for (const member of this.members) {
       await rm(member.folder, { recursive: true });
       const restore = ["snapshot", "restore", file, `--bump-revision=${by}`, "--mark-compacted"];
-      await run(join(etcdFolder(), "etcdutl"), [...restore, ...this.#identityOf(member)]);
+      await run(join(etcdFolder(), "etcdutl"), [...restore, ...member.identityAmong(this.members)]);
     }
     await this.start();
-  }
-
-  #urlOf(address: string): string {
-    return `${this.#options.certificates === undefined ? "http" : "https"}://${address}`;
-  }
-
-  #identityOf({ name, folder, peerUrl }: EtcdMember): readonly string[] {
-    return [
-      `--name=${name}`,
-      `--data-dir=${folder}`,
-      `--initial-advertise-peer-urls=${peerUrl}`,
-      `--initial-cluster=${this.members.map((one) => `${one.name}=${one.peerUrl}`).join(",")}`,
-    ];
-  }
-
-  #spawn(member: EtcdMember): void {
-    const { certificates, args = [], wrapperOf } = this.#options;
-    const url = this.#urlOf(member.client.address);
-    const tls = certificates && [
-      `--cert-file=${certificates.members}/tls.crt`,
-      `--key-file=${certificates.members}/tls.key`,
-      `--trusted-ca-file=${certificates.members}/client-ca.crt`,
-      "--client-cert-auth",
-    ];
-    const all = [
-      ...this.#identityOf(member),
-      `--listen-peer-urls=${member.peerUrl}`,
-      `--listen-client-urls=${url}`,
-      `--advertise-client-urls=${url}`,
-      "--max-txn-ops=1000",
-      ...(tls ?? []),
-      ...args,
-    ];
-    member.log = "";
-    const wrapper = wrapperOf?.(this.members.indexOf(member) + 1) ?? [];
-    const [program = "", ...words] = [...wrapper, this.#program, ...all];
-    member.child = spawn(program, words, { stdio: ["ignore", "ignore", "pipe"] });
-    member.child.stderr?.setEncoding("utf8").on("data", (text: string) => {
-      member.log += text;
-    });
   }
 }

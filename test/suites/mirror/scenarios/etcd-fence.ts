@@ -45,7 +45,7 @@ export async function etcdFence(scene: Scene, version?: string): Promise<void> {
   });
   const checkFenced = async (when: string): Promise<void> => {
     for (const member of members) {
-      await checkMember(member.client, { revision, lease });
+      await checkMember(etcd.clientOf(member), { revision, lease });
     }
     report(`the fence holds ${when}`);
   };
