@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
+import { localEnvironment } from "./local-environment.ts";
 import { commandOf } from "./programs.ts";
 
 /** Only the end of a long output is kept, so that an archiver can run for hours. */
@@ -39,7 +40,7 @@ export function startRaftctl(args: readonly string[], options: RaftctlOptions): 
       PATH: process.env["PATH"],
       HOME: folder,
       TMPDIR: folder,
-      RAFTCTL_DIR: join(folder, "local-clusters"),
+      ...localEnvironment(join(folder, "local-clusters")),
       RAFT_ADMIN_TOKEN_FILE: tokenFile,
       RAFT_ENCRYPTION_KEY: encryptionKey,
     },

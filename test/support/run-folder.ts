@@ -4,6 +4,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { FREE_CLIENT_PORTS } from "./local-environment.ts";
 
 const RUN = "RAFT_TEST_RUN";
 const KEEPER = fileURLToPath(new URL("run-keeper.mjs", import.meta.url));
@@ -11,7 +12,8 @@ const KEEPER = fileURLToPath(new URL("run-keeper.mjs", import.meta.url));
 /**
  * All temporary files of a test run are in one folder. A separate process, in its own session, ends
  * everything that still uses the folder when the run is over. It notices that by the closed pipe,
- * whatever ended the run. So even a killed run leaves no processes behind.
+ * whatever ended the run. So even a killed run leaves no processes behind. Every
+ * process of the run also inherits the variable that keeps local clusters off port 2379.
  */
 export function setup(): () => Promise<void> {
   // Each project of a run calls this, and one folder is enough.
@@ -25,7 +27,7 @@ export function setup(): () => Promise<void> {
     stdio: ["pipe", "ignore", "inherit"],
   });
   const ended = once(keeper, "exit");
-  process.env["TMPDIR"] = folder;
+  Object.assign(process.env, { TMPDIR: folder }, FREE_CLIENT_PORTS);
   return async () => {
     keeper.stdin.end();
     await ended;

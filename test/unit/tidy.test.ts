@@ -300,6 +300,14 @@ describe("the sources", () => {
     expect(replacing.toSorted()).toEqual(REPLACING_MODULES);
   });
 
+  it("gives suites a folder for local clusters only together with free ports", () => {
+    const setting = readdirSync("test", { recursive: true, encoding: "utf8" })
+      .filter((file) => /^(?:bench|suites|support)\/.*\.ts$/.test(file))
+      .filter((file) => readFileSync(path.join("test", file), "utf8").includes("RAFTCTL_DIR"));
+
+    expect(setting).toEqual(["support/local-environment.ts"]);
+  });
+
   it("has no line of a comment beyond 100 columns", () => {
     const long = ["src", "test", "docs", "samples"].flatMap((folder) =>
       readdirSync(folder, { recursive: true, encoding: "utf8" })

@@ -17,6 +17,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { cpuSeconds, memoryMib } from "../cluster/process-usage.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
+import { enterOwnNetwork } from "../../support/own-network.ts";
 import { IdleClusters } from "./clusters.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -50,6 +51,7 @@ function integer(option: "clusters" | "members" | "seconds", max: number): numbe
 const count = integer("clusters", 5000);
 const size = integer("members", 9);
 const seconds = integer("seconds", 86_400);
+enterOwnNetwork(() => null);
 
 const interrupted = new AbortController();
 for (const name of ["SIGINT", "SIGTERM"] as const) {

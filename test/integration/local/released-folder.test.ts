@@ -1,5 +1,7 @@
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
+import { LocalStore } from "../../../src/operator/local-host/local-store.ts";
 import {
   checkReleasedHistory,
   NoReleasedBuildError,
@@ -40,6 +42,20 @@ async function done(raftctl: RaftctlProcess, ...args: readonly string[]): Promis
 }
 
 /**
+ * Released programs ignore RAFTCTL_CLIENT_PORT, but they avoid the peer ports of a deleted cluster
+ * in the same folder. This records such a cluster with the default client ports of three members.
+ */
+async function reserveDefaultPorts(root: string): Promise<void> {
+  const folder = join(root, "elsewhere", "deleted");
+  await mkdir(folder, { recursive: true });
+  const ports = Object.fromEntries(
+    [2379, 2381, 2383].map((peer, ordinal) => [ordinal, { peer, client: 0, http: 0, admin: 0 }]),
+  );
+  const { signal } = new AbortController();
+  await new LocalStore({ folder }).change((state) => ({ ...state, ports }), signal);
+}
+
+/**
  * The old programs write the folder, not a stored copy of one: only they can leave a cluster that
  * runs, which is what an upgrade meets.
  */
@@ -55,8 +71,10 @@ describe.each(releases)(
 
     /** Runs the cluster `it` with the old program, and writes into it with the present one. */
     async function runReleased(raftctl: RaftctlProcess): Promise<ReturnType<typeof raftctl.start>> {
+      await reserveDefaultPorts(raftctl.root);
       const released = raftctl.start(["local", "up", "-f", raftctl.manifest], {}, program);
-      await raftctl.ready();
+      const { endpoint } = await raftctl.ready();
+      expect(endpoint).not.toBe("127.0.0.1:2379");
       await done(raftctl, "kv", "put", "greeting", "hello", PATIENT);
       return released;
     }

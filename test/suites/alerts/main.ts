@@ -11,13 +11,14 @@ import { spawnSync } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { enterOwnNetwork } from "../../support/own-network.ts";
 import { setup } from "../../support/run-folder.ts";
 import { installS3Server } from "../../support/s3-server.ts";
 import { ARCHIVE_ALERTS, faultsOfArchive } from "./archive-faults.ts";
 import { faultsOfClusters } from "./cluster-faults.ts";
 import { DAMAGE_FAULTS, ONLY_IN_RULE_TESTS } from "./damage-faults.ts";
 import { wellCluster } from "./well-cluster.ts";
-import { loadEtcdMixin, NEVER_HERE } from "./etcd-mixin.ts";
+import { type EtcdMixin, loadEtcdMixin, NEVER_HERE } from "./etcd-mixin.ts";
 import { type Fault, faultsOf, OTHER_FAULTS, startCluster } from "./member-faults.ts";
 import { MIRROR_POD_ALERTS, mirrorWithoutPod } from "./mirror-faults.ts";
 import { faultsOfOperator } from "./operator-faults.ts";
@@ -46,6 +47,11 @@ const RULE_TESTS = [
   "gray-rules",
 ].map((name) => join(import.meta.dirname, `${name}.test.yaml`));
 
+interface Downloads {
+  readonly mixin: EtcdMixin | null;
+  readonly s3Program: string | null;
+}
+
 let failed = 0;
 
 async function check(name: string, run: () => Promise<unknown>): Promise<void> {
@@ -70,14 +76,12 @@ function promtool(...args: readonly string[]): () => Promise<void> {
   };
 }
 
-async function main(only: string): Promise<void> {
+async function main(only: string, { mixin, s3Program }: Downloads): Promise<void> {
   const folder = await createTempFolder("raft-alerts-");
-  const mixin = loadEtcdMixin();
   if (mixin === null) {
     console.log("SKIPPED: etcd's alerts and dashboard, which Go would download");
   }
   const rules: readonly RuleFile[] = [shippedRules(), ...(mixin === null ? [] : [mixin.rules])];
-  const s3Program = installS3Server();
   const jobs = memberJobs();
   const job = operatorJob();
   const prometheus = await Prometheus.start({
@@ -145,11 +149,12 @@ if (spawnSync("promtool", ["--version"]).status !== 0) {
   console.error("alerts: Prometheus is needed (Debian: apt-get install prometheus)");
   process.exit(78);
 }
+const downloads = enterOwnNetwork(() => ({ mixin: loadEtcdMixin(), s3Program: installS3Server() }));
 await check("the rules are valid", promtool("check", "rules", ...ALERTS_FILES));
 await check("each alert fires after its time", promtool("test", "rules", ...RULE_TESTS));
 const endRun = setup();
 try {
-  await main(only);
+  await main(only, downloads);
 } finally {
   await endRun();
 }

@@ -24,6 +24,7 @@ export class RaftStore {
     return new RaftStore(root, await createTempFolder("raft-store-"));
   }
 
+  /** It runs in the network namespace of the control plane, which expects port 2379. */
   get command(): string {
     return [process.execPath, ...this.#raftctl("up", KEY.name)].join(" ");
   }

@@ -11,6 +11,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { parseArgs } from "node:util";
+import { localEnvironment } from "../../support/local-environment.ts";
 import { makeFreshClone } from "./fresh-clone.ts";
 import { Shell } from "./shell.ts";
 import { tryReleasedPrograms, trySamples, tryTypedProgram } from "./try-programs.ts";
@@ -50,7 +51,7 @@ function shellIn(folder: string): Shell {
   mkdirSync(folder, { recursive: true });
   return new Shell({
     cwd: folder,
-    environment: { ...environment, RAFTCTL_DIR: join(folder, "raftctl") },
+    environment: { ...environment, ...localEnvironment(join(folder, "raftctl")) },
   });
 }
 

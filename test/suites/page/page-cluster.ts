@@ -6,6 +6,7 @@ import {
   readCluster,
 } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { addTenant, UserClient } from "../../support/user-client.ts";
+import { localEnvironment } from "../../support/local-environment.ts";
 import { commandOf } from "../../support/programs.ts";
 import { LivePage } from "./live-page.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -80,6 +81,6 @@ export class PageCluster {
   }
 
   #environment(): NodeJS.ProcessEnv {
-    return { ...process.env, RAFTCTL_DIR: this.#folder };
+    return { ...process.env, ...localEnvironment(this.#folder) };
   }
 }

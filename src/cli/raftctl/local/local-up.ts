@@ -35,7 +35,11 @@ import {
 } from "../../../utils/crash-point.ts";
 
 const STOP_GRACE_MS = 15_000;
-const CLIENT_PORT_FIRST = 2379;
+const CLIENT_PORT_DEFAULT = 2379;
+/** Lower ports need root. */
+const CLIENT_PORT_MIN = 1024;
+/** This leaves room for the ports of further members. */
+const CLIENT_PORT_MAX = 65_000;
 
 interface ClusterLocation {
   readonly root: string;
@@ -50,11 +54,42 @@ export async function localUp(context: CommandContext): Promise<ExitCode> {
   const { command } = context;
   const isDetached = command.flags.has("detach");
   const timeout = timeoutSeconds(command);
+  // The background process reads the variable again, but a bad value must not get that far.
+  const clientPortFirst = firstClientPort(context.environment);
   const location = await prepareCluster(context, { mayRun: isDetached });
-  return isDetached ? leaveRunning(context, location, timeout) : runHere(context, location);
+  return isDetached
+    ? leaveRunning(context, location, timeout)
+    : runHere(context, location, clientPortFirst);
 }
 
-async function runHere(context: CommandContext, location: ClusterLocation): Promise<ExitCode> {
+/**
+ * Returns the client port that the first member prefers, or null for any free port.
+ *
+ * @throws CliError if RAFTCTL_CLIENT_PORT is not valid.
+ */
+function firstClientPort(environment: NodeJS.ProcessEnv): number | null {
+  const text = environment["RAFTCTL_CLIENT_PORT"] ?? "";
+  if (text === "") {
+    return CLIENT_PORT_DEFAULT;
+  }
+  if (text === "0") {
+    return null;
+  }
+  const port = Number(text);
+  if (!/^\d+$/.test(text) || port < CLIENT_PORT_MIN || port > CLIENT_PORT_MAX) {
+    throw new CliError(
+      `RAFTCTL_CLIENT_PORT must be a port from ${CLIENT_PORT_MIN} to ${CLIENT_PORT_MAX}, or 0 to pick free ports, found ${JSON.stringify(text)}`,
+      EXIT_CODE.usage,
+    );
+  }
+  return port;
+}
+
+async function runHere(
+  context: CommandContext,
+  location: ClusterLocation,
+  clientPortFirst: number | null,
+): Promise<ExitCode> {
   const { terminal, environment, clock, signal, nodeCommand } = context;
   const { name } = location.key;
   terminal.note(
@@ -72,7 +107,7 @@ async function runHere(context: CommandContext, location: ClusterLocation): Prom
       nodeCommand,
       nodeEnvironment: nodeEnvironment(environment),
       stopGraceMs: STOP_GRACE_MS,
-      clientPortFirst: CLIENT_PORT_FIRST,
+      clientPortFirst,
       whileOpen: (host, closing) =>
         new LocalUsers({ folder, host, logger, event })
           .run(closing)
@@ -173,7 +208,7 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
   terminal.out(
     `${cluster.key.name} is ready: ${members} connections and writes\n${endpointsLine(cluster)}`,
   );
-  const byDefault = `127.0.0.1:${CLIENT_PORT_FIRST}`;
+  const byDefault = `127.0.0.1:${CLIENT_PORT_DEFAULT}`;
   if (!clientEndpoints(cluster).includes(byDefault)) {
     terminal.note(
       `${byDefault}, the default address of clients, does not belong to this cluster: give clients the endpoints above`,

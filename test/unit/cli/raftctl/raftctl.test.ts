@@ -18,6 +18,7 @@ import { identify } from "../../../../src/operator/local-host/process-identity.t
 import type { ProcessIdentity } from "../../../../src/operator/local-host/process-identity.ts";
 import { parseManifest } from "../../../../src/operator/crd/spec.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
+import { localEnvironment } from "../../../support/local-environment.ts";
 import { createTestFolder } from "../../../support/test-folder.ts";
 
 const SIGNAL = new AbortController().signal;
@@ -53,7 +54,7 @@ async function raftctl(
       program: "raftctl",
       invocation: given.invocation ?? "raftctl",
       args,
-      environment: { RAFTCTL_DIR: root ?? (await makeRoot()) },
+      environment: localEnvironment(root ?? (await makeRoot())),
       signal: given.signal ?? SIGNAL,
       nodeCommand: ["/no/such/node"],
     },
