@@ -164,6 +164,10 @@ export const EVENTS: {
         "The user's Secret was deleted, and the operator has written it again. The earlier credentials are still valid.",
         "If you meant to revoke them, change `spec.authentication.generation`.",
       ],
+      InvisibleCharacters: [
+        "The password in the Secret of `spec.authentication.passwordSecretName` has a byte order mark, or white space at one end. These characters are part of the password, so a client that leaves them out is refused.",
+        "Unless they are intended, remove them. The previous password keeps working for a day.",
+      ],
       CredentialsRevoked: [
         "All earlier credentials of the user have stopped working.",
         "Restart clients that read their credentials only once.",

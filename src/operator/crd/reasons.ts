@@ -257,7 +257,13 @@ export interface EventReasons {
     | "TrialRestoreComplete"
     | "TrialRestoreFailed";
   rotation: "Rotation" | "RotationRefused";
-  users: "UserCreated" | "CredentialsRevoked" | "SecretWritten" | "SecretRestored" | "UserDeleted";
+  users:
+    | "UserCreated"
+    | "CredentialsRevoked"
+    | "SecretWritten"
+    | "SecretRestored"
+    | "InvisibleCharacters"
+    | "UserDeleted";
   local: "Started" | "Adopted" | "Exited" | "PortTaken" | "PortFree" | "VolumeSetAside";
 }
 

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { describeInvisibleEnds } from "../../utils/invisible-ends.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { DAY_MS, WARNING } from "../cluster-certificates/lifetimes.ts";
 import { FINALIZER } from "../crd/api-types.ts";
@@ -10,6 +11,7 @@ import {
   certificateLifeMs,
   keptCertificate,
   ownSecret,
+  passwordIn,
   passwordOf,
   recordOf,
 } from "./credentials.ts";
@@ -64,7 +66,13 @@ export type UserStep =
   /**
    * Writes the `Ready` condition to the RaftUser's status, which is the last step of a reconcile.
    */
-  | { readonly kind: "report"; readonly verdict: UserVerdict; readonly fields?: RaftUserStatus }
+  | {
+      readonly kind: "report";
+      readonly verdict: UserVerdict;
+      /** The part of the verdict's message that deserves a Warning event, although all works. */
+      readonly warning?: string;
+      readonly fields?: RaftUserStatus;
+    }
   | { readonly kind: "nothing" };
 
 export interface UserPlanContext {
@@ -208,12 +216,15 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
   );
   const note =
     capped.length === 0 ? "" : `; spec.auth.maxLimits of the cluster lowers ${capped.join(", ")}`;
+  const warning = passwordWarning(facts);
+  const message = `the credentials are in the Secret ${secretName}${note}${lifetimeNote(facts)}`;
   return {
     kind: "report",
     verdict: whyNotIsolated(facts) ?? {
       reason: "Ready",
-      message: `the credentials are in the Secret ${secretName}${note}${lifetimeNote(facts)}`,
+      message: warning === null ? message : `${message}; warning: ${warning}`,
     },
+    ...(warning === null ? {} : { warning }),
     fields: {
       ...fields,
       secretName,
@@ -222,6 +233,14 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
       ...(rotationID === null ? {} : { rotationID }),
     },
   };
+}
+
+/** Invisible characters stay in the password, because its clients may already be sending them. */
+function passwordWarning({ user, passwordSecret }: ReachedFacts): string | null {
+  const ends = describeInvisibleEnds(passwordIn(passwordSecret));
+  return ends === null
+    ? null
+    : `the password in the Secret ${user.spec.authentication.passwordSecretName} ${ends}, which clients must send as part of it: save it as plain UTF-8 without that, unless it is intended`;
 }
 
 function lifetimeNote({ user, cluster }: ReachedFacts): string {

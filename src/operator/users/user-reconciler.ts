@@ -298,7 +298,7 @@ export class UserReconciler implements Reconciler {
     const status = statusWith(user, report, nowMs);
     if (!isDeepStrictEqual(status, user.status)) {
       await this.#writeStatus(user, status, signal);
-      const event = eventOf(user, report.verdict);
+      const event = eventOf(user, report);
       if (event !== null) {
         this.#dependencies.events.record(user, event);
       }

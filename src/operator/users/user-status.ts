@@ -48,12 +48,22 @@ export function statusWith(
 
 /**
  * Returns the Kubernetes event for a change of a RaftUser's `Ready` condition. Returns null if the
- * reason is unchanged, or if it is one that resolves without human action.
+ * reason is unchanged and there is no new warning, or if it resolves without human action.
  */
 export function eventOf(
   { status }: RaftUser,
-  { reason, message }: UserVerdict,
+  { verdict, warning }: { readonly verdict: UserVerdict; readonly warning?: string },
 ): ClusterEvent | null {
+  const { reason, message } = verdict;
+  const isWarned = status?.conditions?.[0]?.message.endsWith(warning ?? "") === true;
+  if (reason === "Ready" && warning !== undefined && !isWarned) {
+    return {
+      type: "Warning",
+      reason: "InvisibleCharacters",
+      action: "Reconcile",
+      message: warning,
+    };
+  }
   const isPassing = reason === "Waiting" || reason === "ClusterUnavailable";
   const isExpected = reason === "Ready" || reason === "ClusterClosed";
   return isPassing || status?.conditions?.[0]?.reason === reason

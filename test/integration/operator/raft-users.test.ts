@@ -228,6 +228,22 @@ describe("a RaftUser", () => {
     }
   });
 
+  it("warns once about a byte order mark in a password, which stays part of it", async () => {
+    const world = await UserWorld.start(node);
+    const password = "\uFEFFsecret";
+    world.createSecret("default/marked", { password });
+    const authentication = { type: "Password", passwordSecretName: "marked" };
+
+    expect(await world.create("default/notepad", { authentication })).toBe("Ready");
+    expect(await world.reconcile("default/notepad")).toBe("Ready");
+
+    expect(world.events.filter(({ type }) => type === "Warning")).toMatchObject([
+      { reason: "InvisibleCharacters", message: expect.stringContaining("a byte order mark") },
+    ]);
+    expect(world.secret("default/notepad")).toMatchObject({ password });
+    expect(await world.client("default/notepad").put("a")).toBe("OK");
+  });
+
   it("may use its ranges as they permit", async () => {
     const world = await UserWorld.start(node);
     const ranges = [

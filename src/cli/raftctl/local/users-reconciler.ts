@@ -329,10 +329,10 @@ export class LocalUsers {
       }),
       signal,
     );
-    const news = eventOf(user, local.verdict);
+    const news = eventOf(user, local);
     // `local up` has checked that the spec asks for TLS, so it is only missing while it is set up.
     if (news?.type === "Warning" && news.reason !== "NoCertificates") {
-      event({ ...news, message: `RaftUser ${keyText(user.metadata)}: ${message}` });
+      event({ ...news, message: `RaftUser ${keyText(user.metadata)}: ${news.message}` });
     }
   }
 

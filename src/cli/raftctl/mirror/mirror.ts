@@ -15,7 +15,7 @@ import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
 import { connectSource } from "./grpc-source.ts";
 import { GrpcStore } from "./grpc-store.ts";
 import { MemberLink, type Side } from "./member-link.ts";
-import { sourceEndpoints, sourceOptions } from "./source-options.ts";
+import { passwordWarning, sourceEndpoints, sourceOptions } from "./source-options.ts";
 import { targetSide, tenantOption, WALL_CLOCK } from "./target-side.ts";
 
 const LOOK_MS = 200;
@@ -30,10 +30,19 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
   const prefix = prefixOption(command);
   const address = listenAddress(command);
   const endpoints = sourceEndpoints(command);
+  let warned: string | null = null;
   const source: Side = {
     name: "Source",
     tenant: tenantOption(command, "from-tenant"),
-    options: async () => sourceOptions(context),
+    options: async () => {
+      // The Secret is read again for each connection, because it may have been corrected.
+      const warning = passwordWarning(command);
+      if (warning !== null && warning !== warned) {
+        terminal.note(warning);
+      }
+      warned = warning;
+      return sourceOptions(context);
+    },
     firstEndpoint: 0,
   };
   const target = await targetSide(context);

@@ -11,6 +11,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { type Command, timeoutSeconds, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { OptionName } from "../shell/options.ts";
+import { describeInvisibleEnds } from "../../../utils/invisible-ends.ts";
 
 /** Returns the endpoints of `--from`, or throws a CliError if they are missing or malformed. */
 export function sourceEndpoints({ values }: Command): readonly string[] {
@@ -76,6 +77,14 @@ function loginOf(command: Command): Login | null {
     throw wrongSecret("the source's Secret has a password, but no username");
   }
   return { name, password };
+}
+
+/** Returns a warning if the source's password has characters that an editor may have added. */
+export function passwordWarning(command: Command): string | null {
+  const ends = describeInvisibleEnds(secretText(command, "password") ?? "");
+  return ends === null
+    ? null
+    : `warning: the password in the source's Secret ${ends}, which is sent as part of it`;
 }
 
 /** Editors and `echo` add a byte order mark or a line ending, which are not part of the text. */
