@@ -23,9 +23,9 @@ export interface Block {
 
 /**
  * Who runs a block of commands as it is printed: `test/integration/docs` (local), `npm run e2e`
- * (kubernetes), `npm run clients`, `npm run package-test`, or nobody.
+ * (kubernetes), `npm run clients`, `npm run package-test`, `.ci/run` itself, or nobody.
  */
-export type Runner = "local" | "kubernetes" | "clients" | "package" | "nobody";
+export type Runner = "local" | "kubernetes" | "clients" | "package" | "ci" | "nobody";
 
 /** Why blocks that are marked `by-hand` are run by nobody, by a part of their text. */
 export const BY_HAND: Readonly<Record<string, string>> = {
@@ -131,6 +131,9 @@ export function runnerOf(block: Block): Runner {
   const commands = block.text.replaceAll(/(^|\s)#.*$/gm, "");
   if (block.mark === "by-hand") {
     return "nobody";
+  }
+  if (/\bnpm test\b/.test(commands)) {
+    return "ci";
   }
   if (block.page === "docs/extending/library.md") {
     return "package";

@@ -2,6 +2,8 @@
 export const PAGES = {
   /** No operator. */
   nothing: ["README.md", "docs/operating/installing.md", "docs/operating/install-and-upgrade.md"],
+  /** What the commands of the README have created. */
+  first: ["docs/operating/first-cluster.md"],
   /** Only an operator, because these pages create their own clusters. */
   production: ["docs/operating/production.md"],
   users: ["docs/using/users.md"],

@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { PAGES } from "../../suites/e2e/manual-pages.ts";
 import {
@@ -10,6 +11,7 @@ import {
   readPages,
   runnerOf,
 } from "../../support/manual.ts";
+import { repositoryPath } from "../manifests/repository.ts";
 
 const blocks = readPages().flatMap(readBlocks);
 const commands = blocks.filter(({ language }) => language === "sh");
@@ -48,6 +50,17 @@ describe("the commands of the manual", () => {
     const pages = readPages().filter((page) => readCommands(page, "kubernetes").length > 0);
 
     expect(Object.values(PAGES).flat().toSorted()).toEqual(pages.toSorted());
+  });
+
+  it("are run by CI if they run the tests", () => {
+    const script = readFileSync(repositoryPath(".ci/run"), "utf8");
+    const lines = commands
+      .filter((block) => runnerOf(block) === "ci")
+      .map(({ text }) => text.trim());
+
+    expect(lines).toEqual(["npm ci && npm test"]);
+    // npm has this short name for both commands together.
+    expect(script).toMatch(/^step ".*" \d+ npm cit$/m);
   });
 
   it("show output only below a block that prints it", () => {

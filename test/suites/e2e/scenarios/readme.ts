@@ -1,10 +1,11 @@
 import { join } from "node:path";
+import { PAGES } from "../manual-pages.ts";
 import { commandsOf, inManualFolder, runManual, unableToFollow } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
 /**
- * Runs every command of the README for Kubernetes in one shell, in a new namespace instead of
- * `default`.
+ * Runs every command of the README for Kubernetes and of the page that continues it in one shell,
+ * in a new namespace instead of `default`.
  */
 export const README: Scenario = {
   name: "the README's commands as they stand there",
@@ -24,7 +25,8 @@ async function followReadme(context: ScenarioContext): Promise<string> {
   // run`.
   const standard = "pod-security.kubernetes.io/enforce-";
   await kubernetes.kubectl(["label", "namespace", namespace, standard]);
-  const script = commandsOf(context, "README.md", namespace).join("");
+  const pages = ["README.md", ...PAGES.first];
+  const script = pages.flatMap((page) => commandsOf(context, page, namespace)).join("");
   check(script.includes("helm install") && script.includes("helm uninstall"), "the page changed");
   try {
     await step("no operator, and a definition that any release may take over", async () => {
