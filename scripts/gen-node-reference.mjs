@@ -13,6 +13,7 @@ const WRONG = "?";
 register();
 const { NODE_OPTION_SPECS, parseNodeOptions } = await import("../src/process/options.ts");
 const { COMMANDS } = await import("../src/cli/raftctl/commands.ts");
+const { describeCommand, optionHelp } = await import("../src/cli/raftctl/shell/command-help.ts");
 const { KUBECTL_OPTIONS, OPTIONS } = await import("../src/cli/raftctl/shell/options.ts");
 const { environmentName } = await import("../src/process/option-reader.ts");
 const { createEtcdRegistry } = await import("../src/api/gateway/etcd-metrics.ts");
@@ -74,28 +75,52 @@ function optionNames(options, sets) {
   return [...own.map((option) => `\`--${option}\``), ...(set ? [`*${set[0]}*`] : [])].join(", ");
 }
 
+/** A command, and below it the options that have a particular meaning there. */
+function commandItem(spec) {
+  const { name, usage, options, explains = {}, timeoutSeconds } = spec;
+  const isParticular = (option) =>
+    option in explains
+      ? option !== "namespace"
+      : option === "timeout" && timeoutSeconds !== undefined;
+  return [
+    listItem(
+      `${name} ${usage}`.trimEnd(),
+      [optionNames(options, OPTION_SETS)],
+      describeCommand(spec),
+    ),
+    ...options
+      .filter(isParticular)
+      .map((option) => `  ${listItem(`--${option}`, [], optionHelp(spec, option))}`),
+  ].join("\n");
+}
+
 function raftctlPart() {
-  const commands = COMMANDS.map(({ name, usage, options, summary }) => {
-    return listItem(`${name} ${usage}`.trimEnd(), [optionNames(options, OPTION_SETS)], summary);
-  });
+  const tasks = [...new Set(COMMANDS.map(({ task }) => task))].flatMap((task) => [
+    `### ${task}`,
+    COMMANDS.filter((spec) => spec.task === task)
+      .map(commandItem)
+      .join("\n"),
+  ]);
   const sets = OPTION_SETS.map(
     ([name, options], at) => `- *${name}*: ${optionNames(options, OPTION_SETS.slice(at + 1))}`,
   );
   const options = Object.keys(OPTIONS)
     .toSorted()
     .map((name) => {
-      const { short, placeholder = "", help } = OPTIONS[name];
-      return listItem(`--${name} ${placeholder}`.trimEnd(), [short && `\`-${short}\``], help);
+      const { short, placeholder = "", help = "explained with each command" } = OPTIONS[name];
+      const text = name === "timeout" ? optionHelp(COMMANDS[0], name) : help;
+      return listItem(`--${name} ${placeholder}`.trimEnd(), [short && `\`-${short}\``], text);
     });
   const aliases = COMMANDS.filter(({ alias }) => alias !== undefined).map(
     ({ alias, name }) => `\`${alias}\` is \`${name}\``,
   );
   return [
-    "Each command is followed by the [options](#options) that it accepts.",
-    commands.join("\n"),
-    `As in etcdctl, ${aliases.join(", ")}. The [exit codes](../using/errors.md#exit-codes) are listed with the errors. The names in italics stand for these groups of options:`,
+    `\`raftctl COMMAND --help\` shows examples. As in etcdctl, ${aliases.join(", ")}. The [exit codes](../using/errors.md#exit-codes) are listed with the errors.`,
+    "Each command is followed by the [options](#options) that it accepts. The names in italics stand for these groups of options:",
     sets.join("\n"),
+    ...tasks,
     "## Options",
+    "A `DURATION` is a number of seconds, or has units, as in `5s` or `1m30s`. It is rounded up to whole seconds.",
     options.join("\n"),
   ].join("\n\n");
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { SystemClock } from "../utils/clock.ts";
 import { EXIT_CODE } from "./exit-codes.ts";
-import { invocationOf } from "./raftctl/shell/invocation.ts";
+import { invocationOf, isKubectlCompleter } from "./raftctl/shell/invocation.ts";
 import { run } from "./raftctl/main.ts";
 import { nodeCommand } from "./raftctl/shell/node-command.ts";
 import { findOwnNode } from "./raftctl/shell/own-node.ts";
@@ -40,7 +40,7 @@ process.exitCode = await run(
   {
     program: invocation === "kubectl raft" ? invocation : "raftctl",
     invocation,
-    args,
+    args: isKubectlCompleter(script) ? ["__complete", ...args] : args,
     environment: process.env,
     signal: stop.signal,
     nodeCommand: nodeCommand(),

@@ -5,11 +5,15 @@ import type { Clock } from "../../utils/clock.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { COMMANDS } from "./commands.ts";
 import { CliError } from "./shell/cli-error.ts";
+import { helpText } from "./shell/command-help.ts";
 import { parseCommandLine } from "./shell/command-line.ts";
 import type { OwnNode } from "./shell/own-node.ts";
 import { type Terminal, withPlainText } from "./shell/terminal.ts";
 import { describeExhaustion } from "../../utils/exhaustion.ts";
 import { isDiskFull } from "../../utils/thrown.ts";
+
+/** The width of the help where the output is no terminal, and `$COLUMNS` is not set. */
+const COLUMNS = 80;
 
 export interface ProgramInput {
   /** The prefix of each message: raftctl, or kubectl raft. */
@@ -35,12 +39,23 @@ export async function run(
   const { clock } = dependencies;
   const terminal = withPlainText(dependencies.terminal);
   try {
-    const line = parseCommandLine(input.args, { invocation: input.invocation, commands: COMMANDS });
-    if (line.kind !== "command") {
-      terminal.out(line.kind === "help" ? line.text : readVersion());
+    if (input.args[0] === "__complete") {
+      const { complete } = await import("./completion/complete.ts");
+      await complete({ ...input, terminal, clock }, input.args.slice(1), COMMANDS);
       return EXIT_CODE.ok;
     }
-    return await line.command.spec.run({ ...input, command: line.command, terminal, clock });
+    const program = { invocation: input.invocation, commands: COMMANDS };
+    const line = parseCommandLine(input.args, program);
+    if (line.kind === "command") {
+      return await line.command.spec.run({ ...input, command: line.command, terminal, clock });
+    }
+    if (line.kind === "help") {
+      const columns = terminal.screen?.columns ?? (Number(input.environment["COLUMNS"]) || COLUMNS);
+      terminal.out(helpText(line.topic, program, columns));
+    } else {
+      terminal.out(line.isJson ? JSON.stringify({ version: readVersion() }) : readVersion());
+    }
+    return EXIT_CODE.ok;
   } catch (error) {
     if (input.signal.aborted && !(error instanceof CliError)) {
       terminal.note(`${input.program}: stopped`);

@@ -4,6 +4,8 @@
  * days, and around daylight saving time.
  */
 
+import { parseDuration } from "../../utils/duration.ts";
+
 const SECOND_MS = 1000;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -81,21 +83,6 @@ const ABBREVIATIONS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const EVERY = "@every ";
-const UNIT_MS: ReadonlyMap<string, number> = new Map([
-  ["ns", 1e-6],
-  ["us", 1e-3],
-  ["\u00B5s", 1e-3],
-  ["\u03BCs", 1e-3],
-  ["ms", 1],
-  ["s", SECOND_MS],
-  ["m", MINUTE_MS],
-  ["h", HOUR_MS],
-]);
-/**
- * The longest duration that Go can parse. Go counts nanoseconds in 63 bits, which is about 292
- * years.
- */
-const DURATION_MAX_MS = 2 ** 63 / 1e6;
 
 /**
  * Parses a schedule in the syntax of a Kubernetes CronJob.
@@ -104,8 +91,14 @@ const DURATION_MAX_MS = 2 ** 63 / 1e6;
  */
 export function parseCron(text: string): CronSchedule {
   if (text.startsWith(EVERY)) {
-    const seconds = Math.floor(parseDuration(text.slice(EVERY.length)) / SECOND_MS);
-    return { kind: "interval", ms: Math.max(seconds, 1) * SECOND_MS };
+    const duration = text.slice(EVERY.length);
+    const ms = parseDuration(duration);
+    if (ms === null) {
+      throw new CronError(
+        `@every needs a duration with the units h, m or s, such as 1h30m, and got ${JSON.stringify(duration)}`,
+      );
+    }
+    return { kind: "interval", ms: Math.max(Math.floor(ms / SECOND_MS), 1) * SECOND_MS };
   }
   const fields = (ABBREVIATIONS.get(text) ?? text).trim().split(/\s+/);
   if (fields.length !== 5) {
@@ -121,24 +114,6 @@ export function parseCron(text: string): CronSchedule {
     months: parseField(months, MONTHS),
     weekdays: parseField(weekdays, WEEKDAYS),
   };
-}
-
-/** Returns the milliseconds of a duration in Go's notation, such as `1h30m` or `1.5h`. */
-function parseDuration(text: string): number {
-  const unsigned = text.replace(/^[-+]/, "");
-  const parts = [...unsigned.matchAll(/(\d+(?:\.\d*)?|\.\d+)([^\d.]+)/gy)];
-  const sum = parts.reduce(
-    (ms, [, count, unit = ""]) => ms + Number(count) * (UNIT_MS.get(unit) ?? Number.NaN),
-    0,
-  );
-  const isWhole = parts.length > 0 && parts.map(([part]) => part).join("") === unsigned;
-  if (unsigned !== "0" && !(isWhole && sum < DURATION_MAX_MS)) {
-    throw new CronError(
-      `@every needs a duration with the units h, m or s, such as 1h30m, and got ${JSON.stringify(text)}`,
-    );
-  }
-  // Rounding removes the floating-point error that a duration such as 4.35 hours would have.
-  return (text.startsWith("-") ? -1 : 1) * (Math.round(sum * 1000) / 1000);
 }
 
 function parseField(text: string, bounds: Bounds): CronField {

@@ -28,7 +28,8 @@ export async function trimLogs(folder: string, bytesMax: number = BYTES_MAX): Pr
   }
 }
 
-async function logsIn(folder: string): Promise<readonly string[]> {
+/** Returns the names of the current log files in a folder. */
+export async function logsIn(folder: string): Promise<readonly string[]> {
   try {
     return (await readdir(folder)).filter((name) => name.endsWith(".log"));
   } catch (error) {

@@ -24,22 +24,26 @@ import { listFolder, type UnreadableFiles, unreadableText } from "../snapshot/un
  */
 export async function backups(context: CommandContext): Promise<ExitCode> {
   const [given] = context.command.arguments;
+  const cluster = context.command.values.get("cluster");
+  if (cluster !== undefined && (given ?? cluster) !== cluster) {
+    throw usage(`--cluster cannot be combined with the argument ${given}: give one of them`);
+  }
   // The argument of `raftctl backups` is either a backup folder or the name of a cluster in
   // Kubernetes. A cluster name never has a slash or a leading dot. Outside Kubernetes, any existing
   // path counts as a folder too.
   const isFolder = (path: string): boolean =>
     /^\.|\//.test(path) || (!isInKubernetes(context) && existsSync(path));
-  if (given !== undefined && isFolder(given)) {
+  if (given !== undefined && cluster === undefined && isFolder(given)) {
     return await folderBackups(context, given);
   }
   if (!isInKubernetes(context)) {
     throw usage(
-      `${given === undefined ? "" : `the folder ${given} does not exist: `}give a folder of backups, such as backups/ or s3://BUCKET/FOLDER/, or add --kubernetes for a cluster there`,
+      `${given === undefined || cluster !== undefined ? "" : `the folder ${given} does not exist: `}give a folder of backups, such as backups/ or s3://BUCKET/FOLDER/, or add --kubernetes for a cluster there`,
     );
   }
   // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { clusterBackups } = await import("./kubernetes-backups.ts");
-  return await clusterBackups(context, given ?? null);
+  return await clusterBackups(context, given ?? cluster ?? null);
 }
 
 async function folderBackups(context: CommandContext, path: string): Promise<ExitCode> {

@@ -1,7 +1,7 @@
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type ClusterView, type NodeAnswer, viewOfAnswers } from "../status/cluster-view.ts";
-import { timeoutSeconds, usage, withCluster } from "../shell/command-line.ts";
+import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { type Asked, askedOf, requirePods } from "../status/node-answers.ts";
 import { ask, assignedOf, type CheckRun } from "./check-calls.ts";
@@ -33,8 +33,7 @@ const SCRUB_ENDS: Readonly<Record<ScrubOutcome["kind"], string>> = {
 export async function check(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock, signal } = context;
   const run = { patienceMs: 1000 * timeoutSeconds(command), clock, signal };
-  const named = { ...context, command: withCluster(command, command.arguments[0]) };
-  const asked = requirePods(await askedOf(named));
+  const asked = requirePods(await askedOf(context));
   let facts: CheckFacts;
   try {
     using progress = new CheckProgress(context);

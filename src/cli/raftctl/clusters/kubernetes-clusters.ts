@@ -24,6 +24,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
 import { kubernetesAccess } from "./kubernetes-access.ts";
+import { loginHint } from "../shell/in-kubernetes.ts";
 
 /**
  * The most attempts to update a Kubernetes resource. An update fails with a conflict, and is
@@ -51,7 +52,12 @@ export class KubernetesClusters {
       });
     } catch (error) {
       if (error instanceof ClusterConfigError) {
-        throw new CliError(error.message, EXIT_CODE.configuration, { cause: error });
+        // If `--user` was meant as etcdctl's login, the message must not repeat the password.
+        const user = JSON.stringify(command.values.get("user") ?? "");
+        const message = error.message.replace(user, () => user.replace(/:.*/, ':..."'));
+        throw new CliError(`${message}${loginHint(command)}`, EXIT_CODE.configuration, {
+          cause: error,
+        });
       }
       throw error;
     }

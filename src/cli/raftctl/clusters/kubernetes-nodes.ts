@@ -34,15 +34,14 @@ export class KubernetesNodes {
   }
 
   /**
-   * Finds the cluster by `name`, or else by `--cluster`, or else takes the only cluster in the
-   * namespace.
+   * Finds the cluster by `--cluster`, or else takes the only cluster in the namespace.
    *
    * @throws CliError, HostError
    */
-  static async find(context: CommandContext, name?: string): Promise<KubernetesNodes> {
+  static async find(context: CommandContext): Promise<KubernetesNodes> {
     const { command, clock, signal } = context;
     const clusters = new KubernetesClusters(command, { clock });
-    const resource = await clusters.read(name ?? command.values.get("cluster") ?? null, signal);
+    const resource = await clusters.read(command.values.get("cluster") ?? null, signal);
     return new KubernetesNodes(context, { clusters, resource });
   }
 

@@ -141,22 +141,6 @@ export async function isKept(root: string, key: ClusterKey): Promise<boolean> {
 
 type ChoiceContext = Pick<CommandContext, "command" | "environment" | "invocation">;
 
-/** The cluster given by --cluster, or the running one. @throws CliError that lists the clusters. */
-export function findCluster(context: ChoiceContext): Promise<LocalCluster> {
-  return choose(context, context.command.values.get("cluster"), "choose one with --cluster");
-}
-
-/** The cluster with this name, or the running one. @throws CliError that lists the clusters. */
-export function chooseCluster(
-  context: ChoiceContext,
-  name: string | undefined,
-): Promise<LocalCluster> {
-  if (name !== undefined) {
-    requireName("NAME", name);
-  }
-  return choose(context, name, "name one of them");
-}
-
 /**
  * Returns true if any of the cluster's nodes, or the `raftctl local up` process that supervises
  * them, is running.
@@ -165,17 +149,20 @@ export function isUp({ runBy, unsupervisedPids }: LocalCluster): boolean {
   return runBy !== null || unsupervisedPids.length > 0;
 }
 
-async function choose(
-  context: ChoiceContext,
-  wanted: string | undefined,
-  how: string,
-): Promise<LocalCluster> {
+/**
+ * Returns the cluster that the command names, or else the running one.
+ *
+ * @throws CliError that lists the clusters.
+ */
+export async function findCluster(context: ChoiceContext): Promise<LocalCluster> {
   const { command, environment } = context;
+  const wanted = command.values.get("cluster");
   const root = rootFolder(command, environment);
   const namespace = namespaceOf(command);
   const clusters = await listClusters(root, namespace);
   const names = clusters.map(({ key }) => key.name).join(", ");
   if (wanted !== undefined) {
+    requireName("NAME", wanted);
     const found = clusters.find(({ key }) => key.name === wanted);
     if (found !== undefined) {
       return found;
@@ -196,7 +183,7 @@ async function choose(
   }
   if (another !== undefined) {
     const which = (running.length === 0 ? clusters : running).map(({ key }) => key.name).join(", ");
-    throw usage(`there are several local clusters (${which}): ${how}`);
+    throw usage(`there are several local clusters (${which}): choose one with --cluster`);
   }
   return only;
 }

@@ -59,10 +59,7 @@ export function callFailed(facts: {
     return new CliError(message, EXIT_CODE.unavailable, { cause: error });
   }
   const hint = error.details === USER_EMPTY.message ? "; log in with --login NAME:PASSWORD" : "";
-  const details =
-    error.details === CANNOT_SERVE_TEXT
-      ? "this member cannot serve: raftctl status names the cause"
-      : error.details;
+  const details = describeDetails(error);
   const said = `${method} at ${endpoint}: ${details}${hint}`;
   if (writes && UNKNOWN_OUTCOME.has(error.code) && !isNotDone(error)) {
     return new CliError(
@@ -73,6 +70,17 @@ export function callFailed(facts: {
   }
   const isAway = error.code === RPC_CODE.UNAVAILABLE || error.code === RPC_CODE.DEADLINE_EXCEEDED;
   return new CliError(said, isAway ? EXIT_CODE.unavailable : EXIT_CODE.failure, { cause: error });
+}
+
+function describeDetails({ details }: CallError): string {
+  if (details === CANNOT_SERVE_TEXT) {
+    return "this member cannot serve: raftctl status names the cause";
+  }
+  // The gRPC library goes on with its inner steps, such as "LB pick: 0.003s".
+  const [, seconds] = /^Deadline exceeded after ([\d.]+)s/.exec(details) ?? [];
+  return seconds === undefined
+    ? details
+    : `no answer within ${Number(Number(seconds).toFixed(1))} s`;
 }
 
 /** Returns true if a call was refused because a mirror or a restore has closed its key space. */

@@ -41,7 +41,11 @@ interface WatchOptions {
   readonly range?: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array };
   /** Whether the server may divide a revision into several responses, which is the default. */
   readonly isFragmented?: boolean;
+  readonly progressIntervalMs?: number;
 }
+
+/** The member has cancelled the watch, for example because the user may not read its keys. */
+export class WatchRefusedError extends SourceError {}
 
 /** Watches keys over gRPC, and returns the changes one complete revision at a time. */
 export class GrpcChangeWatch implements ChangeWatch {
@@ -50,6 +54,7 @@ export class GrpcChangeWatch implements ChangeWatch {
     etcdserverpb.WatchResponse
   >;
   readonly #endpoint: string;
+  readonly #progressIntervalMs: number;
   readonly #listening: Disposable;
   readonly #woken = new WakeUp();
   /**
@@ -71,8 +76,10 @@ export class GrpcChangeWatch implements ChangeWatch {
 
   constructor(
     connection: { readonly client: Client; readonly endpoint: string; readonly metadata: Metadata },
-    { firstRevision, signal, range, isFragmented = true }: WatchOptions,
+    options: WatchOptions,
   ) {
+    const { firstRevision, signal, range, isFragmented = true } = options;
+    this.#progressIntervalMs = options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
     this.#endpoint = connection.endpoint;
     this.#revision = firstRevision - 1;
     const metadata = connection.metadata.clone();
@@ -114,7 +121,7 @@ export class GrpcChangeWatch implements ChangeWatch {
       if (this.#end !== null) {
         return this.#end;
       }
-      const asking = setInterval(() => this.#askForProgress(), PROGRESS_INTERVAL_MS).unref();
+      const asking = setInterval(() => this.#askForProgress(), this.#progressIntervalMs).unref();
       await this.#woken.wait();
       clearInterval(asking);
     }
@@ -149,7 +156,7 @@ export class GrpcChangeWatch implements ChangeWatch {
     if (response.compactRevision > 0) {
       this.#lose(`the history is compacted up to revision ${response.compactRevision}`);
     } else if (response.canceled) {
-      this.#fail(response.cancelReason);
+      this.#fail(response.cancelReason, WatchRefusedError);
     } else if (response.events.length > 0 || response.fragment || this.#partial !== null) {
       this.#take(response);
     } else if (!response.created) {
@@ -198,8 +205,8 @@ export class GrpcChangeWatch implements ChangeWatch {
     this.#woken.ring();
   }
 
-  #fail(why: string): void {
-    this.#end ??= new SourceError(`Watch at ${this.#endpoint}: ${why}`);
+  #fail(why: string, Failure: typeof SourceError = SourceError): void {
+    this.#end ??= new Failure(`Watch at ${this.#endpoint}: ${why}`);
     this.#woken.ring();
   }
 }

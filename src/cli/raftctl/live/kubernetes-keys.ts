@@ -17,6 +17,7 @@ import {
   rangeOf,
 } from "./key-store.ts";
 import type { PodProxy } from "../clusters/pod-proxy.ts";
+import { withValue } from "../shell/command-line.ts";
 
 const READ_MAX_MS = 10_000;
 
@@ -96,7 +97,8 @@ export class KubernetesKeys implements KeyStore {
    * port-forwards are opened once and reused, because each one occupies a port of this machine.
    */
   async #forwards(name: string): Promise<Clients> {
-    this.#clients ??= KubernetesNodes.find(this.#context, name).then(async (nodes) => ({
+    const command = withValue(this.#context.command, "cluster", name);
+    this.#clients ??= KubernetesNodes.find({ ...this.#context, command }).then(async (nodes) => ({
       ...(await nodes.clients()),
       token: (await nodes.token()) ?? undefined,
     }));

@@ -19,7 +19,7 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
   const { command, clock } = context;
   const clusters = new KubernetesClusters(command, { clock });
   const { namespace, config } = clusters;
-  const given = command.arguments[0] ?? command.values.get("cluster") ?? null;
+  const given = command.values.get("cluster") ?? null;
   const { name } = (await clusters.read(given, context.signal)).metadata;
   const find = (signal: AbortSignal): Promise<RaftCluster> => clusters.read(name, signal);
   const proxy = new PodProxy({ namespace }, { config, clock });

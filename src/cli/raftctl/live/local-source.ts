@@ -7,7 +7,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { KvClient } from "../connect/kv-client.ts";
 import {
   adminEndpoints,
-  chooseCluster,
+  findCluster,
   clientEndpoints,
   type LocalCluster,
   readCluster,
@@ -32,8 +32,7 @@ const READ_MAX_MS = 10_000;
  */
 export async function localSource(context: CommandContext): Promise<LiveSource> {
   const { command, environment } = context;
-  const [name] = command.arguments;
-  const { key, folder } = await chooseCluster(context, name ?? command.values.get("cluster"));
+  const { key, folder } = await findCluster(context);
   const find = async (): Promise<LocalCluster> => {
     const cluster = await readCluster(rootFolder(command, environment), key);
     if (cluster === null) {

@@ -16,6 +16,7 @@ import { localSource } from "./local-source.ts";
 import { openBrowser, openerOf } from "./open-browser.ts";
 import { readPageFiles } from "./page-files.ts";
 import { usagePage } from "./usage-page.ts";
+import { resultLine } from "../shell/result.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -41,7 +42,7 @@ export async function ui(context: CommandContext): Promise<ExitCode> {
   );
   const address = await started(server);
   try {
-    terminal.out(address);
+    terminal.out(resultLine(context, address, { url: address }));
     terminal.note("the dashboard is at this address until Ctrl-C");
     const opener = openerOf(process.platform, environment);
     const isWanted = terminal.outputIsTerminal === true && !command.flags.has("no-open");

@@ -1,42 +1,106 @@
+import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { AdminClient } from "../../../operator/facts/admin-client.ts";
-import { clusterFolder, hasVolumes, runLock } from "../../../operator/local-host/local-host.ts";
+import {
+  clusterFolder,
+  hasVolumes,
+  localVolumes,
+  runLock,
+} from "../../../operator/local-host/local-host.ts";
 import { LocalStore } from "../../../operator/local-host/local-store.ts";
 import { LocalOperator } from "../../../operator/local-operator.ts";
 import { SILENT_LOGGER } from "../../../utils/logger.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { namespaceOf, readCluster, rootFolder } from "../clusters/local-clusters.ts";
+import {
+  isKept,
+  namespaceOf,
+  readCluster,
+  requireName,
+  rootFolder,
+} from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { timeoutSeconds } from "../shell/command-line.ts";
+import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { nodeEnvironment } from "../shell/node-command.ts";
 import { keptSentence, requireCluster } from "./local-get.ts";
+import { confirm } from "../shell/confirm.ts";
+import { resultLine } from "../shell/result.ts";
 
 const POLL_MS = 100;
+
+interface Deletion {
+  readonly root: string;
+  readonly key: ClusterKey;
+  readonly timeoutMs: number;
+}
 
 export async function localDelete(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, environment, signal } = context;
   const root = rootFolder(command, environment);
-  const [name = ""] = command.arguments;
+  const name = command.values.get("cluster") ?? "";
   const key = { namespace: namespaceOf(command), name };
-  const { resource } = await requireCluster(context, { root, key });
-  const timeout = timeoutSeconds(command);
-  const store = new LocalStore({ folder: clusterFolder(root, key) });
-  await store.requestDeletion(Date.now(), signal);
-  if (!command.flags.has("no-wait")) {
-    await finishDeletion(context, { root, key, timeoutMs: timeout * 1000 });
+  const deletion = { root, key, timeoutMs: timeoutSeconds(command) * 1000 };
+  if (command.flags.has("data")) {
+    return await deleteWithData(context, deletion);
+  }
+  const { resource, folder } = await requireCluster(context, { root, key });
+  await new LocalStore({ folder }).requestDeletion(Date.now(), signal);
+  const waits = !command.flags.has("no-wait");
+  if (waits) {
+    await finishDeletion(context, deletion);
   }
   const retains = resource.spec.storage.retentionPolicy.whenDeleted === "Retain";
   // Tell the user that the deleted cluster's volumes are kept only if there are any. A cluster that
   // never ran has none, even if its retention policy is Retain.
-  const keeps = retains && (await hasVolumes(clusterFolder(root, key), key));
-  const verb = command.flags.has("no-wait") ? "is being deleted" : "deleted";
-  terminal.out(
-    keeps
-      ? `${name} ${verb}; ${keptSentence(context, { root, key })}`
-      : `${name} ${verb}${retains ? "" : ", with its volumes"}`,
-  );
+  const dataKept = retains && (await hasVolumes(folder, key));
+  const verb = waits ? "deleted" : "is being deleted";
+  const sentence = dataKept
+    ? `${name} ${verb}; ${keptSentence(context, { root, key })}`
+    : `${name} ${verb}${retains ? "" : ", with its volumes"}`;
+  terminal.out(resultLine(context, sentence, { ...key, complete: waits, dataKept }));
+  return EXIT_CODE.ok;
+}
+
+/** Deletes a cluster and its folder, or only the folder that an earlier deletion has left. */
+async function deleteWithData(context: CommandContext, deletion: Deletion): Promise<ExitCode> {
+  const { command, terminal, signal } = context;
+  const { root, key, timeoutMs } = deletion;
+  if (command.flags.has("no-wait")) {
+    throw usage("--data cannot be combined with --no-wait: the members must stop first");
+  }
+  requireName("NAME", key.name);
+  const folder = clusterFolder(root, key);
+  const store = new LocalStore({ folder });
+  // A folder without any trace of a cluster is somebody else's, as after a mistyped --dir.
+  if ((await store.read()).deleted === undefined && !(await isKept(root, key))) {
+    await requireCluster(context, { root, key });
+  }
+  if (!(await confirm(context, `${key.name} and all files in ${folder} will be deleted.`))) {
+    throw new CliError("nothing was deleted", EXIT_CODE.failure);
+  }
+  await store.requestDeletion(Date.now(), signal);
+  await finishDeletion(context, deletion);
+  const lock = runLock(folder);
+  await lock.acquire({ waitMs: timeoutMs, signal });
+  try {
+    if ((await readCluster(root, key)) !== null) {
+      throw new CliError(
+        `${key.name} was created again meanwhile, so its data is kept`,
+        EXIT_CODE.failure,
+      );
+    }
+    // Each volume vanishes in one step, so an interrupted deletion leaves none that is incomplete.
+    const volumes = localVolumes(folder);
+    for (const volume of await volumes.list(key.name)) {
+      await volumes.delete(volume);
+    }
+    await rm(folder, { recursive: true, force: true });
+  } finally {
+    await lock.release();
+  }
+  const result = { ...key, complete: true, dataKept: false };
+  terminal.out(resultLine(context, `${key.name} deleted, with its data`, result));
   return EXIT_CODE.ok;
 }
 
@@ -46,9 +110,8 @@ export async function localDelete(context: CommandContext): Promise<ExitCode> {
  */
 async function finishDeletion(
   context: CommandContext,
-  request: { readonly root: string; readonly key: ClusterKey; readonly timeoutMs: number },
+  { root, key, timeoutMs }: Deletion,
 ): Promise<void> {
-  const { root, key, timeoutMs } = request;
   const deadline = AbortSignal.timeout(timeoutMs);
   const signal = AbortSignal.any([context.signal, deadline]);
   while (!signal.aborted && (await readCluster(root, key)) !== null) {

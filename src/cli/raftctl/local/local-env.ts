@@ -3,10 +3,10 @@ import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { hintLine } from "../shell/context.ts";
 import {
-  chooseCluster,
   clientFiles,
   clientUrls,
   exportLine,
+  findCluster,
   isUp,
 } from "../clusters/local-clusters.ts";
 import { LOCAL_USER_VARIABLE } from "../connect/login.ts";
@@ -18,7 +18,7 @@ import { userEnvironment } from "./users-env.ts";
  */
 export async function localEnv(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
-  const cluster = await chooseCluster(context, command.arguments[0]);
+  const cluster = await findCluster(context);
   const endpoints = clientUrls(cluster);
   if (!isUp(cluster) || endpoints.length === 0) {
     const { name } = cluster.key;

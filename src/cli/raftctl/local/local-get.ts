@@ -5,7 +5,6 @@ import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { quoteWord } from "../shell/invocation.ts";
 import {
   clientUrls,
   isKept,
@@ -38,7 +37,7 @@ export async function localGet(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, environment } = context;
   const root = rootFolder(command, environment);
   const namespace = namespaceOf(command);
-  const [name] = command.arguments;
+  const name = command.values.get("cluster");
   const clusters =
     name === undefined
       ? await listClusters(root, namespace)
@@ -129,7 +128,7 @@ export function keptSentence(
 ): string {
   const folder = clusterFolder(root, key);
   const up = hintLine(context, `local up ${key.name}`);
-  return `its volumes are kept in ${folder}: ${up} adopts them, rm -r ${quoteWord(folder)} removes them`;
+  return `its volumes are kept in ${folder}: ${up} adopts them, ${hintLine(context, `local delete ${key.name} --data`)} removes them`;
 }
 
 export function conditionStatus(resource: RaftCluster, type: ConditionType): string {

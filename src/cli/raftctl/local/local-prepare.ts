@@ -24,6 +24,7 @@ import { announceShrinking } from "./local-shrinking.ts";
 import { type ManifestFile, readManifest } from "./manifest-file.ts";
 import { announceRemovals, checkUsers, withUsers } from "./users-apply.ts";
 import { errorCode } from "../../../utils/thrown.ts";
+import { scaled } from "./local-replicas.ts";
 
 /** The default name of a new cluster. */
 const NAME_DEFAULT = "demo";
@@ -60,14 +61,17 @@ export async function prepareCluster(
   const stateMachine = await stateMachineOf(context);
   const { key, manifest, rethrow } = await wantedOf(context);
   const written = manifest?.written ?? null;
+  const replicas = command.values.get("replicas");
   const folder = clusterFolder(root, key);
   const holder = await runLock(folder).holder();
   const stop = hintLine(context, `local stop ${key.name}`);
   if (holder !== null && !options.mayRun) {
     const rest =
-      written === null
-        ? `nothing was changed; ${hintLine(context, `status ${key.name}`)} shows it, ${stop} stops it`
-        : `stop that first (${stop}), or add --detach to apply the manifest while it runs`;
+      replicas !== undefined
+        ? `nothing was changed; ${hintLine(context, `local scale ${key.name}`)} --replicas N resizes it`
+        : written === null
+          ? `nothing was changed; ${hintLine(context, `status ${key.name}`)} shows it, ${stop} stops it`
+          : `stop that first (${stop}), or add --detach to apply the manifest while it runs`;
     throw new CliError(
       `${key.name} is already run by process ${holder.pid}: ${rest}`,
       EXIT_CODE.unavailable,
@@ -88,7 +92,10 @@ export async function prepareCluster(
     const runsKeys = (stateMachine ?? before.stateMachine) === undefined;
     const hasTls = before.resource?.status?.tls !== undefined;
     await checkFields(context, manifest, { folder, key, runsKeys, hasTls });
-    const cluster = preview(before, manifest.written, rethrow);
+    const cluster = preview(
+      () => applied(before.resource, mergeFile(before.resource, manifest.written), Date.now()),
+      rethrow,
+    );
     await checkUsers(manifest.users, {
       folder,
       cluster,
@@ -97,18 +104,36 @@ export async function prepareCluster(
       mayDeleteKeys: context.command.flags.has("yes"),
     });
   }
-  if (written !== null || isNew) {
-    const document = written ?? (await newDocument(context, { key, folder, before }));
+  if (written !== null || isNew || replicas !== undefined) {
+    const isKept = isNew && (await hasVolumes(folder, key));
+    const document = written ?? (isNew ? newDocument(key, isKept ? before : null) : null);
+    // Like `local scale`, --replicas is no part of the file that counts as last applied.
+    const next = (resource: RaftCluster | null, nowMs: number): RaftCluster => {
+      const merged =
+        resource !== null && document === null
+          ? resource
+          : applied(resource, mergeFile(resource, document ?? plainDocument(key)), nowMs);
+      return replicas === undefined
+        ? merged
+        : applied(merged, scaled(context, merged, replicas), nowMs);
+    };
+    const { spec } = preview(() => next(before.resource, Date.now()), rethrow);
+    if (written === null && isNew) {
+      const members = spec.replicas === 1 ? "one member" : `${spec.replicas} members`;
+      context.terminal.note(
+        `${key.name} is ${isKept ? "created again from its kept data" : `new, with ${members}`}`,
+      );
+    }
     await announceShrinking(context, {
       folder,
       name: key.name,
       before: before.resource,
-      after: preview(before, document, rethrow).spec,
+      after: spec,
     });
     const after = await store
       .change((state) => {
         const nowMs = Date.now();
-        const resource = applied(state.resource, mergeFile(state.resource, document), nowMs);
+        const resource = next(state.resource, nowMs);
         return {
           ...(manifest === null ? state : withUsers(state, manifest.users, nowMs)),
           resource,
@@ -178,13 +203,9 @@ async function checkFields(
  * Returns the resource as it would be after applying the manifest, without writing it. This dry run
  * ensures that no change is announced and then refused.
  */
-function preview(
-  { resource }: LocalState,
-  document: JsonObject,
-  rethrow: (error: unknown) => never,
-): RaftCluster {
+function preview(apply: () => RaftCluster, rethrow: (error: unknown) => never): RaftCluster {
   try {
-    return applied(resource, mergeFile(resource, document), Date.now());
+    return apply();
   } catch (error) {
     return rethrow(error);
   }
@@ -193,7 +214,7 @@ function preview(
 async function wantedOf(context: CommandContext): Promise<Wanted> {
   const { command, terminal, signal } = context;
   const file = command.values.get("file");
-  const [name = command.values.get("cluster")] = command.arguments;
+  const name = command.values.get("cluster");
   if (file === undefined) {
     if (name !== undefined && /[./]/.test(name)) {
       throw usage(`a manifest is given with -f: did you mean -f ${name}?`);
@@ -206,6 +227,9 @@ async function wantedOf(context: CommandContext): Promise<Wanted> {
         throw error;
       },
     };
+  }
+  if (command.values.has("replicas")) {
+    throw usage("--replicas cannot be combined with -f: set spec.replicas in the manifest");
   }
   const manifest = await readManifest(file, { terminal, signal, cluster: name });
   const { metadata, rethrow } = manifest;
@@ -222,18 +246,8 @@ async function wantedOf(context: CommandContext): Promise<Wanted> {
  * Returns the manifest for a local cluster that has no RaftCluster resource yet. If a deleted
  * cluster's volumes were kept, its spec is reused. Otherwise the cluster has three members.
  */
-async function newDocument(
-  { terminal }: Pick<CommandContext, "terminal">,
-  place: { readonly key: ClusterKey; readonly folder: string; readonly before: LocalState },
-): Promise<JsonObject> {
-  const { key, folder, before } = place;
-  const isKept = await hasVolumes(folder, key);
-  const spec = isKept ? before.deleted?.spec : undefined;
-  terminal.note(
-    isKept
-      ? `${key.name} is created again from its kept data`
-      : `${key.name} is new, with three members`,
-  );
+function newDocument(key: ClusterKey, kept: LocalState | null): JsonObject {
+  const spec = kept?.deleted?.spec;
   return spec === undefined ? plainDocument(key) : { ...plainDocument(key), spec };
 }
 

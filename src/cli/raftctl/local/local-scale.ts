@@ -1,17 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { keepsVolumes } from "../../../operator/local-host/apply-file.ts";
-import { parseManifest } from "../../../operator/crd/spec.ts";
-import type { RaftClusterManifest } from "../../../operator/crd/spec.ts";
 import { LocalStore } from "../../../operator/local-host/local-store.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { chooseCluster, readCluster, rootFolder } from "../clusters/local-clusters.ts";
+import { findCluster, readCluster, rootFolder } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { conditionStatus } from "./local-get.ts";
 import { announceShrinking } from "./local-shrinking.ts";
+import { scaled } from "./local-replicas.ts";
+import { resultLine } from "../shell/result.ts";
 
 const POLL_MS = 200;
 
@@ -25,14 +24,9 @@ export async function localScale(context: CommandContext): Promise<ExitCode> {
   if (text === undefined) {
     throw usage("local scale needs --replicas N");
   }
-  const cluster = await chooseCluster(context, command.arguments[0]);
+  const cluster = await findCluster(context);
   const { key, folder, resource, runBy } = cluster;
-  if (/^0+$/.test(text)) {
-    throw usage(
-      `spec.replicas cannot be 0: ${hintLine(context, `local stop ${key.name}`)} stops every member and keeps the data`,
-    );
-  }
-  const manifest = scaled(cluster, text);
+  const manifest = scaled(context, resource, text);
   if (runBy === null) {
     throw new CliError(
       `${key.name} is not running: start it with ${hintLine(context, `local up ${key.name}`)}, then scale it`,
@@ -46,39 +40,10 @@ export async function localScale(context: CommandContext): Promise<ExitCode> {
   if (waits) {
     await untilScaled(context, cluster);
   }
-  terminal.out(
-    `${key.name} ${waits ? "has" : "will have"} ${spec.replicas} member${spec.replicas === 1 ? "" : "s"}`,
-  );
+  const { replicas } = spec;
+  const sentence = `${key.name} ${waits ? "has" : "will have"} ${replicas} member${replicas === 1 ? "" : "s"}`;
+  terminal.out(resultLine(context, sentence, { ...key, replicas, complete: waits }));
   return EXIT_CODE.ok;
-}
-
-/**
- * Returns the cluster's manifest with a new number of replicas, validated with the rules and
- * messages of the CRD.
- *
- * @throws CliError
- */
-function scaled({ key, resource }: LocalCluster, replicas: string): RaftClusterManifest {
-  const { labels = {}, annotations = {} } = resource.metadata;
-  const { storage } = resource.spec;
-  const whenScaled = keepsVolumes(resource) ? "Retain" : "Delete";
-  const wanted = {
-    apiVersion: resource.apiVersion,
-    kind: resource.kind,
-    metadata: { ...key, labels, annotations },
-    spec: {
-      ...resource.spec,
-      storage: { ...storage, retentionPolicy: { ...storage.retentionPolicy, whenScaled } },
-      replicas: /^\d{1,9}$/.test(replicas) ? Number(replicas) : replicas,
-    },
-  };
-  // Validate the scaled manifest as an update of the existing resource. A value that the CRD no
-  // longer allows is then accepted as long as it is unchanged, and does not prevent scaling.
-  const parsed = parseManifest(wanted, resource);
-  if (parsed.kind === "invalid") {
-    throw usage(parsed.problems.map(({ message }) => message).join("\n"));
-  }
-  return parsed.manifest;
 }
 
 /**

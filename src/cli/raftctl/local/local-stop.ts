@@ -7,8 +7,9 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { chooseCluster, isUp } from "../clusters/local-clusters.ts";
+import { findCluster, isUp } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
+import { resultLine } from "../shell/result.ts";
 
 const POLL_MS = 50;
 const ORPHAN_GRACE_MS = 10_000;
@@ -16,16 +17,18 @@ const ORPHAN_GRACE_MS = 10_000;
 /** Stops a cluster's processes, even if nothing supervises them, and keeps its data. */
 export async function localStop(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
-  const cluster = await chooseCluster(context, command.arguments[0]);
-  const { name } = cluster.key;
+  const cluster = await findCluster(context);
+  const { key } = cluster;
+  const { name } = key;
   const timeout = timeoutSeconds(command);
   if (!isUp(cluster)) {
-    terminal.out(`${name} is not running`);
+    terminal.out(resultLine(context, `${name} is not running`, { ...key, wasRunning: false }));
     return EXIT_CODE.ok;
   }
   await endSupervisor(context, cluster, timeout);
   await endOrphans(context, cluster);
-  terminal.out(`${name} is stopped; its data is kept`);
+  const sentence = `${name} is stopped; its data is kept`;
+  terminal.out(resultLine(context, sentence, { ...key, wasRunning: true }));
   terminal.note(`${hintLine(context, `local up ${name}`)} starts it again`);
   return EXIT_CODE.ok;
 }

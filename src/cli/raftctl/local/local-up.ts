@@ -12,6 +12,8 @@ import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
 import {
   clientEndpoints,
+  clientFiles,
+  clientUrls,
   endpointsLine,
   isUp,
   listClusters,
@@ -27,6 +29,7 @@ import type { Supervisor } from "./local-supervisor.ts";
 import { LocalUsers } from "./users-reconciler.ts";
 import { untilUsersReady } from "./users-ready.ts";
 import { nodeEnvironment } from "../shell/node-command.ts";
+import { resultLine } from "../shell/result.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import {
   type CrashPointHook,
@@ -193,7 +196,8 @@ async function untilUsable(
 async function printReady(context: CommandContext, cluster: LocalCluster): Promise<void> {
   const { terminal } = context;
   if (isAsleep(cluster)) {
-    terminal.out(`${cluster.key.name} is suspended by its manifest: no member runs`);
+    const sentence = `${cluster.key.name} is suspended by its manifest: no member runs`;
+    terminal.out(resultLine(context, sentence, { ...cluster.key, replicas: 0, endpoints: [] }));
     return;
   }
   const closed = closedAs(cluster.resource);
@@ -205,9 +209,9 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
   // The "ready" line and the line with the endpoints are printed in one write. Otherwise a reader
   // such as `head -1`, which closes the pipe after the first line, would make this process exit at
   // the second, although it runs the cluster.
-  terminal.out(
-    `${cluster.key.name} is ready: ${members} connections and writes\n${endpointsLine(cluster)}`,
-  );
+  const text = `${cluster.key.name} is ready: ${members} connections and writes\n${endpointsLine(cluster)}`;
+  const json = { ...cluster.key, replicas: count, endpoints: clientUrls(cluster) };
+  terminal.out(resultLine(context, text, { ...json, ...clientFiles(cluster) }));
   const byDefault = `127.0.0.1:${CLIENT_PORT_DEFAULT}`;
   if (!clientEndpoints(cluster).includes(byDefault)) {
     terminal.note(

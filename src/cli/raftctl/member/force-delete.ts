@@ -12,36 +12,43 @@ import { type CommandContext, kubectlLine } from "../shell/context.ts";
  */
 export async function forceDelete(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
-  const [name = null] = command.arguments;
+  const name = command.values.get("cluster") ?? null;
+  // With --json, the sentences become notes, because they say what is left to do.
+  const isJson = command.flags.has("json");
+  const say = (line: string): void => terminal[isJson ? "note" : "out"](line);
   // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const clusters = new KubernetesClusters(command, { clock: context.clock });
   const found = await clusters.find(name, signal);
-  for (const user of name === null ? await clusters.releaseDeleted(RAFT_USERS, signal) : []) {
-    terminal.out(`RaftUser ${user} is released; if its cluster stays, its credentials still work`);
+  const users = name === null ? await clusters.releaseDeleted(RAFT_USERS, signal) : [];
+  for (const user of users) {
+    say(`RaftUser ${user} is released; if its cluster stays, its credentials still work`);
   }
-  for (const mirror of name === null ? await clusters.releaseDeleted(RAFT_MIRRORS, signal) : []) {
-    terminal.out(
-      `RaftMirror ${mirror} is released; wait until its pod is gone before you lift a fence`,
-    );
+  const mirrors = name === null ? await clusters.releaseDeleted(RAFT_MIRRORS, signal) : [];
+  for (const mirror of mirrors) {
+    say(`RaftMirror ${mirror} is released; wait until its pod is gone before you lift a fence`);
   }
+  const { namespace } = clusters;
   const deleted = found.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
   if (deleted.length === 0) {
     if (name !== null) {
       const words = `delete raft ${name} --wait=false`;
       throw new CliError(
-        `${name} is not being deleted: first run ${kubectlLine(context, { words, namespace: clusters.namespace })}`,
+        `${name} is not being deleted: first run ${kubectlLine(context, { words, namespace })}`,
         EXIT_CODE.failure,
       );
     }
-    terminal.out(`no RaftCluster in namespace ${clusters.namespace} is being deleted`);
-    return EXIT_CODE.ok;
+    say(`no RaftCluster in namespace ${namespace} is being deleted`);
   }
+  const released: { readonly name: string; readonly finalizers: readonly string[] }[] = [];
   for (const cluster of deleted) {
     const others = await clusters.removeFinalizer(cluster, signal);
     const words = `delete pvc --selector ${selectorText(cluster.metadata.name)}`;
-    const removal = kubectlLine(context, { words, namespace: clusters.namespace });
-    terminal.out(outcomeOf(cluster, { others, removal }));
+    say(outcomeOf(cluster, { others, removal: kubectlLine(context, { words, namespace }) }));
+    released.push({ name: cluster.metadata.name, finalizers: others });
+  }
+  if (isJson) {
+    terminal.out(JSON.stringify({ namespace, clusters: released, users, mirrors }));
   }
   return EXIT_CODE.ok;
 }

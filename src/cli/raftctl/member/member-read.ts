@@ -41,6 +41,7 @@ export async function memberRead(context: CommandContext): Promise<ExitCode> {
     } else {
       printRows(terminal, rows, new Set([...command.flags, "prefix"]));
     }
+    await terminal.drained?.(signal);
     count += rows.length;
     const last = rows.at(-1);
     if (last === undefined || rows.length < PAGE_KEYS) {

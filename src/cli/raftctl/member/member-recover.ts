@@ -5,6 +5,7 @@ import { usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
+import { resultLine } from "../shell/result.ts";
 
 /**
  * Runs `raftctl member recover`, which turns the volume of a stopped node into a new cluster with
@@ -35,9 +36,11 @@ export async function memberRecover(context: CommandContext): Promise<ExitCode> 
     throw asCliError(error, dataDir);
   }
   if (recovered === null) {
-    terminal.out("nothing was changed");
+    terminal.out(resultLine(context, "nothing was changed", { dataDir, recovered: false }));
     return EXIT_CODE.failure;
   }
-  terminal.out(`${dataDir} is now the only member of the new cluster ${String(recovered)}`);
+  const clusterID = String(recovered);
+  const sentence = `${dataDir} is now the only member of the new cluster ${clusterID}`;
+  terminal.out(resultLine(context, sentence, { dataDir, recovered: true, clusterID }));
   return EXIT_CODE.ok;
 }

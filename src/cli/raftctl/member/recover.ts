@@ -10,10 +10,11 @@ import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { adminEndpoints, chooseCluster } from "../clusters/local-clusters.ts";
+import { adminEndpoints, findCluster } from "../clusters/local-clusters.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { askNodes } from "../status/node-answers.ts";
 import { table } from "../shell/terminal.ts";
+import { resultLine } from "../shell/result.ts";
 
 const ASK_DEADLINE_MS = 5000;
 const LOOK_EVERY_MS = 1000;
@@ -47,32 +48,45 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   const answers = await askNodes(cluster.endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
   const before = await cluster.read();
   const survivors = survivorsIn(answers, before);
+  const isJson = command.flags.has("json");
   for (const line of describeSurvivors(survivors, answers)) {
-    terminal.out(line);
+    terminal[isJson ? "note" : "out"](line);
   }
   requireLoss(survivors, before);
   const from = command.values.get("from");
+  const { name } = before.metadata;
+  const result = { cluster: name, survivors: survivors.map(survivorToJson), recovered: false };
   if (from === undefined && survivors.length > 0) {
     const names = survivors.map(({ podName }) => podName).join(", ");
     terminal.note(`to begin a new cluster, choose the survivor to keep with --from: ${names}`);
+    if (isJson) {
+      terminal.out(JSON.stringify(result));
+    }
     return EXIT_CODE.ok;
   }
   const chosen = chooseSurvivor(survivors, from);
   terminal.note(whatIsLost(chosen, survivors));
-  const { name } = before.metadata;
   const question = `Begin a new cluster ${name} with the data of ${chosen.podName}? Members that return later will serve nobody.`;
   if (!(await confirm(context, question))) {
-    terminal.out("nothing was changed");
+    terminal.out(resultLine(context, "nothing was changed", result));
     return EXIT_CODE.failure;
   }
   await cluster.request(`${chosen.podName}/${chosen.node.storeId}`);
-  return await showProgress(context, { cluster, before, untilMs });
+  const clusterID = await showProgress(context, { cluster, before, untilMs });
+  const sentence = `${name} is available again, as cluster ${clusterID}`;
+  terminal.out(resultLine(context, sentence, { ...result, recovered: true, clusterID }));
+  return EXIT_CODE.ok;
+}
+
+function survivorToJson({ podName, node }: Survivor): object {
+  const { revision = 0, lastIndex = 0, lastTerm = 0 } = node;
+  return { podName, revision, lastIndex, lastTerm };
 }
 
 async function inKubernetes(context: CommandContext): Promise<FailedCluster> {
   // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
-  const nodes = await KubernetesNodes.find(context, context.command.arguments[0]);
+  const nodes = await KubernetesNodes.find(context);
   const { clusters, resource } = nodes;
   return {
     endpoints: await nodes.admins(),
@@ -82,8 +96,8 @@ async function inKubernetes(context: CommandContext): Promise<FailedCluster> {
 }
 
 async function onThisMachine(context: CommandContext): Promise<FailedCluster> {
-  const { command, signal } = context;
-  const cluster = await chooseCluster(context, command.arguments[0]);
+  const { signal } = context;
+  const cluster = await findCluster(context);
   if (cluster.runBy === null) {
     throw new CliError(
       `local cluster ${cluster.key.name} is not running: start it first`,
@@ -229,7 +243,7 @@ function whatIsLost(chosen: Survivor, survivors: readonly Survivor[]): string {
     : `${best.podName} has newer entries than ${chosen.podName}, which would be lost: --from ${best.podName} keeps them`;
 }
 
-/** Prints the progress of a recovery from quorum loss until the new cluster is available. */
+/** Prints the progress until the new cluster is available, and returns its id. */
 async function showProgress(
   { terminal, clock, signal }: CommandContext,
   {
@@ -237,7 +251,7 @@ async function showProgress(
     before,
     untilMs,
   }: { readonly cluster: FailedCluster; readonly before: RaftCluster; readonly untilMs: number },
-): Promise<ExitCode> {
+): Promise<string> {
   let shown = "";
   for (;;) {
     const { status, metadata } = await cluster.read();
@@ -246,8 +260,7 @@ async function showProgress(
     const isPending =
       status?.recovery !== undefined || metadata.annotations?.[RECOVER_FROM] !== undefined;
     if (isNew && !isPending && condition?.status === "True") {
-      terminal.out(`${metadata.name} is available again, as cluster ${status?.clusterID ?? ""}`);
-      return EXIT_CODE.ok;
+      return status?.clusterID ?? "";
     }
     if (!isNew && !isPending) {
       throw new CliError(

@@ -2,10 +2,11 @@ import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import type { RotationRequest } from "../../../operator/crd/rotation.ts";
 import { LocalRotation } from "../../../operator/local-host/local-rotation.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { chooseCluster, findCluster } from "../clusters/local-clusters.ts";
+import { findCluster } from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { withValue } from "../shell/command-line.ts";
 
 /** The RaftCluster whose credentials are rotated, whether it is local or in Kubernetes. */
 export interface RotatedCluster {
@@ -29,7 +30,10 @@ export async function findRotatedCluster(context: CommandContext): Promise<Rotat
   const host = new LocalRotation({ folder });
   return {
     read: async () => {
-      const { resource, runBy } = await chooseCluster(context, key.name);
+      const { resource, runBy } = await findCluster({
+        ...context,
+        command: withValue(context.command, "cluster", key.name),
+      });
       if (runBy === null) {
         const up = hintLine(context, `local up ${key.name}`);
         throw new CliError(

@@ -1,13 +1,18 @@
 import { parseArgs } from "node:util";
-import { closestWord } from "../../../utils/closest-word.ts";
+import { parseDuration } from "../../../utils/duration.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
-import { commandHelp, helpText } from "./command-help.ts";
-import { unknownCommand } from "./unknown-command.ts";
-import { type CommandSpec, commandsIn, type Program } from "./command-spec.ts";
-import { KUBECTL_OPTIONS, type OptionName, OPTIONS } from "./options.ts";
-
-const DEFAULT_TIMEOUT_SECONDS = 10;
+import type { HelpTopic } from "./command-help.ts";
+import {
+  type CommandSpec,
+  commandsIn,
+  findCommand,
+  type Program,
+  TIMEOUT_SECONDS_DEFAULT,
+} from "./command-spec.ts";
+import { findOption, type OptionName, OPTIONS, takesValue } from "./options.ts";
+import { seeHelp, unknownCommand } from "./unknown-command.ts";
+import { missingCommand, unknownOption } from "./unknown-option.ts";
 
 /** A command with the arguments and options that the user gave. */
 export interface Command<Spec extends CommandSpec = CommandSpec> {
@@ -19,8 +24,8 @@ export interface Command<Spec extends CommandSpec = CommandSpec> {
 }
 
 export type CommandLine<Spec extends CommandSpec> =
-  | { readonly kind: "help"; readonly text: string }
-  | { readonly kind: "version" }
+  | { readonly kind: "help"; readonly topic: HelpTopic }
+  | { readonly kind: "version"; readonly isJson: boolean }
   | { readonly kind: "command"; readonly command: Command<Spec> };
 
 /** @throws CliError with a sentence for each invalid argument. */
@@ -28,51 +33,47 @@ export function parseCommandLine<Spec extends CommandSpec>(
   args: readonly string[],
   program: Program<Spec>,
 ): CommandLine<Spec> {
-  const { leading, rest: words } = splitLeadingOptions(args);
-  const isHelp = HELP.has(words[0] ?? "--help") || leading.some((option) => HELP.has(option));
-  if (isHelp) {
-    return {
-      kind: "help",
-      text: helpOn(
-        words.filter((word) => !HELP.has(word)),
-        program,
-      ),
-    };
+  const { leading, rest: words } = splitLeadingOptions(args, program.commands);
+  if (args.length === 0 || words[0] === "help" || leading.some((option) => HELP.has(option))) {
+    const about = words.filter((word) => !HELP.has(word));
+    return { kind: "help", topic: helpOn(about, program) };
   }
   if (words[0] === "--version" || words[0] === "version") {
-    return { kind: "version" };
+    return {
+      kind: "version",
+      isJson: /(^| )(--json|(-o|--output)[ =]?json)( |$)/.test(args.join(" ")),
+    };
   }
-  const found = findCommand(words, program);
+  const found = findCommand(words, program.commands);
   if (found === null) {
-    const [group = "", next = ""] = words;
-    if (isGroup(group, program) && HELP.has(next)) {
-      return { kind: "help", text: helpText(program, group) };
+    const [group, next = ""] = words;
+    if (group !== undefined && isGroup(group, program) && HELP.has(next)) {
+      return { kind: "help", topic: { kind: "group", group } };
     }
-    throw unknownCommand(words, { ...program, usage });
+    throw usage(
+      group === undefined ? missingCommand(leading, program) : unknownCommand(words, program),
+    );
   }
   const { spec, rest } = found;
   const { values, positionals } = parseOptions([...leading, ...rest], spec, program);
   if (values["help"] === true) {
-    return { kind: "help", text: commandHelp(spec, program.invocation) };
+    return { kind: "help", topic: { kind: "command", spec } };
   }
-  checkArguments(positionals, spec, program);
-  const names = spec.options;
-  return {
-    kind: "command",
-    command: {
-      name: spec.name,
-      spec,
-      arguments: positionals,
-      flags: new Set(names.filter((option) => values[option] === true)),
-      values: new Map(
-        names.flatMap((option) => {
-          const value = values[option];
-          const text = Array.isArray(value) ? value.join(",") : value;
-          return typeof text === "string" ? [[option, text] as const] : [];
-        }),
-      ),
-    },
+  const command: Command<Spec> = {
+    name: spec.name,
+    spec,
+    arguments: positionals,
+    flags: new Set(spec.options.filter((option) => values[option] === true)),
+    values: new Map(
+      spec.options.flatMap((option) => {
+        const value = values[option];
+        const text = Array.isArray(value) ? value.join(",") : value;
+        return typeof text === "string" ? [[option, text] as const] : [];
+      }),
+    ),
   };
+  checkArguments(command, program);
+  return { kind: "command", command: withJsonOutput(withNamedCluster(command)) };
 }
 
 /** The options that can be repeated, and that also take several values separated by commas. */
@@ -80,33 +81,17 @@ const LISTS: ReadonlySet<OptionName> = new Set(["endpoint", "endpoints", "recipi
 const HELP: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 
 /** Splits off options before the command, as in `--endpoints=HOST:PORT get KEY`. */
-function splitLeadingOptions(args: readonly string[]): {
-  readonly leading: readonly string[];
-  readonly rest: readonly string[];
-} {
+export function splitLeadingOptions(
+  args: readonly string[],
+  commands: readonly CommandSpec[],
+): { readonly leading: readonly string[]; readonly rest: readonly string[] } {
+  const known = commands.flatMap(({ options }) => options);
   let at = 0;
   while (args[at]?.startsWith("-") === true && args[at] !== "--version") {
-    const [option = "", value] = (args[at] ?? "").split("=", 2);
-    const spec = Object.entries(OPTIONS).find(
-      ([name, { short }]) => option === `--${name}` || option === `-${short}`,
-    )?.[1];
-    at += spec?.type === "string" && value === undefined ? 2 : 1;
+    const option = findOption(args[at] ?? "", known);
+    at += option !== undefined && takesValue(option) ? 2 : 1;
   }
   return { leading: args.slice(0, at), rest: args.slice(at) };
-}
-
-function findCommand<Spec extends CommandSpec>(
-  words: readonly string[],
-  { commands }: Program<Spec>,
-): { readonly spec: Spec; readonly rest: readonly string[] } | null {
-  for (const spec of commands) {
-    const name = spec.alias !== undefined && spec.alias === words[0] ? spec.alias : spec.name;
-    const parts = name.split(" ");
-    if (parts.every((word, at) => words[at] === word)) {
-      return { spec, rest: words.slice(parts.length) };
-    }
-  }
-  return null;
 }
 
 function isGroup(word: string, { commands }: Program): boolean {
@@ -114,31 +99,65 @@ function isGroup(word: string, { commands }: Program): boolean {
 }
 
 /**
- * Returns the help for the words after `help`: none for the whole program, a group such as `kv`, or
- * a command such as `kv put`.
+ * Returns the topic that the words after `help` name: none for the whole program, a group such as
+ * `kv`, or a command such as `kv put`.
  */
-function helpOn(words: readonly string[], program: Program): string {
-  const [group = ""] = words;
-  const found = findCommand(words, program);
+function helpOn(words: readonly string[], program: Program): HelpTopic {
+  const [group] = words;
+  const found = findCommand(words, program.commands);
   if (found !== null) {
-    return commandHelp(found.spec, program.invocation);
+    return { kind: "command", spec: found.spec };
   }
-  if (words.length > 0 && !isGroup(group, program)) {
-    throw unknownCommand(words, { ...program, usage });
+  if (group !== undefined && !isGroup(group, program)) {
+    throw usage(unknownCommand(words, program));
   }
-  return helpText(program, words.length === 0 ? undefined : group);
+  return group === undefined ? { kind: "program" } : { kind: "group", group };
 }
 
-function checkArguments(positionals: readonly string[], spec: CommandSpec, program: Program): void {
-  const { min, max } = spec.arguments;
-  if (positionals.length >= min && positionals.length <= max) {
+function checkArguments({ spec, values, arguments: given }: Command, program: Program): void {
+  const { min, kinds } = spec.arguments;
+  const count = given.length;
+  const isNamedByOption = kinds[count] === "cluster" && values.has("cluster");
+  if (count + (isNamedByOption ? 1 : 0) >= min && count <= kinds.length) {
     return;
   }
-  const count = positionals.length;
-  const hint = spec.name === "kv put" && count > max ? ": write a value with spaces in quotes" : "";
+  const isSurplus = count > kinds.length;
+  const takesOption = spec.options.includes("cluster") && !kinds.includes("cluster");
+  const hint =
+    isSurplus && spec.name === "kv put"
+      ? ": write a value with spaces in quotes"
+      : isSurplus && takesOption
+        ? ": name a cluster with --cluster"
+        : "";
   throw usage(
     `${program.invocation} ${spec.name} takes ${spec.usage === "" ? "no argument" : spec.usage}, found ${count} argument${count === 1 ? "" : "s"}${hint}`,
   );
+}
+
+/** Turns the argument that names a cluster into the value of `--cluster`. @throws CliError */
+function withNamedCluster<Spec extends CommandSpec>(command: Command<Spec>): Command<Spec> {
+  const at = command.spec.arguments.kinds.indexOf("cluster");
+  const name = command.arguments[at];
+  if (name === undefined) {
+    return command;
+  }
+  if ((command.values.get("cluster") ?? name) !== name || command.values.has("admin-endpoint")) {
+    throw usage("NAME cannot be combined with --cluster or --admin-endpoint: give one of them");
+  }
+  return { ...withValue(command, "cluster", name), arguments: command.arguments.toSpliced(at, 1) };
+}
+
+/** Turns kubectl's `-o json` into `--json`. @throws CliError for any other format. */
+function withJsonOutput<Spec extends CommandSpec>(command: Command<Spec>): Command<Spec> {
+  const format = command.values.get("output");
+  if (format !== undefined && format !== "json") {
+    throw usage(
+      `--output must be json, found ${JSON.stringify(format)}: without the option, the result is text`,
+    );
+  }
+  return format === undefined
+    ? command
+    : { ...command, flags: new Set([...command.flags, "json"]) };
 }
 
 /** Reads an integer option. @throws CliError */
@@ -160,27 +179,39 @@ export function integerOption(
   return value;
 }
 
+/**
+ * Reads an option that is a number of seconds, or a duration such as `5s` or `1m30s`, which is
+ * rounded up to whole seconds. @throws CliError
+ */
+export function secondsOption(
+  command: Command,
+  option: OptionName,
+  range: { readonly max: number; readonly otherwise: number },
+): number {
+  const text = command.values.get(option);
+  if (text === undefined) {
+    return range.otherwise;
+  }
+  const seconds = Math.ceil((parseDuration(/^\d+$/.test(text) ? `${text}s` : text) ?? 0) / 1000);
+  if (seconds < 1 || seconds > range.max) {
+    throw usage(
+      `--${option} must be from 1 to ${range.max} seconds, written like 30, 30s or 1m, found ${JSON.stringify(text)}`,
+    );
+  }
+  return seconds;
+}
+
 /** Returns the value of `--timeout`, or the command's default. @throws CliError */
 export function timeoutSeconds(command: Command): number {
-  const otherwise = command.spec.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
-  return integerOption(command, "timeout", { min: 1, max: 3600, otherwise });
+  const otherwise = command.spec.timeoutSeconds ?? TIMEOUT_SECONDS_DEFAULT;
+  return secondsOption(command, "timeout", { max: 3600, otherwise });
 }
 
-/**
- * Returns the command with its NAME argument as the value of `--cluster`, which is where the code
- * that finds clusters looks. @throws CliError if an option also selects a cluster.
- */
-export function withCluster(command: Command, name: string | undefined): Command {
-  if (name === undefined) {
-    return command;
-  }
-  if (command.values.has("cluster") || command.values.has("admin-endpoint")) {
-    throw usage("NAME cannot be combined with --cluster or --admin-endpoint: give one of them");
-  }
-  return withValue(command, "cluster", name);
-}
-
-export function withValue(command: Command, option: OptionName, value: string): Command {
+export function withValue<Spec extends CommandSpec>(
+  command: Command<Spec>,
+  option: OptionName,
+  value: string,
+): Command<Spec> {
   return { ...command, values: new Map([...command.values, [option, value]]) };
 }
 
@@ -198,7 +229,8 @@ function parseOptions(
 } {
   const options = Object.fromEntries(
     spec.options.map((option) => {
-      const { type, short } = OPTIONS[option];
+      const { short } = OPTIONS[option];
+      const type = takesValue(option) ? ("string" as const) : ("boolean" as const);
       const multiple = LISTS.has(option);
       return [option, short === undefined ? { type, multiple } : { type, multiple, short }];
     }),
@@ -224,13 +256,8 @@ function parseOptions(
       const unknown = /^Unknown option '([^']*)'/.exec(error.message)?.[1];
       const message =
         unknown === undefined ? invalidValue(error.message) : unknownOption(unknown, spec, program);
-      throw new CliError(
-        `${message}; see ${program.invocation} ${spec.name} --help`,
-        EXIT_CODE.usage,
-        {
-          cause: error,
-        },
-      );
+      const help = `${program.invocation} ${spec.name}`;
+      throw new CliError(seeHelp(message, help), EXIT_CODE.usage, { cause: error });
     }
     throw error;
   }
@@ -255,11 +282,11 @@ function invalidValue(message: string): string {
  * option, and the user would not get the command's own message about the allowed range.
  */
 function withJoinedValues(args: readonly string[], { options }: CommandSpec): string[] {
-  const takesValue = (arg: string | undefined): boolean =>
-    options.some((option) => arg === `--${option}` && OPTIONS[option].type === "string");
+  const needsValue = (arg: string | undefined): boolean =>
+    options.some((option) => arg === `--${option}` && takesValue(option));
   const joined: string[] = [];
   for (const arg of args) {
-    const isValue = /^-\.?\d/.test(arg) && takesValue(joined.at(-1)) && !joined.includes("--");
+    const isValue = /^-\.?\d/.test(arg) && needsValue(joined.at(-1)) && !joined.includes("--");
     joined.push(isValue ? `${joined.pop()}=${arg}` : arg);
   }
   return joined;
@@ -272,38 +299,4 @@ function withJoinedValues(args: readonly string[], { options }: CommandSpec): st
 function withoutShortEquals(args: readonly string[]): string[] {
   const end = args.indexOf("--");
   return args.map((arg, at) => (end >= 0 && at > end ? arg : arg.replace(/^(-[a-z])=/, "$1")));
-}
-
-/** Options of etcdctl that raftctl lacks, each with the option of raftctl to suggest instead. */
-const ETCDCTL_OPTIONS: Readonly<Record<string, OptionName>> = {
-  "--command-timeout": "timeout",
-  "--dial-timeout": "timeout",
-  "--write-out": "json",
-  "-w": "json",
-};
-
-function unknownOption(
-  typed: string,
-  { name, options }: CommandSpec,
-  { commands }: Program,
-): string {
-  if (/^-\d/.test(typed)) {
-    return `unknown option ${typed}: write -- before arguments that begin with a dash`;
-  }
-  if (typed === "--consistency" && options.includes("serializable")) {
-    return `unknown option ${typed}: reads are linearizable unless --serializable is given`;
-  }
-  const word = typed.replace(/^-+/, "");
-  if (KUBECTL_OPTIONS.some((option) => option === word || typed === `-${OPTIONS[option].short}`)) {
-    return `${name} does not connect to Kubernetes, so it has no option ${typed}`;
-  }
-  const [owner, anotherOwner] = commands.filter((spec) =>
-    spec.options.some((option) => option === word),
-  );
-  if (owner !== undefined && anotherOwner === undefined) {
-    return `unknown option ${typed}: it belongs to ${owner.name}`;
-  }
-  const other = Object.hasOwn(ETCDCTL_OPTIONS, typed) ? ETCDCTL_OPTIONS[typed] : undefined;
-  const meant = other !== undefined && options.includes(other) ? other : closestWord(word, options);
-  return `unknown option ${typed}${meant === null ? "" : `: did you mean --${meant}?`}`;
 }

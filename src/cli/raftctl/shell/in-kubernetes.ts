@@ -1,4 +1,4 @@
-import { usage } from "./command-line.ts";
+import { type Command, usage } from "./command-line.ts";
 import { KUBECTL_OPTIONS } from "./options.ts";
 import type { CommandContext } from "./context.ts";
 
@@ -23,8 +23,29 @@ export function isInKubernetes({
   const elsewhere = ELSEWHERE.find((option) => command.values.has(option));
   if (there !== undefined && elsewhere !== undefined) {
     throw usage(
-      `--${there} is for a cluster in Kubernetes, and --${elsewhere} for another one: give one of them`,
+      `--${there} is for a cluster in Kubernetes, and --${elsewhere} for another one: give one of them${loginHint(command)}`,
     );
   }
+  if (
+    command.values.has("user") &&
+    command.values.has("password") &&
+    !command.values.has("login")
+  ) {
+    throw usage(`--password is for --login, which is missing${loginHint(command)}`);
+  }
   return there !== undefined || (invocation === "kubectl raft" && elsewhere === undefined);
+}
+
+/**
+ * Returns a line to add to an error if the user has given `--user`, which logs in with etcdctl but
+ * selects a user of the kubeconfig here.
+ */
+export function loginHint({ spec, values }: Command): string {
+  if (!values.has("user")) {
+    return "";
+  }
+  const how = spec.options.includes("login")
+    ? "to log in as with etcdctl, use --login USER:PASSWORD instead"
+    : `${spec.name} needs no login, so leave it out`;
+  return `\n--user selects a user of the kubeconfig, as in kubectl: ${how}`;
 }

@@ -9,7 +9,7 @@ export function invocationOf(
   place: { readonly workingFolder: string; readonly searchPath: string },
 ): string {
   const name = basename(script);
-  if (name.startsWith("kubectl-raft")) {
+  if (name.startsWith("kubectl-raft") || isKubectlCompleter(script)) {
     return "kubectl raft";
   }
   const folder = dirname(script);
@@ -25,6 +25,11 @@ export function invocationOf(
   const fromHere = relative(place.workingFolder, script);
   const path = quoteWord(fromHere.startsWith("..") ? script : fromHere);
   return name.endsWith(".ts") ? `node --import tsx ${path}` : `node ${path}`;
+}
+
+/** Returns true if kubectl has started this program to complete a line of `kubectl raft`. */
+export function isKubectlCompleter(script: string): boolean {
+  return basename(script) === "kubectl_complete-raft";
 }
 
 /** Quotes one word for a shell. */

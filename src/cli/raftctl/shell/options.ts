@@ -63,6 +63,11 @@ export type OptionName =
   | "source-is-gone"
   | "discard"
   | "replicas"
+  | "data"
+  | "member"
+  | "follow"
+  | "tail"
+  | "rev"
   | "watch"
   | "interval"
   | "port"
@@ -73,331 +78,283 @@ export type OptionName =
   | "user"
   | "as"
   | "server"
-  | "json";
+  | "json"
+  | "output";
+
+/** The headings under which a command's help lists the options that many commands share. */
+export const OPTION_TOPICS = {
+  bucket: "S3 buckets",
+  cluster: "Choosing the cluster",
+  login: "TLS and login",
+  kubernetes: "Kubernetes",
+} as const;
 
 export interface OptionSpec {
-  readonly type: "string" | "boolean";
   readonly short?: string;
+  /** How the help names the option's value. An option without a placeholder takes no value. */
   readonly placeholder?: string;
-  readonly help: string;
+  /** The only values that are allowed, which the shell's completion offers. */
+  readonly choices?: readonly string[];
+  /** Missing for an option that the help lists first, among the command's own. */
+  readonly topic?: keyof typeof OPTION_TOPICS;
+  /** Missing if the meaning depends on the command, whose row in the table must then explain it. */
+  readonly help?: string;
 }
 
 export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
-  file: {
-    type: "string",
-    short: "f",
-    placeholder: "FILE",
-    help: "the file to read, or - for standard input",
-  },
+  file: { short: "f", placeholder: "FILE" },
   "data-dir": {
-    type: "string",
     placeholder: "DIR",
-    help: "the folder of one member's volume, instead of a local cluster; for verify, tenant and mirror, a scratch folder",
+    help: "the folder for temporary files (default: the system's temporary folder)",
   },
   "to-revision": {
-    type: "string",
     placeholder: "N",
     help: "use the state at this revision, which must be in the history of the file or folder",
   },
   "to-time": {
-    type: "string",
     placeholder: "TIME",
     help: "with FOLDER/, use the state at this second (point-in-time recovery), such as 2026-03-10T14:31:59Z",
   },
   timeline: {
-    type: "string",
-    placeholder: "NAME",
+    placeholder: "TIMELINE",
     help: "with FOLDER/, use this timeline instead of the newest; the backups command lists them",
   },
-  "from-tenant": {
-    type: "string",
-    placeholder: "TENANT",
-    help: "the tenant to read from a mirror's source or a cluster's backup (default for tenant restore: the tenant being restored)",
-  },
+  "from-tenant": { placeholder: "TENANT" },
   "bump-revision": {
-    type: "string",
     placeholder: "N",
     help: "raise the restored revision by N, so that clients that saw newer revisions reload",
   },
   "skip-hash-check": {
-    type: "boolean",
     help: "accept a file without a digest, such as a copy of etcd's member/snap/db",
   },
-  detach: {
-    type: "boolean",
-    help: "run the cluster in the background, and return once it is ready",
-  },
+  detach: { short: "d", help: "run the cluster in the background, and return once it is ready" },
   "state-machine": {
-    type: "string",
     placeholder: "MODULE",
     help: "a JavaScript module with your own state machine, instead of keys and values",
   },
   dir: {
-    type: "string",
     placeholder: "DIR",
+    topic: "cluster",
     help: "the folder of all local clusters (default $RAFTCTL_DIR, else ~/.raftctl)",
   },
   namespace: {
-    type: "string",
     short: "n",
-    placeholder: "NAME",
+    placeholder: "NAMESPACE",
+    topic: "cluster",
     help: "the cluster's namespace (default: default; in Kubernetes, that of the context)",
   },
   cluster: {
-    type: "string",
     placeholder: "NAME",
+    topic: "cluster",
     help: "the cluster's name, if there are several (default: the one that is running)",
   },
   endpoint: {
-    type: "string",
     placeholder: "HOST:PORT",
+    topic: "cluster",
     help: "the client address of a member, instead of a local cluster; several separated by commas",
   },
   endpoints: {
-    type: "string",
     placeholder: "HOST:PORT",
+    topic: "cluster",
     help: "the same as --endpoint, as in etcdctl (default $ETCDCTL_ENDPOINTS if there is no local cluster)",
   },
   cacert: {
-    type: "string",
     placeholder: "FILE",
+    topic: "login",
     help: "use TLS, and trust the CAs in this file (default $ETCDCTL_CACERT, or for a local cluster its own)",
   },
   cert: {
-    type: "string",
     placeholder: "FILE",
+    topic: "login",
     help: "use TLS with this client certificate (default $ETCDCTL_CERT)",
   },
-  key: { type: "string", placeholder: "FILE", help: "the key of --cert (default $ETCDCTL_KEY)" },
+  key: { placeholder: "FILE", topic: "login", help: "the key of --cert (default $ETCDCTL_KEY)" },
   "insecure-skip-tls-verify": {
-    type: "boolean",
+    topic: "login",
     help: "use TLS, and accept any certificate of the server",
   },
   login: {
-    type: "string",
-    placeholder: "NAME[:PASSWORD]",
-    help: "the user to log in as (default: the admin token for a local cluster or one in Kubernetes; $ETCDCTL_USER for any other cluster, with --endpoint, or after local env --user)",
+    placeholder: "USER[:PASSWORD]",
+    topic: "login",
+    help: "the user to log in as, like etcdctl's --user (default: the admin token if raftctl can look it up, else $ETCDCTL_USER)",
   },
   password: {
-    type: "string",
     placeholder: "PASSWORD",
+    topic: "login",
     help: "the password of --login (default $ETCDCTL_PASSWORD, which other users of the machine cannot see)",
   },
   "admin-endpoint": {
-    type: "string",
     placeholder: "HOST:PORT",
+    topic: "cluster",
     help: "the admin address of a member, instead of a local cluster; several separated by commas",
   },
   "admin-token-file": {
-    type: "string",
     placeholder: "FILE",
+    topic: "cluster",
     help: "the file with the admin token for --admin-endpoint",
   },
-  prefix: { type: "boolean", help: "select all keys that begin with KEY" },
-  "keys-only": { type: "boolean", help: "print only the keys" },
-  "print-value-only": { type: "boolean", help: "print only the values" },
-  raw: { type: "boolean", help: "print the bytes of the value unchanged, without a line end" },
-  limit: {
-    type: "string",
-    placeholder: "N",
-    help: "the maximum number of keys with --prefix, or of rows in each table of top",
-  },
+  prefix: { help: "select all keys that begin with KEY" },
+  "keys-only": { help: "print only the keys" },
+  "print-value-only": { help: "print only the values" },
+  raw: { help: "print the bytes unchanged, without a line end" },
+  limit: { placeholder: "N" },
   sort: {
-    type: "string",
     placeholder: "COLUMN",
-    help: "sort the tables of top by stored, keys, calls, work, delayed, refused, watches or connections",
+    choices: ["stored", "keys", "calls", "work", "delayed", "refused", "watches", "connections"],
+    help: "sort the tables by stored, keys, calls, work, delayed, refused, watches or connections",
   },
   tenant: {
-    type: "string",
-    placeholder: "NAME",
+    placeholder: "TENANT",
     help: "the name or key prefix of one tenant, instead of the whole cluster",
   },
-  serializable: {
-    type: "boolean",
-    help: "read the member's own state, which may be outdated",
-  },
+  serializable: { help: "read the member's own state, which may be outdated" },
   "encryption-key": {
-    type: "string",
     placeholder: "PATH",
-    help: "encrypt and decrypt backups with this age identity file, or folder of keys (default $RAFT_ENCRYPTION_KEY)",
+    help: "the age identity file, or folder of keys, of encrypted backups (default $RAFT_ENCRYPTION_KEY)",
   },
   recipient: {
-    type: "string",
     placeholder: "AGE1...",
     help: "encrypt new files to this age public key, too; several separated by commas",
   },
   "s3-endpoint": {
-    type: "string",
     placeholder: "URL",
+    topic: "bucket",
     help: "the server of s3://BUCKET/KEY (default $AWS_ENDPOINT_URL, else AWS)",
   },
   "s3-virtual-host": {
-    type: "boolean",
+    topic: "bucket",
     help: "with --s3-endpoint, connect to BUCKET.HOST instead of HOST/BUCKET",
   },
   "s3-sse": {
-    type: "string",
     placeholder: "KIND",
+    choices: ["AES256", "aws:kms", "aws:kms:dsse"],
+    topic: "bucket",
     help: "have the S3 server encrypt new objects: AES256, aws:kms or aws:kms:dsse",
   },
   "s3-kms-key-id": {
-    type: "string",
     placeholder: "KEY",
+    topic: "bucket",
     help: "the ID, ARN or alias of the KMS key for new objects (implies --s3-sse aws:kms)",
   },
   keep: {
-    type: "string",
     placeholder: "N",
     help: "after saving, delete all but the N newest snapshots in FOLDER/",
   },
   "keep-days": {
-    type: "string",
     placeholder: "N",
     help: "delete backups in FOLDER/ that are older than N days, but never the newest",
   },
   "snapshot-hours": {
-    type: "string",
     placeholder: "N",
     help: "save a snapshot once the newest one in FOLDER/ is N hours old (default 24)",
   },
   "buffer-dir": {
-    type: "string",
     placeholder: "DIR",
     help: "where changes wait while FOLDER/ cannot be reached (default: a temporary folder)",
   },
   "buffer-mib": {
-    type: "string",
     placeholder: "N",
     help: "the size limit of the buffer in --buffer-dir, in MiB (default 2048)",
   },
   listen: {
-    type: "string",
     placeholder: "[HOST]:PORT",
     help: "serve /status, /metrics and /healthz at this address",
   },
-  timeout: {
-    type: "string",
-    placeholder: "SECONDS",
-    help: "how long to wait for a response (default 10; tenant delete 60), for completion (local up, stop, scale and delete 120; recover 600; rotate 900) or for progress (promote 20; check 120); it does not limit the transfer of a snapshot",
-  },
-  "no-wait": {
-    type: "boolean",
-    help: "return at once, without waiting until the change is complete",
-  },
-  from: {
-    type: "string",
-    placeholder: "SOURCE",
-    help: "for recover, the pod whose data the cluster keeps; for mirror, the source's endpoints",
-  },
+  timeout: { placeholder: "DURATION", help: "how long to wait for a response, such as 30s or 2m" },
+  "no-wait": { help: "return at once, without waiting until the change is complete" },
+  from: { placeholder: "SOURCE" },
   "from-prefix": {
-    type: "string",
     placeholder: "PREFIX",
-    help: "mirror only the source's keys with this prefix, which they keep",
+    help: "copy only the source's keys with this prefix, which they keep",
   },
   "from-secret": {
-    type: "string",
     placeholder: "DIR",
     help: "a folder with the source's ca.crt, tls.crt, tls.key, username, password or token",
   },
-  "from-cacert": {
-    type: "string",
-    placeholder: "FILE",
-    help: "the CA that has signed the source's certificates",
-  },
-  "from-cert": {
-    type: "string",
-    placeholder: "FILE",
-    help: "the client certificate for the source",
-  },
-  "from-key": {
-    type: "string",
-    placeholder: "FILE",
-    help: "the key of the client certificate for the source",
-  },
+  "from-cacert": { placeholder: "FILE", help: "the CA that has signed the source's certificates" },
+  "from-cert": { placeholder: "FILE", help: "the client certificate for the source" },
+  "from-key": { placeholder: "FILE", help: "the key of the client certificate for the source" },
   "from-login": {
-    type: "string",
-    placeholder: "NAME:PASSWORD",
+    placeholder: "USER:PASSWORD",
     help: "the user and password with which to log in to the source",
   },
   "copy-rate-mib": {
-    type: "string",
     placeholder: "N",
     help: "read at most N MiB a second from the source while copying or comparing",
   },
   id: {
-    type: "string",
     placeholder: "ID",
     help: "lets a restarted mirror with the same ID fence the source again after the promotion",
   },
-  "dry-run": {
-    type: "boolean",
-    help: "make all checks, but neither fence the source nor open the target",
-  },
-  "clients-stopped": {
-    type: "boolean",
-    help: "do not fence the source, because you have stopped its clients",
-  },
+  "dry-run": { help: "make all checks, but neither fence the source nor open the target" },
+  "clients-stopped": { help: "do not fence the source, because you have stopped its clients" },
   "source-is-gone": {
-    type: "boolean",
     help: "open the target without the source, and lose the writes that were not copied",
   },
-  discard: {
-    type: "boolean",
-    help: "delete all keys of the cluster or tenant before reopening it",
-  },
-  cancel: {
-    type: "boolean",
-    help: "undo an unfinished promotion or tenant restore, or end a rotation without revoking the old credentials",
-  },
-  yes: { type: "boolean", help: "do not ask for confirmation" },
-  continue: {
-    type: "boolean",
-    help: "confirm that the clients have the new credentials, and revoke the old ones",
-  },
+  discard: { help: "delete all keys of the cluster or tenant before reopening it" },
+  cancel: {},
+  yes: { short: "y", help: "do not ask for confirmation" },
+  continue: { help: "confirm that the clients have the new credentials, and revoke the old ones" },
   "skip-client-wait": {
-    type: "boolean",
     help: "revoke the old credentials without waiting for clients, which fail until they have the new ones",
   },
-  replicas: { type: "string", placeholder: "N", help: "the number of members, from 1 to 9" },
-  watch: { type: "boolean", short: "w", help: "keep the output up to date until Ctrl-C" },
-  interval: {
-    type: "string",
-    placeholder: "SECONDS",
-    help: "time between two updates with --watch (default 1; in Kubernetes 2), or time that top measures for (default 2)",
+  replicas: { placeholder: "N", help: "the number of members, from 1 to 9" },
+  data: { help: "also delete the cluster's folder, with its volumes, logs and credentials" },
+  member: { placeholder: "MEMBER", help: "print only the log of this member, such as demo-1" },
+  follow: { short: "f", help: "keep printing new lines until Ctrl-C" },
+  tail: { placeholder: "N", help: "begin with the last N lines (default: all)" },
+  rev: {
+    placeholder: "N",
+    help: "begin with the changes of this revision (default: the next one)",
   },
+  watch: { short: "w", help: "keep the output up to date until Ctrl-C" },
+  interval: { placeholder: "DURATION" },
   port: {
-    type: "string",
     placeholder: "N",
     help: "the port of the dashboard on this machine (default: any free one)",
   },
-  "no-open": { type: "boolean", help: "only print the address, and open no browser" },
+  "no-open": { help: "only print the address, and open no browser" },
   kubernetes: {
-    type: "boolean",
+    topic: "kubernetes",
     help: "use a cluster in Kubernetes, with the settings of kubectl (default for kubectl raft)",
   },
   kubeconfig: {
-    type: "string",
     placeholder: "FILE",
+    topic: "kubernetes",
     help: "the kubeconfig to use (default $KUBECONFIG, else ~/.kube/config)",
   },
-  context: { type: "string", placeholder: "NAME", help: "the kubeconfig's context to use" },
-  user: {
-    type: "string",
-    placeholder: "NAME",
-    help: "the kubeconfig's user to use; for local env, the RaftUser whose credentials are printed",
-  },
-  as: { type: "string", placeholder: "USER", help: "the Kubernetes user to impersonate" },
+  context: { placeholder: "CONTEXT", topic: "kubernetes", help: "the kubeconfig's context to use" },
+  user: { placeholder: "USER", topic: "kubernetes", help: "the kubeconfig's user to use" },
+  as: { placeholder: "USER", topic: "kubernetes", help: "the Kubernetes user to impersonate" },
   server: {
-    type: "string",
     short: "s",
     placeholder: "URL",
+    topic: "kubernetes",
     help: "the address of the Kubernetes API server",
   },
-  json: {
-    type: "boolean",
-    help: "print JSON for programs: one document, or with --watch one on each line",
+  json: { help: "print the result as JSON" },
+  output: {
+    short: "o",
+    placeholder: "json",
+    choices: ["json"],
+    help: "the same as --json, as in kubectl",
   },
 };
+
+/** Returns the option that is typed like this, such as `--namespace` or `-n`. */
+export function findOption(typed: string, among: readonly OptionName[]): OptionName | undefined {
+  return among.find((name) => spellingsOf(name).includes(typed));
+}
+
+/** Returns the ways to type an option, the short one first. */
+export function spellingsOf(name: OptionName): readonly string[] {
+  const { short } = OPTIONS[name];
+  return [...(short === undefined ? [] : [`-${short}`]), `--${name}`];
+}
+
+export function takesValue(name: OptionName): boolean {
+  return OPTIONS[name].placeholder !== undefined;
+}
 
 /** The options that select a Kubernetes cluster and user. They mean the same as in kubectl. */
 export const KUBECTL_OPTIONS = ["kubeconfig", "context", "user", "as", "server"] as const;

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { fstatSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
 import type { Readable, Writable } from "node:stream";
@@ -25,6 +26,11 @@ export interface Terminal {
   out(line: string): void;
   /** Writes bytes of the result unchanged. */
   outBytes(bytes: Uint8Array): void;
+  /**
+   * Waits until the reader of standard output has caught up, so that a long result does not pile up
+   * in memory. Rejects when the signal aborts.
+   */
+  drained?(signal: AbortSignal): Promise<void>;
   /** Prints a line that is not part of the result, such as progress or a problem. */
   note(line: string): void;
   /**
@@ -103,6 +109,11 @@ export function processTerminal(
     },
     outBytes: (bytes) => {
       process.stdout.write(bytes);
+    },
+    drained: async (signal) => {
+      if (process.stdout.writableNeedDrain) {
+        await once(process.stdout, "drain", { signal });
+      }
     },
     note: (line) => {
       print("stderr", line);

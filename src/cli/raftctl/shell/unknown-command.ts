@@ -1,5 +1,4 @@
 import { closestWord } from "../../../utils/closest-word.ts";
-import type { CliError } from "./cli-error.ts";
 import { type CommandSpec, commandsIn, type Program } from "./command-spec.ts";
 
 /**
@@ -17,6 +16,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   health: "status",
   list: "local get",
   "local restart": "local stop, then local up",
+  logs: "local logs",
   ls: "local get",
   "member add": "local scale or kubectl scale, which add members",
   "member promote": "local scale or kubectl scale, which promote members automatically",
@@ -36,28 +36,34 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the error for an unknown command, which suggests the command that was most likely meant.
+ * Returns the message for an unknown command, which suggests the command that was most likely
+ * meant.
  */
 export function unknownCommand(
   words: readonly string[],
-  { invocation, commands, usage }: Program & { readonly usage: (text: string) => CliError },
-): CliError {
+  { invocation, commands }: Program,
+): string {
   const [first = "", second] = words;
   const group = commandsIn(commands, first);
-  if (group.length > 0 && second === undefined) {
+  if (group.length > 0 && (second === undefined || second.startsWith("-"))) {
     const verbs = group.map(({ name }) => name.split(" ")[1]).join(", ");
-    return usage(`${first} needs one of: ${verbs}; see ${invocation} ${first} --help`);
+    return seeHelp(`${first} needs one of: ${verbs}`, `${invocation} ${first}`);
   }
   if (group.length > 0) {
     const meant = elsewhere(`${first} ${second}`) ?? closestCommand(second ?? "", group);
-    return usage(
-      `unknown command ${JSON.stringify(`${first} ${second}`)}: ${meant === null ? `choose from ${group.map(({ name }) => name).join(", ")}` : `did you mean ${meant}?`}; see ${invocation} ${first} --help`,
-    );
+    const names = group.map(({ name }) => name).join(", ");
+    const advice = meant === null ? `choose from ${names}` : `did you mean ${meant}?`;
+    const typed = JSON.stringify(`${first} ${second}`);
+    return seeHelp(`unknown command ${typed}: ${advice}`, `${invocation} ${first}`);
   }
   const meant = meantBy(commands, first, second);
-  return usage(
-    `unknown command ${JSON.stringify(first)}${meant === null ? "" : `: did you mean ${meant}?`}; see ${invocation} --help`,
-  );
+  const advice = meant === null ? "" : `: did you mean ${meant}?`;
+  return seeHelp(`unknown command ${JSON.stringify(first)}${advice}`, invocation);
+}
+
+/** Ends a message with a pointer to the help of `command`, such as `raftctl kv`. */
+export function seeHelp(message: string, command: string): string {
+  return `${message}${message.endsWith("?") ? " See" : "; see"} ${command} --help`;
 }
 
 function meantBy(

@@ -5,6 +5,7 @@ import { encryptionOf } from "./encryption-options.ts";
 import { SnapshotOutput } from "./snapshot-output.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
+import { resultLine } from "../shell/result.ts";
 
 /**
  * Runs `raftctl snapshot export`, which converts a snapshot to etcd's format. The new file is
@@ -28,7 +29,9 @@ export async function snapshotExport(context: CommandContext): Promise<ExitCode>
         `${output.name} is not encrypted, so that etcdutl can read it; --recipient would encrypt it`,
       );
     }
-    output.print(`${output.name} is a snapshot of an etcd at revision ${snapshot.revision}`);
+    const { revision } = snapshot;
+    const sentence = `${output.name} is a snapshot of an etcd at revision ${revision}`;
+    output.print(resultLine(context, sentence, { path: target, revision }));
     return EXIT_CODE.ok;
   } catch (error) {
     throw asCliError(error, target);

@@ -20,6 +20,7 @@ import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters
 import { plainDocument } from "../local/local-prepare.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
+import { resultLine } from "../shell/result.ts";
 
 /**
  * The maximum of `--bump-revision`. It covers many years of writes, and is still far below the
@@ -40,7 +41,8 @@ interface ClusterPlace {
  */
 export async function snapshotRestore(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
-  const [path = "", name] = command.arguments;
+  const [path = ""] = command.arguments;
+  const name = command.values.get("cluster");
   const dataDir = command.values.get("data-dir");
   if (dataDir !== undefined && name !== undefined) {
     throw usage("--data-dir is for one volume and NAME for a local cluster: give one of them");
@@ -61,15 +63,13 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   if (dataDir === undefined) {
     const made = name ?? NAME_DEFAULT;
     await restoreCluster(context, { name: made, snapshot });
-    terminal.out(
-      `${made} is restored at revision ${revision}: start it with ${hintLine(context, `local up ${made}`)}`,
-    );
+    const sentence = `${made} is restored at revision ${revision}: start it with ${hintLine(context, `local up ${made}`)}`;
+    terminal.out(resultLine(context, sentence, { ...placeOf(context, made).key, revision }));
     return EXIT_CODE.ok;
   }
   await restore(context, dataDir, snapshot);
-  terminal.out(
-    `${resolve(dataDir)} holds revision ${revision}: a new cluster on this volume starts there`,
-  );
+  const sentence = `${resolve(dataDir)} holds revision ${revision}: a new cluster on this volume starts there`;
+  terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), revision }));
   return EXIT_CODE.ok;
 }
 

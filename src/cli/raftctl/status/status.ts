@@ -10,7 +10,7 @@ import {
   viewToJson,
   type VolumeUse,
 } from "./cluster-view.ts";
-import { integerOption, timeoutSeconds, withCluster, withValue } from "../shell/command-line.ts";
+import { secondsOption, timeoutSeconds, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { withAdminDetails } from "./admin-details.ts";
@@ -69,7 +69,7 @@ export async function status(context: CommandContext): Promise<ExitCode> {
     // The default interval is longer in Kubernetes, where each member is asked through an API
     // server that others use too.
     const otherwise = isInKubernetes(context) ? 2 : 1;
-    const seconds = integerOption(command, "interval", { min: 1, max: 3600, otherwise });
+    const seconds = secondsOption(command, "interval", { max: 3600, otherwise });
     return watch(context, { read, intervalMs: seconds * 1000 });
   }
   const { view, away, disk } = await read({ deadlineMs: timeoutSeconds(command) * 1000 });
@@ -135,11 +135,10 @@ function clientLines({ clients, members }: ClusterView): readonly string[] {
 
 async function readerOf(context: CommandContext): Promise<ClusterReader> {
   const { command } = context;
-  const [name] = command.arguments;
   if (isInKubernetes(context)) {
-    return kubernetesReader(context, withCluster(command, name).values.get("cluster") ?? null);
+    return kubernetesReader(context, command.values.get("cluster") ?? null);
   }
-  let asking = { ...context, command: withCluster(command, name) };
+  let asking = context;
   return async ({ deadlineMs }) => {
     const asked = await askedOf(asking);
     if (asked.resource !== null) {

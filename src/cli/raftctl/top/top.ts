@@ -1,7 +1,7 @@
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { type Command, integerOption, usage } from "../shell/command-line.ts";
+import { type Command, integerOption, secondsOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
 import { pause } from "../shell/pause.ts";
@@ -21,7 +21,7 @@ const PROGRESS_MS = 2000;
 /** Runs `raftctl top`. It updates a terminal until Ctrl-C, and otherwise prints once. */
 export async function top(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock, signal } = context;
-  const seconds = integerOption(command, "interval", { min: 1, max: 60, otherwise: 2 });
+  const seconds = secondsOption(command, "interval", { max: 60, otherwise: 2 });
   const request = {
     seconds,
     tenant: command.values.get("tenant") ?? "",

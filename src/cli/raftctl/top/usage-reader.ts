@@ -5,7 +5,7 @@ import { AdminError, call } from "../../../operator/facts/admin-client.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { timeoutSeconds, withCluster, withValue } from "../shell/command-line.ts";
+import { timeoutSeconds, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { pause } from "../shell/pause.ts";
@@ -48,8 +48,7 @@ export class UsageReader {
   #members: number | null = null;
 
   constructor(context: CommandContext) {
-    const { command } = context;
-    this.#context = { ...context, command: withCluster(command, command.arguments[0]) };
+    this.#context = context;
   }
 
   /** @throws CliError if no member gives its figures; HostError; the signal's abort reason. */

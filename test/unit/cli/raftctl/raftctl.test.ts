@@ -1,10 +1,9 @@
 import { spawn } from "node:child_process";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { COMMANDS } from "../../../../src/cli/raftctl/commands.ts";
-import { parseCommandLine } from "../../../../src/cli/raftctl/shell/command-line.ts";
 import { prefixRange } from "../../../../src/cli/raftctl/connect/kv-client.ts";
 import { invocationOf } from "../../../../src/cli/raftctl/shell/invocation.ts";
 import { servingSentence } from "../../../../src/cli/raftctl/local/local-ready.ts";
@@ -95,9 +94,9 @@ async function addCluster(root: string, name: string): Promise<void> {
 
 describe("a wrong command line", () => {
   it.each([
-    [["kv"], 64, /^raftctl: kv needs one of: put, get, del, compact; see/],
-    [["local"], 64, /^raftctl: local needs one of: up, stop, get, env, scale, delete; see/],
-    [["kv", "set"], 64, /unknown command "kv set": did you mean kv \w+\?; see raftctl kv --help/],
+    [["kv"], 64, /^raftctl: kv needs one of: put, get, del, watch, compact; see/],
+    [["local"], 64, /^raftctl: local needs one of: up, get, env, logs, scale, stop, delete; see/],
+    [["kv", "set"], 64, /unknown command "kv set": did you mean kv \w+\? See raftctl kv --help/],
     [["local", "up", "demo.yaml"], 64, /did you mean -f demo.yaml\?/],
     [["frobnicate"], 64, /unknown command "frobnicate"; see raftctl --help/],
     [["kv", "put"], 64, /raftctl kv put takes KEY \[VALUE\], found 0 arguments/],
@@ -112,7 +111,23 @@ describe("a wrong command line", () => {
     [["kv", "get", "a", "--limit"], 64, /see raftctl kv get --help/],
     [["kv", "get", "a", "--colour"], 64, /unknown option --colour; see raftctl kv get --help/],
     [["kv", "get", "a", "--json=yes"], 64, /see raftctl kv get --help/],
-    [["kv", "get", "a", "--timeout", "0"], 64, /--timeout must be a whole number from 1 to 3600/],
+    [["kv", "get", "a", "--timeout", "0"], 64, /--timeout must be from 1 to 3600 seconds/],
+    [["status", "--timeout", "2h"], 64, /written like 30, 30s or 1m, found "2h"/],
+    [["status", "--timeout", "5 s"], 64, /written like 30, 30s or 1m, found "5 s"/],
+    [["--bogus"], 64, /unknown option --bogus/],
+    [["kv", "watch", ""], 64, /KEY must not be empty/],
+    [["kv", "watch", "a", "--rev", "0"], 64, /--rev must be a whole number from 1/],
+    [
+      ["get", "a", "--endpoint", "h:1", "--user", "ann:secret"],
+      64,
+      /give one of them\nraftctl: --user selects .*: to log in as with etcdctl, use --login USER:PASSWORD/,
+    ],
+    [["get", "a", "--user", "ann", "--password", "secret"], 64, /use --login USER:PASSWORD/],
+    [["local", "up", "--replicas", "10"], 64, /spec.replicas must be from 1 to 9.*, found 10/],
+    [["local", "up", "--replicas", "0"], 64, /spec.replicas cannot be 0/],
+    [["local", "up", "--replicas", "1", "-f", "x"], 64, /set spec.replicas in the manifest/],
+    [["local", "delete", "one", "--data", "--no-wait"], 64, /members must stop first/],
+    [["completion", "fish"], 64, /must be one of bash, zsh, kubectl, found "fish"/],
     [["kv", "get", "a", "--endpoint", "here"], 64, /--endpoint must be HOST:PORT, found "here"/],
     [["kv", "get", "a", "--endpoint", "h:99999"], 64, /--endpoint must be HOST:PORT/],
     [["kv", "get", "a", "--namespace", "../.."], 64, /--namespace must consist of at most 63/],
@@ -200,7 +215,7 @@ describe("help", () => {
 
     expect(ran.code).toBe(0);
     for (const name of COMMANDS.map((command) => command.name)) {
-      expect(ran.out).toContain(`raftctl ${name}`);
+      expect(ran.out).toContain(`\n  ${name}  `);
     }
   });
 
@@ -208,20 +223,166 @@ describe("help", () => {
     const ran = await raftctl([...name.split(" "), "--help"]);
 
     expect([ran.code, ran.notes]).toEqual([0, ""]);
-    expect(ran.out).toMatch(new RegExp(`^raftctl ${name}.*: `));
+    expect(ran.out).toMatch(new RegExp(`^Usage: raftctl ${name} `, "m"));
   });
 
-  it("calls the program by the name that the person typed", () => {
-    const line = parseCommandLine([], { invocation: "kubectl raft", commands: COMMANDS });
+  it("calls the program by the name that the person typed", async () => {
+    const ran = await raftctl(["put", "-h"], "", undefined, { invocation: "kubectl raft" });
 
-    expect(line).toMatchObject({
-      kind: "help",
-      text: expect.stringContaining("kubectl raft kv put") as string,
-    });
+    expect(ran.out).toContain("Usage: kubectl raft kv put KEY");
+    expect(ran.out).toContain("\n  kubectl raft kv put greeting hello\n");
   });
 
   it("prints the version", async () => {
     expect((await raftctl(["--version"])).out).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect((await raftctl(["version", "-o", "json"])).out).toMatch(/^\{"version":"[\d.]+"\}\n$/);
+  });
+});
+
+describe("--user that was meant as etcdctl's login", () => {
+  it.each([
+    ["get a", "to log in as with etcdctl, use --login USER:PASSWORD instead"],
+    ["status", "status needs no login, so leave it out"],
+  ])("is explained for %s, without repeating the password", async (line, advice) => {
+    const kubeconfig = join(await makeRoot(), "kubeconfig");
+    await writeFile(
+      kubeconfig,
+      "{clusters: [{name: a, cluster: {server: 'https://127.0.0.1:1'}}], contexts: [{name: a, context: {cluster: a}}], current-context: a}",
+    );
+
+    const ran = await raftctl([
+      ...line.split(" "),
+      "--user=ann:secret",
+      "--kubeconfig",
+      kubeconfig,
+    ]);
+
+    expect(ran.code).toBe(78);
+    expect(ran.notes).toContain('the kubeconfig has no user "ann:..."');
+    expect(ran.notes).toContain(advice);
+    expect(ran.notes).not.toContain("secret");
+  });
+});
+
+describe("local delete --data", () => {
+  it("deletes nothing without a confirmation", async () => {
+    const root = await makeRoot();
+    await addCluster(root, "one");
+
+    const ran = await raftctl(["local", "delete", "one", "--data"], "", root);
+
+    expect([ran.code, ran.notes]).toEqual([64, expect.stringContaining("--yes to confirm")]);
+    expect((await raftctl(["local", "get", "one"], "", root)).code).toBe(0);
+  });
+
+  it("deletes the data that an earlier deletion has kept, and no other cluster", async () => {
+    const root = await makeRoot();
+    await addCluster(root, "one");
+    await addCluster(root, "two");
+    await new LocalVolumes({ folder: join(root, "default/one/volumes") }).ensure(0);
+    const kept = await raftctl(["local", "delete", "--cluster", "one"], "", root);
+
+    const ran = await raftctl(["local", "delete", "one", "--data", "-y", "-ojson"], "", root);
+
+    expect(kept.out).toContain("raftctl local delete one --data removes them");
+    expect(JSON.parse(ran.out)).toEqual({
+      namespace: "default",
+      name: "one",
+      complete: true,
+      dataKept: false,
+    });
+    expect(await readdir(join(root, "default"))).toEqual(["two"]);
+  });
+
+  it("leaves a folder alone that has never been a cluster", async () => {
+    const root = await makeRoot();
+    await mkdir(join(root, "default/photos/summer"), { recursive: true });
+
+    const ran = await raftctl(["local", "delete", "photos", "--data", "-y"], "", root);
+
+    expect([ran.code, ran.notes]).toEqual([1, expect.stringContaining("no local cluster photos")]);
+    expect(await readdir(join(root, "default/photos"))).toEqual(["summer"]);
+  });
+});
+
+describe("local logs", () => {
+  const line = (second: number, msg: string, fields = {}): string =>
+    `${JSON.stringify({ level: "info", time: `2026-03-10T10:00:0${second}.500Z`, pid: 7, msg, ...fields })}\n`;
+
+  async function withLogs(): Promise<string> {
+    const root = await makeRoot();
+    await addCluster(root, "one");
+    const logs = join(root, "default/one/logs");
+    await mkdir(logs);
+    await writeFile(
+      join(logs, "one-0.log"),
+      `${line(1, "a")}a stack trace\n${line(4, "d\u001b[2J")}{"unfini`,
+    );
+    await writeFile(join(logs, "one-1.log"), line(2, "b", { peer: 1 }));
+    await writeFile(join(logs, "raftctl.log"), "2026-03-10T10:00:03Z ! Exited: c\n");
+    return root;
+  }
+
+  it("sorts the complete lines of all processes by time, and escapes control characters", async () => {
+    const ran = await raftctl(["local", "logs"], "", await withLogs());
+
+    expect(ran.out.split("\n")).toEqual([
+      "2026-03-10T10:00:01.500Z one-0 INFO  a",
+      "2026-03-10T10:00:01.500Z one-0 INFO  a stack trace",
+      "2026-03-10T10:00:02.500Z one-1 INFO  b peer=1",
+      "2026-03-10T10:00:03.000Z raftctl WARN  Exited: c",
+      "2026-03-10T10:00:04.500Z one-0 INFO  d\\u001b[2J",
+      "",
+    ]);
+  });
+
+  it.each([
+    ["--tail 2", ["raftctl", "one-0"]],
+    ["--tail 0", []],
+    ["--member one-1", ["one-1"]],
+    ["one-1", ["one-1"]],
+  ])("selects lines with %s", async (options, sources) => {
+    const args = ["local", "logs", "--json", ...options.split(" ")];
+
+    const { out } = await raftctl(args, "", await withLogs());
+
+    expect([...out.matchAll(/"source":"(.*?)"/g)].map(([, source]) => source)).toEqual(sources);
+  });
+
+  it("names the members that have a log", async () => {
+    const ran = await raftctl(["local", "logs", "--member", "../x"], "", await withLogs());
+
+    expect([ran.code, ran.notes]).toEqual([1, expect.stringContaining("choose from one-0, one-1")]);
+  });
+});
+
+describe("completion", () => {
+  it.each([
+    ["st", "status :4"],
+    ["local s", "scale stop :4"],
+    ["help kv w", "watch :4"],
+    ["wa", "watch :4"],
+    ["-n default get a --pre", "--prefix :4"],
+    ["get -- --pre", ":4"],
+    ["status ", "one two :4"],
+    ["status one ", ":4"],
+    ["status -n other ", ":4"],
+    ["--cluster t", "two :4"],
+    ["get a --cluster=o", "one :4"],
+    ["get a -o ", "json :4"],
+    ["get a --cacert ", ":0"],
+    ["snapshot restore --to-revision 5 ", ":0"],
+    ["snapshot restore file t", "two :4"],
+    ["rotate admin-token u", "users-ca :4"],
+    ["bogus ", ":4"],
+  ])("of %j offers %j", async (line, offered) => {
+    const root = await makeRoot();
+    await addCluster(root, "one");
+    await addCluster(root, "two");
+
+    const { out } = await raftctl(["__complete", ...line.split(" ")], "", root);
+
+    expect(out.replaceAll(/\t.*/g, "").trim().split("\n")).toEqual(offered.split(" "));
   });
 });
 
@@ -388,7 +549,7 @@ describe("data that is kept", () => {
     await addCluster(root, "one");
     const folder = join(root, "default", "one");
     await new LocalVolumes({ folder: join(folder, "volumes") }).ensure(0);
-    const kept = `kept in ${folder}: raftctl local up one adopts them, rm -r ${folder} removes them`;
+    const kept = `kept in ${folder}: raftctl local up one adopts them, raftctl local delete one --data removes them`;
 
     const first = await raftctl(["local", "delete", "one"], "", root);
     const second = await raftctl(["local", "delete", "one"], "", root);

@@ -3,6 +3,7 @@ import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
 import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
 import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import type { Command } from "../../../../../src/cli/raftctl/shell/command-line.ts";
+import { helpText } from "../../../../../src/cli/raftctl/shell/command-help.ts";
 
 function parse(line: string): Command | string {
   try {
@@ -20,34 +21,56 @@ function parse(line: string): Command | string {
 }
 
 function helpOf(line: string): string {
-  const parsed = parseCommandLine(line.split(" "), { invocation: "raftctl", commands: COMMANDS });
-  return parsed.kind === "help" ? parsed.text : parsed.kind;
+  const program = { invocation: "raftctl", commands: COMMANDS };
+  const parsed = parseCommandLine(line.split(" "), program);
+  return parsed.kind === "help" ? helpText(parsed.topic, program, 80) : parsed.kind;
 }
 
 describe("what was meant is named", () => {
   it.each([
-    ["stauts", 'unknown command "stauts": did you mean status?; see raftctl --help'],
-    ["lcoal up", 'unknown command "lcoal": did you mean local up?; see raftctl --help'],
-    ["kv gte a", 'unknown command "kv gte": did you mean kv get?; see raftctl kv --help'],
-    ["gte a", 'unknown command "gte": did you mean get?; see raftctl --help'],
-    ["apply -f x", 'unknown command "apply": did you mean local up -f FILE?; see raftctl --help'],
-    ["endpoint health", 'unknown command "endpoint": did you mean status?; see raftctl --help'],
-    ["watch a", 'unknown command "watch"; see raftctl --help'],
-    ["constructor", 'unknown command "constructor"; see raftctl --help'],
-    ["kv", "kv needs one of: put, get, del, compact; see raftctl kv --help"],
+    ["stauts", 'unknown command "stauts": did you mean status? See raftctl --help'],
+    ["lcoal up", 'unknown command "lcoal": did you mean local up? See raftctl --help'],
+    ["kv gte a", 'unknown command "kv gte": did you mean kv get? See raftctl kv --help'],
+    ["gte a", 'unknown command "gte": did you mean get? See raftctl --help'],
+    ["apply -f x", 'unknown command "apply": did you mean local up -f FILE? See raftctl --help'],
+    ["endpoint health", 'unknown command "endpoint": did you mean status? See raftctl --help'],
+    ["txn", 'unknown command "txn"; see raftctl --help'],
+    ["--bogus", "unknown option --bogus; see raftctl --help"],
+    ["-v", "unknown option -v: did you mean --version? See raftctl --help"],
+    ["--hlep", "unknown option --hlep: did you mean --help? See raftctl --help"],
+    ["--cluster demo", "--cluster needs a command, such as status; see raftctl --help"],
+    ["--bogus status", "unknown option --bogus; see raftctl status --help"],
     [
-      "kv get a --prefx",
-      "unknown option --prefx: did you mean --prefix?; see raftctl kv get --help",
+      "status --endpoint h:1",
+      "status uses the admin port of the members, so it has no option --endpoint: give --admin-endpoint and --admin-token-file; see raftctl status --help",
     ],
     [
-      "local up --replicas 5",
-      "unknown option --replicas: it belongs to local scale; see raftctl local up --help",
+      "get a -o yaml",
+      '--output must be json, found "yaml": without the option, the result is text',
+    ],
+    [
+      "status a --cluster b",
+      "NAME cannot be combined with --cluster or --admin-endpoint: give one of them",
+    ],
+    [
+      "reopen demo",
+      "raftctl reopen takes no argument, found 1 argument: name a cluster with --cluster",
+    ],
+    ["constructor", 'unknown command "constructor"; see raftctl --help'],
+    ["kv", "kv needs one of: put, get, del, watch, compact; see raftctl kv --help"],
+    [
+      "kv get a --prefx",
+      "unknown option --prefx: did you mean --prefix? See raftctl kv get --help",
+    ],
+    [
+      "local up --tail 5",
+      "unknown option --tail: it belongs to local logs; see raftctl local up --help",
     ],
     [
       "local get --kubeconfig f",
       "local get does not connect to Kubernetes, so it has no option --kubeconfig; see raftctl local get --help",
     ],
-    ["get a -w json", "unknown option -w: did you mean --json?; see raftctl kv get --help"],
+    ["get a -w json", "unknown option -w: did you mean --json? See raftctl kv get --help"],
     [
       "put a -5",
       "unknown option -5: write -- before arguments that begin with a dash; see raftctl kv put --help",
@@ -140,12 +163,12 @@ describe("an option's value", () => {
 
 describe("help", () => {
   it.each(["kv --help", "kv -h", "kv help", "help kv"])("%s shows its commands only", (line) => {
-    expect(helpOf(line)).toMatch(/raftctl kv put KEY/);
-    expect(helpOf(line)).not.toMatch(/raftctl (local|status|demo)/);
+    expect(helpOf(line)).toMatch(/^ {2}kv put +store a value$/m);
+    expect(helpOf(line)).not.toMatch(/local|status|demo/);
   });
 
   it.each(["local up --help", "help local up", "local up -h"])("%s shows its options", (line) => {
-    expect(helpOf(line)).toMatch(/^raftctl local up .*: [^]*--file FILE/);
+    expect(helpOf(line)).toMatch(/^Usage: raftctl local up [^]*--file FILE/m);
   });
 
   it("on something unknown says so", () => {

@@ -1,0 +1,160 @@
+import type { Change } from "../../../backup/archive/change-file.ts";
+import { SourceError } from "../../../backup/archive/change-source.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { GrpcChangeWatch, WatchRefusedError } from "../connect/change-watch.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import { RANGE } from "../connect/etcd-methods.ts";
+import { KvClient, type KvClientOptions, prefixRange } from "../connect/kv-client.ts";
+import type { PinnedConnection } from "../connect/pinned-connection.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { integerOption } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { pause } from "../shell/pause.ts";
+import { field, requireKey, shownBytes } from "./kv.ts";
+
+const RETRY_MS = 500;
+/**
+ * How often an idle watch asks for the cluster's revision. It resumes from there after a failure,
+ * so that a compaction of other keys' history does not end it.
+ */
+const PROGRESS_INTERVAL_MS = 2000;
+const REVISION_MAX = 10 ** 15 - 1;
+
+/** Runs `raftctl kv watch`, which prints each change once and in order, until Ctrl-C. */
+export async function kvWatch(context: CommandContext): Promise<ExitCode> {
+  const { command, signal } = context;
+  const [key = ""] = command.arguments;
+  const isPrefix = command.flags.has("prefix");
+  if (!isPrefix) {
+    requireKey(key);
+  }
+  const range = isPrefix
+    ? prefixRange(Buffer.from(key))
+    : { key: Buffer.from(key), rangeEnd: new Uint8Array() };
+  const first = integerOption(command, "rev", { min: 1, max: REVISION_MAX, otherwise: 0 });
+  const { options } = await clientTarget(context);
+  try {
+    await new KeyWatch(context, { options, range, first }).run();
+  } catch (error) {
+    if (!signal.aborted) {
+      throw error;
+    }
+  }
+  return EXIT_CODE.ok;
+}
+
+interface Request {
+  readonly options: KvClientOptions;
+  readonly range: ReturnType<typeof prefixRange>;
+  /** The first revision to print, or 0 for the next one. */
+  readonly first: number;
+}
+
+/** Watches at one member after another, each time from the first revision that was not printed. */
+class KeyWatch {
+  readonly #context: CommandContext;
+  readonly #request: Request;
+  #next: number;
+  /** The cluster that is watched, with the highest revision that it is known to have reached. */
+  #seen: { readonly clusterId: string; revision: number } | null = null;
+  #isInterrupted = false;
+
+  constructor(context: CommandContext, request: Request) {
+    this.#context = context;
+    this.#request = request;
+    this.#next = request.first;
+  }
+
+  /** @throws CliError if the watch cannot begin, or cannot continue without missing a change. */
+  async run(): Promise<void> {
+    const { terminal, signal } = this.#context;
+    let { endpoints } = this.#request.options;
+    while (!signal.aborted) {
+      try {
+        using member = await new KvClient({ ...this.#request.options, endpoints }).open();
+        // After a failure, the other members are tried first.
+        const after = endpoints.indexOf(member.endpoint) + 1;
+        endpoints = [...endpoints.slice(after), ...endpoints.slice(0, after)];
+        await this.#begin(member);
+        await this.#follow(member);
+      } catch (error) {
+        signal.throwIfAborted();
+        if (error instanceof WatchRefusedError) {
+          throw this.#ended(error.message);
+        }
+        if (!this.#mayRetry(error)) {
+          throw error;
+        }
+        if (!this.#isInterrupted) {
+          terminal.note(`${error.message}; trying again until Ctrl-C`);
+        }
+        this.#isInterrupted = true;
+      }
+      await pause(RETRY_MS, signal);
+    }
+  }
+
+  #mayRetry(error: unknown): error is Error {
+    const isAway = error instanceof CliError && error.exitCode === EXIT_CODE.unavailable;
+    return this.#seen !== null && (isAway || error instanceof SourceError);
+  }
+
+  async #begin(member: PinnedConnection): Promise<void> {
+    const { header } = await member.call(RANGE, { key: this.#request.range.key, countOnly: true });
+    const found = { clusterId: String(header?.clusterId), revision: header?.revision ?? 0 };
+    const seen = this.#seen;
+    if (seen !== null && (seen.clusterId !== found.clusterId || seen.revision > found.revision)) {
+      throw this.#ended("the cluster was restored or replaced, so its keys must be read again");
+    }
+    this.#seen = found;
+    this.#next ||= found.revision + 1;
+    this.#isInterrupted = false;
+    this.#context.terminal.note(`watching at ${member.endpoint} from revision ${this.#next}`);
+  }
+
+  async #follow(member: PinnedConnection): Promise<never> {
+    const { terminal, signal } = this.#context;
+    using watch = new GrpcChangeWatch(member, {
+      firstRevision: this.#next,
+      range: this.#request.range,
+      progressIntervalMs: PROGRESS_INTERVAL_MS,
+      signal,
+    });
+    for (;;) {
+      const step = await watch.next();
+      if (step.kind === "lost") {
+        throw this.#ended(step.why);
+      }
+      for (const change of step.changes) {
+        this.#print(change);
+        await terminal.drained?.(signal);
+      }
+      this.#next = step.revision + 1;
+      if (this.#seen !== null) {
+        this.#seen.revision = Math.max(this.#seen.revision, step.revision);
+      }
+    }
+  }
+
+  #print({ key, record, revision }: Change): void {
+    const { command, terminal } = this.#context;
+    const type = record === null ? "DELETE" : "PUT";
+    if (command.flags.has("json")) {
+      const value = record === null ? {} : field("value", record.value);
+      terminal.out(JSON.stringify({ type, ...field("key", key), ...value, modRevision: revision }));
+      return;
+    }
+    const columns = [key, ...(record === null ? [] : [record.value])].flatMap((bytes) => [
+      Buffer.from("\t"),
+      shownBytes(terminal, bytes),
+    ]);
+    terminal.outBytes(Buffer.concat([Buffer.from(type), ...columns, Buffer.from("\n")]));
+  }
+
+  #ended(why: string): CliError {
+    return new CliError(
+      `the changes from revision ${this.#next} on cannot be shown: ${why}`,
+      EXIT_CODE.failure,
+    );
+  }
+}

@@ -1,0 +1,135 @@
+import {
+  CLIENT,
+  type CommandRow,
+  EARLIER,
+  ENCRYPTION,
+  forTask,
+  JSON_LINES,
+  JSON_OUTPUT,
+  KUBERNETES,
+  LOCAL,
+  S3,
+  TRANSFER_TIMEOUT,
+} from "./row.ts";
+
+const ONE_FILE = { usage: "FILE", arguments: { min: 1, kinds: ["path"] } } as const;
+const ONE_FOLDER = { ...ONE_FILE, usage: "FOLDER/" } as const;
+
+export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and restore", [
+  {
+    name: "snapshot save",
+    ...ONE_FILE,
+    options: ["serializable", "keep", "keep-days", ...ENCRYPTION, ...S3, ...CLIENT],
+    explains: { timeout: TRANSFER_TIMEOUT },
+    summary: "back up all keys and their history",
+    details:
+      "FILE can be a file, s3://BUCKET/KEY, or - for standard output. If it ends with a slash, it is a FOLDER/ in which the snapshot gets a new name.",
+    examples: {
+      "Save a snapshot to a file": "raftctl snapshot save demo.snapshot",
+      "Add a snapshot to a folder, and keep the newest seven":
+        "raftctl snapshot save backups/ --keep 7",
+    },
+    synonyms: "backup create download dump make put store take write",
+    run: async (context) => (await import("../snapshot/snapshot-save.ts")).snapshotSave(context),
+  },
+  {
+    name: "snapshot status",
+    ...ONE_FILE,
+    options: ["skip-hash-check", "encryption-key", ...S3, ...JSON_OUTPUT],
+    summary: "check a snapshot, and show its size and revision",
+    examples: { "Check that a file is complete": "raftctl snapshot status demo.snapshot" },
+    synonyms: "check describe get info inspect ls list show",
+    run: async (context) =>
+      (await import("../snapshot/snapshot-status.ts")).snapshotStatus(context),
+  },
+  {
+    name: "snapshot restore",
+    usage: "FILE [NAME]",
+    arguments: { min: 1, kinds: ["path", "cluster"] },
+    options: [
+      ...EARLIER,
+      "bump-revision",
+      "data-dir",
+      "skip-hash-check",
+      "encryption-key",
+      ...S3,
+      ...JSON_OUTPUT,
+      ...LOCAL,
+    ],
+    explains: {
+      "data-dir":
+        "restore into this folder as the volume of one member, instead of a local cluster",
+      namespace: "the new cluster's namespace (default: default)",
+    },
+    summary: "create a new local cluster from a backup",
+    details:
+      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. No cluster may have the NAME yet, whose default is demo. Start the new cluster with local up. In Kubernetes, use spec.bootstrap.restore instead.",
+    examples: {
+      "Restore a snapshot as the cluster back": "raftctl snapshot restore demo.snapshot back",
+      "Restore the state at a certain time":
+        "raftctl snapshot restore backups/ back --to-time 2026-03-10T14:31:59Z",
+    },
+    synonyms: "apply import load recover",
+    run: async (context) =>
+      (await import("../snapshot/snapshot-restore.ts")).snapshotRestore(context),
+  },
+  {
+    name: "snapshot verify",
+    ...ONE_FOLDER,
+    options: ["data-dir", "encryption-key", ...S3, ...JSON_OUTPUT],
+    summary: "test the newest backup in a folder with a trial restore",
+    details:
+      "The backup is restored in a temporary folder, and compared with the hash that the cluster had.",
+    examples: { "Test the newest backup": "raftctl snapshot verify backups/" },
+    synonyms: "test trial validate",
+    run: async (context) =>
+      (await import("../snapshot/snapshot-verify.ts")).snapshotVerify(context),
+  },
+  {
+    name: "snapshot export",
+    usage: "FILE ETCD-FILE",
+    arguments: { min: 2, kinds: ["path", "path"] },
+    options: [...EARLIER, "skip-hash-check", ...ENCRYPTION, ...S3, ...JSON_OUTPUT],
+    summary: "convert a snapshot to etcd's format",
+    details: "etcdutl can restore the new file, which is encrypted only with --recipient.",
+    examples: { "Convert a snapshot": "raftctl snapshot export demo.snapshot etcd.snapshot" },
+    synonyms: "convert",
+    run: async (context) =>
+      (await import("../snapshot/snapshot-export.ts")).snapshotExport(context),
+  },
+  {
+    name: "archive",
+    ...ONE_FOLDER,
+    options: [
+      "keep-days",
+      "snapshot-hours",
+      "buffer-dir",
+      "buffer-mib",
+      "listen",
+      ...ENCRYPTION,
+      ...S3,
+      ...CLIENT,
+    ],
+    explains: { timeout: TRANSFER_TIMEOUT, json: JSON_LINES },
+    summary: "run a continuous backup, for point-in-time recovery",
+    details:
+      "Every change is written to FOLDER/ or s3://BUCKET/FOLDER/ within seconds, until Ctrl-C.",
+    examples: { "Keep every change for a week": "raftctl archive backups/ --keep-days 7" },
+    run: async (context) => (await import("../archive/archive.ts")).archive(context),
+  },
+  {
+    name: "backups",
+    usage: "[FOLDER/ | NAME]",
+    arguments: { min: 0, kinds: ["path"] },
+    options: ["encryption-key", ...S3, ...JSON_OUTPUT, "cluster", "namespace", ...KUBERNETES],
+    explains: { cluster: "the name of a cluster in Kubernetes, like the argument NAME" },
+    summary: "show which times can be restored",
+    details:
+      "The backups are those in a folder, or those of the cluster NAME in Kubernetes. The exit code is 1 if nothing can be restored.",
+    examples: {
+      "Look into a folder": "raftctl backups backups/",
+      "Show the backups of a cluster in Kubernetes": "raftctl backups prod --context east",
+    },
+    run: async (context) => (await import("../backups/backups.ts")).backups(context),
+  },
+]);

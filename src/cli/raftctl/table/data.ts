@@ -1,0 +1,104 @@
+import { CLIENT, type CommandRow, forTask, JSON_LINES } from "./row.ts";
+
+const ONE_KEY = { usage: "KEY", arguments: { min: 1, kinds: ["text"] } } as const;
+
+export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
+  {
+    name: "kv put",
+    alias: "put",
+    usage: "KEY [VALUE]",
+    arguments: { min: 1, kinds: ["text", "text"] },
+    options: CLIENT,
+    summary: "store a value",
+    details: "Without VALUE, the value is read from standard input.",
+    examples: {
+      "Store a text": "raftctl kv put greeting hello",
+      "Store a file, as a user of another cluster":
+        "raftctl kv put config --endpoint 10.0.0.1:2379 --login ann:secret <config.json",
+    },
+    synonyms: "add create insert save set store update write",
+    run: async (context) => (await import("../kv/kv.ts")).kvPut(context),
+  },
+  {
+    name: "kv get",
+    alias: "get",
+    ...ONE_KEY,
+    options: ["prefix", "keys-only", "print-value-only", "raw", "limit", "serializable", ...CLIENT],
+    explains: { limit: "the maximum number of keys with --prefix (default 1000)" },
+    summary: "print a value, or all keys with a prefix",
+    details:
+      "With --prefix, each line has a key, a tab and the value. Without it, the exit code is 1 if the key does not exist.",
+    examples: {
+      "Print one value": "raftctl kv get greeting",
+      "List the keys that begin with app/": "raftctl kv get app/ --prefix --keys-only",
+    },
+    synonyms: "cat find list ls range read show",
+    run: async (context) => (await import("../kv/kv.ts")).kvGet(context),
+  },
+  {
+    name: "kv del",
+    alias: "del",
+    ...ONE_KEY,
+    options: ["prefix", ...CLIENT],
+    summary: "delete a key, or all keys with a prefix",
+    details: "The result is the number of deleted keys.",
+    examples: {
+      "Delete one key": "raftctl kv del greeting",
+      "Delete the keys that begin with tmp/": "raftctl kv del tmp/ --prefix",
+    },
+    synonyms: "clear delete drop erase remove rm unset",
+    run: async (context) => (await import("../kv/kv.ts")).kvDelete(context),
+  },
+  {
+    name: "kv watch",
+    alias: "watch",
+    ...ONE_KEY,
+    options: ["prefix", "rev", ...CLIENT],
+    explains: { json: JSON_LINES },
+    summary: "print changes as they happen",
+    details:
+      "Each line has PUT or DELETE, the key and the new value, separated by tabs. The command runs until Ctrl-C. If a member fails, it continues at another one and misses no change. The exit code is 1 if the changes that it needs have been compacted.",
+    examples: {
+      "Follow the keys that begin with app/": "raftctl kv watch app/ --prefix",
+      "Print the history of a key since revision 2, and then follow it":
+        "raftctl kv watch greeting --rev 2 --json",
+    },
+    synonyms: "events follow listen subscribe tail",
+    run: async (context) => (await import("../kv/kv-watch.ts")).kvWatch(context),
+  },
+  {
+    name: "kv compact",
+    usage: "[REVISION]",
+    arguments: { min: 0, kinds: ["text"] },
+    options: CLIENT,
+    summary: "free the space of overwritten and deleted values",
+    details:
+      "The history before REVISION can no longer be read or watched afterwards. The default is the latest revision.",
+    examples: { "Keep only the current values": "raftctl kv compact" },
+    synonyms: "clean compaction defrag prune",
+    run: async (context) => (await import("../kv/kv.ts")).kvCompact(context),
+  },
+  {
+    name: "propose",
+    usage: "[COMMAND | -f FILE]",
+    arguments: { min: 0, kinds: ["text"] },
+    options: ["file", "raw", ...CLIENT],
+    explains: { file: "the file with the command, or - for standard input" },
+    summary: "send a command to your own state machine",
+    details:
+      "The state machine's result is printed. Without COMMAND or --file, the command is read from standard input.",
+    examples: { "Add 1 to a counter": `raftctl propose '{"counter":"hits","add":1}'` },
+    run: async (context) => (await import("../kv/own-state-machine.ts")).propose(context),
+  },
+  {
+    name: "query",
+    usage: "[REQUEST | -f FILE]",
+    arguments: { min: 0, kinds: ["text"] },
+    options: ["file", "raw", "serializable", ...CLIENT],
+    explains: { file: "the file with the request, or - for standard input" },
+    summary: "read from your own state machine",
+    details: "Without REQUEST or --file, the request is empty.",
+    examples: { "Read a counter": `raftctl query '"hits"'` },
+    run: async (context) => (await import("../kv/own-state-machine.ts")).query(context),
+  },
+]);

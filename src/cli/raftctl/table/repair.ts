@@ -1,0 +1,81 @@
+import { KUBECTL_OPTIONS } from "../shell/options.ts";
+import {
+  ADMIN,
+  type CommandRow,
+  forTask,
+  JSON_LINES,
+  JSON_OUTPUT,
+  NO_ARGUMENT,
+  OPTIONAL_CLUSTER,
+  REQUEST,
+} from "./row.ts";
+
+export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair", [
+  {
+    name: "check",
+    ...OPTIONAL_CLUSTER,
+    options: ADMIN,
+    explains: { timeout: "how long to wait for a member that makes no progress" },
+    timeoutSeconds: 120,
+    summary: "verify the data of every member, and compare the members",
+    details:
+      "Clients keep working meanwhile. The exit code is 74 for damage or a difference, and 69 if the check is incomplete.",
+    examples: { "Check the cluster demo": "raftctl check demo" },
+    run: async (context) => (await import("../check/check.ts")).check(context),
+  },
+  {
+    name: "recover",
+    ...OPTIONAL_CLUSTER,
+    usage: "[NAME] [--from POD]",
+    options: ["from", "yes", ...REQUEST],
+    explains: {
+      from: "the surviving pod whose data the cluster keeps",
+      timeout: "how long to wait until the cluster is available again",
+    },
+    timeoutSeconds: 600,
+    summary: "rebuild a cluster that has lost its quorum for good",
+    details:
+      "A new cluster begins with the data of one surviving member, so writes that this member lacks are lost. Without --from, the command only lists the survivors.",
+    examples: {
+      "See which survivor has the newest data": "raftctl recover demo",
+      "Begin again with the data of demo-1": "raftctl recover demo --from demo-1",
+    },
+    run: async (context) => (await import("../member/recover.ts")).recover(context),
+  },
+  {
+    name: "member recover",
+    ...NO_ARGUMENT,
+    usage: "--data-dir DIR",
+    options: ["data-dir", "yes", ...JSON_OUTPUT],
+    explains: { "data-dir": "the volume of the stopped member" },
+    summary: "turn a stopped member's volume into a new cluster",
+    details:
+      "Use this after a permanent loss of quorum if you start the members yourself, without the operator or local up. The new cluster has one member.",
+    examples: { "Recover a volume": "raftctl member recover --data-dir /var/lib/raft" },
+    run: async (context) => (await import("../member/member-recover.ts")).memberRecover(context),
+  },
+  {
+    name: "member read",
+    usage: "[MEMBER]",
+    arguments: { min: 0, kinds: ["text"] },
+    options: ADMIN,
+    explains: { json: JSON_LINES },
+    summary: "print all keys of a member that has diverged",
+    details: "Such a member is withdrawn from service, so clients cannot read from it.",
+    examples: {
+      "Save the keys of demo-2": "raftctl member read demo-2 --cluster demo --json >demo-2.json",
+    },
+    run: async (context) => (await import("../member/member-read.ts")).memberRead(context),
+  },
+  {
+    name: "force-delete",
+    ...OPTIONAL_CLUSTER,
+    options: [...JSON_OUTPUT, "cluster", "namespace", ...KUBECTL_OPTIONS],
+    explains: { namespace: "the namespace in Kubernetes (default: that of the context)" },
+    summary: "finish a deletion in Kubernetes when no operator is left",
+    details:
+      "The command removes the finalizer of a RaftCluster that is already being deleted. Without NAME, it does that for all RaftClusters, RaftUsers and RaftMirrors of the namespace.",
+    examples: { "Let a namespace finish its deletion": "raftctl force-delete -n databases" },
+    run: async (context) => (await import("../member/force-delete.ts")).forceDelete(context),
+  },
+]);
