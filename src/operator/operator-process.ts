@@ -302,6 +302,8 @@ export class OperatorProcess {
   async #reconcileAll({ stop, fence }: Parameters<MainLoop["reconcile"]>[0]): Promise<void> {
     const failed = new AbortController();
     const ending = AbortSignal.any([stop, failed.signal]);
+    // Each loop adds several listeners to both signals, and Node.js would warn of more than ten.
+    setMaxListeners(0, ending, fence);
     const results = await Promise.allSettled(
       [this.#loop, this.#users, this.#mirrors, ...this.#backups].map((loop) =>
         loop.reconcile({ stop: ending, fence }).catch((error: unknown) => {
