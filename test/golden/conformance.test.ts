@@ -17,7 +17,7 @@ describe("scripts of our own", () => {
 
 describe("etcd's scripts", () => {
   if (!existsSync(ETCD)) {
-    it.skip(`there is no ${ETCD}; set RAFT_CONFORMANCE_DIR to a folder of etcd's scripts`, () => {});
+    it.skip("are played (needs etcd's Raft scripts in RAFT_CONFORMANCE_DIR)", () => {});
     return;
   }
   for (const file of findScripts(ETCD)) {

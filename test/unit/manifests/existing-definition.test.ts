@@ -125,91 +125,78 @@ async function install(release: string, options: readonly string[]): Promise<str
   return stdout;
 }
 
-describe.skipIf(HELM === null)(
-  HELM === null
-    ? "a definition that exists: helm is neither in PATH nor among the test cluster's programs"
-    : "a definition that exists",
-  () => {
-    beforeAll(async () => {
-      const { stdout } = await promisify(execFile)(
-        HELM ?? "helm",
-        [
-          "template",
-          FIRST.release,
-          CHART,
-          `--namespace=${FIRST.namespace}`,
-          "--kube-version=1.34.0",
-        ],
-        { maxBuffer: 64 * 1024 * 1024 },
-      );
-      firstRelease = parseAllDocuments(stdout).flatMap((document) => document.toJS() ?? []);
-      const address = { host: "127.0.0.1", port: 0 };
-      const { port } = await listen(server, { purpose: "the test", address });
-      const config = {
-        apiVersion: "v1",
-        kind: "Config",
-        "current-context": "test",
-        clusters: [{ name: "test", cluster: { server: `http://127.0.0.1:${port}` } }],
-        contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
-        users: [{ name: "test", user: {} }],
-      };
-      writeFileSync(kubeconfig, JSON.stringify(config));
-    });
+describe.skipIf(HELM === null)("a definition that exists (needs helm)", () => {
+  beforeAll(async () => {
+    const { stdout } = await promisify(execFile)(
+      HELM ?? "helm",
+      ["template", FIRST.release, CHART, `--namespace=${FIRST.namespace}`, "--kube-version=1.34.0"],
+      { maxBuffer: 64 * 1024 * 1024 },
+    );
+    firstRelease = parseAllDocuments(stdout).flatMap((document) => document.toJS() ?? []);
+    const address = { host: "127.0.0.1", port: 0 };
+    const { port } = await listen(server, { purpose: "the test", address });
+    const config = {
+      apiVersion: "v1",
+      kind: "Config",
+      "current-context": "test",
+      clusters: [{ name: "test", cluster: { server: `http://127.0.0.1:${port}` } }],
+      contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
+      users: [{ name: "test", user: {} }],
+    };
+    writeFileSync(kubeconfig, JSON.stringify(config));
+  });
 
-    afterAll(() => {
-      server.close();
-      server.closeAllConnections();
-      rmSync(folder, { recursive: true, force: true });
-    });
+  afterAll(() => {
+    server.close();
+    server.closeAllConnections();
+    rmSync(folder, { recursive: true, force: true });
+  });
 
-    it("is taken over by --take-ownership after an uninstall", async () => {
-      putFirstRelease(
-        ({ metadata }) => metadata.annotations?.["helm.sh/resource-policy"] === "keep",
-      );
+  it("is taken over by --take-ownership after an uninstall", async () => {
+    putFirstRelease(({ metadata }) => metadata.annotations?.["helm.sh/resource-policy"] === "keep");
 
-      await expect(install("other", [])).rejects.toThrow("invalid ownership metadata");
-      const options = ["--take-ownership", "--set", "watchNamespaces=null"];
-      expect(await install("other", options)).toContain("name: raftclusters.raft.crabmq.io");
-    });
+    await expect(install("other", [])).rejects.toThrow("invalid ownership metadata");
+    const options = ["--take-ownership", "--set", "watchNamespaces=null"];
+    expect(await install("other", options)).toContain("name: raftclusters.raft.crabmq.io");
+  });
 
-    it("stays with the other team's release by crds.install=false", async () => {
-      putFirstRelease(() => true);
+  it("stays with the other team's release by crds.install=false", async () => {
+    putFirstRelease(() => true);
 
-      const values = "crds.install=false,watchNamespaces={team-b}";
-      const sameNames = `${values},fullnameOverride=${FIRST.release}`;
+    const values = "crds.install=false,watchNamespaces={team-b}";
+    const sameNames = `${values},fullnameOverride=${FIRST.release}`;
 
-      const rendered = await install("team-b", ["--set", values]);
+    const rendered = await install("team-b", ["--set", values]);
 
-      await expect(install("team-b", ["--set", sameNames])).rejects.toThrow(
-        `ClusterRole "${FIRST.release}-`,
-      );
+    await expect(install("team-b", ["--set", sameNames])).rejects.toThrow(
+      `ClusterRole "${FIRST.release}-`,
+    );
 
-      expect(rendered).toContain("--watch-namespaces=team-b");
-      expect(rendered).not.toMatch(/kind: (CustomResourceDefinition|ValidatingAdmissionPolicy)/);
-    });
+    expect(rendered).toContain("--watch-namespaces=team-b");
+    expect(rendered).not.toMatch(/kind: (CustomResourceDefinition|ValidatingAdmissionPolicy)/);
+  });
 
-    it.each([
-      ["one of several is there", ["there"]],
-      ["the only one is not, while the release is", []],
-    ])("makes no Role in a namespace that cannot hold it: %s", async (_, there) => {
-      putFirstRelease(() => true);
-      const putNamespace = (name: string, metadata: Readonly<Record<string, string>>): void => {
-        const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name, ...metadata } };
-        existing.set(`/api/v1/namespaces/${name}`, namespace);
-      };
-      there.forEach((name) => putNamespace(name, {}));
-      putNamespace("ending", { deletionTimestamp: "2026-01-01T00:00:00Z" });
-      const watched = [...there, "ending", "gone"].join();
+  it.each([
+    ["one of several is there", ["there"]],
+    ["the only one is not, while the release is", []],
+  ])("makes no Role in a namespace that cannot hold it: %s", async (_, there) => {
+    putFirstRelease(() => true);
+    const putNamespace = (name: string, metadata: Readonly<Record<string, string>>): void => {
+      const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name, ...metadata } };
+      existing.set(`/api/v1/namespaces/${name}`, namespace);
+    };
+    there.forEach((name) => putNamespace(name, {}));
+    putNamespace("ending", { deletionTimestamp: "2026-01-01T00:00:00Z" });
+    const watched = [...there, "ending", "gone"].join();
 
-      const rendered = await install(FIRST.namespace, [
-        "--take-ownership",
-        "--set",
-        `fullnameOverride=${FIRST.release},watchNamespaces={${watched}}`,
-      ]);
+    const rendered = await install(FIRST.namespace, [
+      "--take-ownership",
+      "--set",
+      `fullnameOverride=${FIRST.release},watchNamespaces={${watched}}`,
+    ]);
 
-      const roles = [...rendered.matchAll(/kind: Role\nmetadata:\n.*\n {2}namespace: "(.*)"/g)];
-      expect(roles.map(([, namespace]) => namespace)).toEqual([...there, FIRST.namespace]);
-      expect(rendered).toContain("the operator has no rights in ending, gone:");
-    });
-  },
-);
+    const roles = [...rendered.matchAll(/kind: Role\nmetadata:\n.*\n {2}namespace: "(.*)"/g)];
+    expect(roles.map(([, namespace]) => namespace)).toEqual([...there, FIRST.namespace]);
+    expect(rendered).toContain("the operator has no rights in ending, gone:");
+  });
+});

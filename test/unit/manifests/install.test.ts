@@ -57,9 +57,7 @@ function granted(rules: readonly Rule[]): Readonly<Record<string, readonly strin
 
 describe("manifests/install.yaml", () => {
   it.skipIf(HELM === null)(
-    HELM === null
-      ? "helm is neither in PATH nor among the test cluster's programs"
-      : "is what the chart renders, and the chart's definition is that of crds/",
+    "is what the chart renders, and the chart's definition is that of crds/ (needs helm)",
     () => {
       const { status, stderr } = spawnSync(
         process.execPath,

@@ -53,7 +53,7 @@ describe("how many clients may be connected", () => {
     expect(planTlsConnections({ memoryLimitBytes: limitMib * MIB })).toBe(expected);
   });
 
-  it.skipIf(process.platform !== "linux")("knows how many files may be open", () => {
+  it.skipIf(process.platform !== "linux")("knows how many files may be open (needs Linux)", () => {
     expect(readOpenFilesMax()).toBeGreaterThan(0);
   });
 });

@@ -1,5 +1,5 @@
 import protobuf from "protobufjs";
-import { FileDescriptorProto } from "protobufjs/ext/descriptor.js";
+import descriptor from "protobufjs/ext/descriptor.js";
 import { describe, expect, it } from "vitest";
 import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { reflectionServices } from "../../../../src/api/services/reflection.ts";
@@ -46,7 +46,7 @@ async function ask(
 
 function namesOf(answer: grpc.reflection.v1.ServerReflectionResponse | undefined): string[] {
   return (answer?.fileDescriptorResponse?.fileDescriptorProto ?? []).map((bytes) => {
-    const file = FileDescriptorProto.decode(bytes);
+    const file = descriptor.FileDescriptorProto.decode(bytes);
     return String(Reflect.get(file, "package"));
   });
 }

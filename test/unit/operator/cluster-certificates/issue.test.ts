@@ -82,7 +82,7 @@ describe("an issued certificate", () => {
   });
 
   it.skipIf(!hasOpenSsl)(
-    "passes the strict checks of OpenSSL for servers and clients",
+    "passes the strict checks of OpenSSL for servers and clients (needs openssl)",
     async () => {
       const folder = mkdtempSync(join(tmpdir(), "raft-certificates-"));
       onTestFinished(() => rmSync(folder, { recursive: true }));
