@@ -1,9 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { sized } from "../../support/test-size.ts";
 import { ClusterModel } from "./cluster-model.ts";
 import { type Happened, NOTHING_HAPPENED } from "./cluster-safety.ts";
 
-const RUNS = Number(process.env["RAFT_CLUSTER_RUNS"] ?? 150);
+const RUNS = Number(process.env["RAFT_CLUSTER_RUNS"] ?? sized({ short: 15, full: 150 }));
 const STEPS = 4000;
 
 describe("a cluster of cores", () => {

@@ -8,6 +8,7 @@ import {
   decodeConfChange,
   encodeConfChange,
 } from "../../../src/raft/index.ts";
+import { sized } from "../../support/test-size.ts";
 
 const { root } = protobuf.parse(`
   syntax = "proto3";
@@ -149,7 +150,7 @@ describe("the codec of configuration changes", () => {
       fc.property(request, (change) => {
         expect(decodeByProtobufjs(typeOf(change), encodeConfChange(change))).toEqual(change);
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 
@@ -163,7 +164,7 @@ describe("the codec of configuration changes", () => {
         const data = Uint8Array.from(pieces.flatMap((piece) => [...piece]));
         expect(decodeConfChange(type, data)).toEqual(decodeByProtobufjs(type, data));
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 
@@ -174,7 +175,7 @@ describe("the codec of configuration changes", () => {
         expect([...encoded]).toEqual([...encodeByProtobufjs(change)]);
         expect(decodeConfChange(typeOf(change), encoded)).toEqual(change);
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 
@@ -187,7 +188,7 @@ describe("the codec of configuration changes", () => {
           expect(error).toBeInstanceOf(ConfChangeDecodeError);
         }
       }),
-      { numRuns: 5000 },
+      { numRuns: sized({ short: 500, full: 5000 }) },
     );
   });
 });

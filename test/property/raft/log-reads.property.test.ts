@@ -12,6 +12,7 @@ import { entryBytes } from "../../../src/raft/entry-size.ts";
 import { RaftLog } from "../../../src/raft/raft-log.ts";
 import { RecordingLogger } from "../../unit/raft/support/test-node.ts";
 import { TestStorage } from "../../unit/raft/support/test-storage.ts";
+import { sized } from "../../support/test-size.ts";
 
 const BASE = { index: 5, term: 2 };
 
@@ -89,7 +90,7 @@ describe("the place where two logs part (Raft section 5.3)", () => {
           term: at === 0 ? 0 : (log.term(at) ?? 0),
         });
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 
@@ -123,7 +124,7 @@ describe("a read of the log", () => {
         }
         expect(log.entriesFrom(low, maxBytes)).toEqual(expected);
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 

@@ -14,6 +14,7 @@ import {
   isJoint,
   leaveJoint,
 } from "../../../src/raft/membership.ts";
+import { sized } from "../../support/test-size.ts";
 
 const single: fc.Arbitrary<ConfChangeSingle> = fc.record({
   type: fc.constantFrom("addNode", "removeNode", "addLearnerNode"),
@@ -91,7 +92,7 @@ describe("membership", () => {
           ({ confState } = result);
         }
       }),
-      { numRuns: 150 },
+      { numRuns: sized({ short: 15, full: 150 }) },
     );
   });
 
@@ -108,7 +109,7 @@ describe("membership", () => {
           }
         }
       }),
-      { numRuns: 300 },
+      { numRuns: sized({ short: 30, full: 300 }) },
     );
   });
 
@@ -129,7 +130,7 @@ describe("membership", () => {
           direct.kind === "changed" && direct.confState,
         );
       }),
-      { numRuns: 500 },
+      { numRuns: sized({ short: 50, full: 500 }) },
     );
   });
 });

@@ -7,6 +7,7 @@ import {
   majorityCommittedIndex,
   majorityVoteResult,
 } from "../../../src/raft/quorum.ts";
+import { sized } from "../../support/test-size.ts";
 
 const ids = fc.uniqueArray(fc.integer({ min: 1, max: 30 }), { maxLength: 25 });
 const acks = fc.dictionary(fc.integer({ min: 1, max: 30 }).map(String), fc.nat(20));
@@ -29,7 +30,7 @@ describe("quorum", () => {
       fc.property(ids, acks, (voters, acked) => {
         expect(majorityCommittedIndex(voters, indexer(acked))).toBe(bySorting(voters, acked));
       }),
-      { numRuns: 2000 },
+      { numRuns: sized({ short: 200, full: 2000 }) },
     );
   });
 
@@ -41,7 +42,7 @@ describe("quorum", () => {
         const swapped = { voters: votersOutgoing, votersOutgoing: voters };
         expect(jointCommittedIndex(swapped, indexer(acked))).toBe(index);
       }),
-      { numRuns: 2000 },
+      { numRuns: sized({ short: 200, full: 2000 }) },
     );
   });
 
@@ -70,7 +71,7 @@ describe("quorum", () => {
           expect(result).toBe("pending");
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 

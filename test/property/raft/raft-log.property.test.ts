@@ -4,6 +4,7 @@ import { EMPTY_BYTES, EMPTY_CONF_STATE, type Entry } from "../../../src/raft/ind
 import { RaftLog } from "../../../src/raft/raft-log.ts";
 import { TestStorage } from "../../unit/raft/support/test-storage.ts";
 import { RecordingLogger } from "../../unit/raft/support/test-node.ts";
+import { sized } from "../../support/test-size.ts";
 
 const BASE = { index: 5, term: 1 };
 
@@ -147,7 +148,7 @@ describe("the log", () => {
           }
         },
       ),
-      { numRuns: 300 },
+      { numRuns: sized({ short: 30, full: 300 }) },
     );
   });
 
@@ -169,7 +170,7 @@ describe("the log", () => {
           expect(next === undefined || bytes + next.data.length + 24 > maxBytes).toBe(true);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: sized({ short: 20, full: 200 }) },
     );
   });
 });

@@ -62,6 +62,7 @@ import type { KeyValue } from "../../../src/model/key-value.ts";
 import { hex, KvModel, plain, type ModelAnswer } from "./kv-model.ts";
 import { decodeChange } from "../../../src/state-machine/kv/rows/change-rows.ts";
 import { keyBounds } from "../../../src/state-machine/kv/rows/key-bounds.ts";
+import { sized } from "../../support/test-size.ts";
 
 /** So few that most large deletions take several steps. */
 vi.mock("../../../src/state-machine/kv/rows/large-deletions.ts", async (importOriginal) => ({
@@ -511,7 +512,7 @@ describe("key-value machine", () => {
           }
           expect(await subject.changes()).toEqual(model.changes());
         }),
-        { numRuns: 100 },
+        { numRuns: sized({ short: 10, full: 100 }) },
       );
     },
   );
@@ -567,7 +568,7 @@ describe("key-value machine", () => {
             }
           }
         }),
-        { numRuns: 100 },
+        { numRuns: sized({ short: 10, full: 100 }) },
       );
       // Otherwise it would say nothing at all.
       expect(ranges).toBeGreaterThan(100);
@@ -604,7 +605,7 @@ describe("key-value machine", () => {
           expect(other.rows).toEqual(first.rows);
         },
       ),
-      { numRuns: 100 },
+      { numRuns: sized({ short: 10, full: 100 }) },
     );
   });
 });

@@ -5,6 +5,7 @@ import type { KvCommand } from "../../../src/state-machine/kv/commands/operation
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
 import { put, remove } from "../../support/kv-driver.ts";
+import { sized } from "../../support/test-size.ts";
 import { hex, KvModel, plain } from "./kv-model.ts";
 
 /** So few that the end of most leases takes several steps. */
@@ -19,7 +20,7 @@ vi.mock("../../../src/model/key-value.ts", async (importOriginal) => ({
   LARGE_VALUE_BYTES: 1,
 }));
 
-const RUNS = 25;
+const RUNS = sized({ short: 3, full: 25 });
 const ALL = { ...KV_RANGE_DEFAULTS, key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 
 const keys = fc.constantFrom("a", "a\0", "b", "c", "d", "e");

@@ -10,6 +10,7 @@ import type {
 import { MemoryStateStage } from "../../../src/state-machine/memory-state-store.ts";
 import { KvDriver, put, remove } from "../../support/kv-driver.ts";
 import { Random } from "../../support/random.ts";
+import { sized } from "../../support/test-size.ts";
 
 const KEYS = ["a", "b", "c", "d", "e", "f"];
 const call = { signal: new AbortController().signal };
@@ -73,7 +74,7 @@ async function install(kv: KvDriver, from: KvDriver): Promise<void> {
 }
 
 describe("a prepared transaction", () => {
-  it.each([1, 2, 3, 4])(
+  it.each(sized({ short: [1, 2], full: [1, 2, 3, 4] }))(
     "has the effect of the plain one, whatever happens in between and wherever batches end (seed %i)",
     async (seed) => {
       const random = new Random(seed);
@@ -81,7 +82,7 @@ describe("a prepared transaction", () => {
       const plain = new KvDriver(options);
       const together = new KvDriver(options);
       let restarted = new KvDriver(options);
-      for (let round = 0; round < 500; round += 1) {
+      for (let round = 0; round < sized({ short: 40, full: 500 }); round += 1) {
         const revision = plain.machine.revision();
         const some = (): KvCommand[] =>
           Array.from({ length: random.below(5) }, () => randomCommand(random, revision));

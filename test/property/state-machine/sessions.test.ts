@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { encodeOpenSession } from "../../../src/state-machine/sessions/session-envelope.ts";
 import { assertNever } from "../../../src/utils/assert.ts";
 import { request, SessionDriver, showResult } from "../../support/session-driver.ts";
+import { sized } from "../../support/test-size.ts";
 
 const LIMITS = { sessionsMax: 3, sessionResultsMax: 3, resultsMax: 6 };
 
@@ -151,7 +152,7 @@ describe("client sessions", () => {
             expect(driver.tally.commands()).toEqual(model.applied);
           }
         }),
-        { numRuns: 60 },
+        { numRuns: sized({ short: 10, full: 60 }) },
       );
     },
   );

@@ -18,8 +18,10 @@ import {
   NextEntries,
   txnOf,
 } from "../../support/space-commands.ts";
+import { sized } from "../../support/test-size.ts";
 
-const SEEDS = Array.from({ length: Number(process.env["SPACE_RUNS"] ?? 40) }, (_, at) => at + 1);
+const RUNS = Number(process.env["SPACE_RUNS"] ?? sized({ short: 4, full: 40 }));
+const SEEDS = Array.from({ length: RUNS }, (_, at) => at + 1);
 const TENANT = { prefix: "t/", secret: 64 };
 const KEYS = ["a", "b", "t/a", "t/b", "t/c"];
 const { signal } = new AbortController();

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Entry } from "../../../src/raft/types.ts";
 import { EntryWindow } from "../../../src/storage/log/entry-window.ts";
 import { entriesOf, entry } from "../../compliance/storage.ts";
+import { sized } from "../../support/test-size.ts";
 
 type Step =
   | {
@@ -111,7 +112,7 @@ describe("the entry window", () => {
           }
         },
       ),
-      { numRuns: 200 },
+      { numRuns: sized({ short: 20, full: 200 }) },
     );
   });
 

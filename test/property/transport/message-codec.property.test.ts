@@ -7,6 +7,7 @@ import { decodeMessage, encodeMessage, sizeMessage } from "../../../src/transpor
 import { decodeFrame, encodeFrame } from "../../../src/transport/stream-codec.ts";
 import { TransportError } from "../../../src/transport/transport-error.ts";
 import type { PeerMessage } from "../../../src/transport/types.ts";
+import { sized } from "../../support/test-size.ts";
 
 const NUMBERS: Readonly<Record<PeerMessage["type"] | "snapshot", number>> = {
   hup: 0,
@@ -243,7 +244,7 @@ describe("the codec of peers' messages", () => {
       fc.property(anyMessage, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
       }),
-      { numRuns: 2000 },
+      { numRuns: sized({ short: 200, full: 2000 }) },
     );
   });
 
@@ -252,7 +253,7 @@ describe("the codec of peers' messages", () => {
       fc.property(anyMessage, (message) => {
         expect(plain(Wire.decode(encodeMessage(message)))).toEqual(asText(expected(message)));
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 
@@ -265,7 +266,7 @@ describe("the codec of peers' messages", () => {
 
         expect(Buffer.from(ours).toString("hex")).toBe(Buffer.from(theirs).toString("hex"));
       }),
-      { numRuns: 1000 },
+      { numRuns: sized({ short: 100, full: 1000 }) },
     );
   });
 
@@ -293,7 +294,7 @@ describe("the codec of peers' messages", () => {
 
         expect(decodeFrame(frame)).toEqual({ number, messages, tightVolumes });
       }),
-      { numRuns: 500 },
+      { numRuns: sized({ short: 50, full: 500 }) },
     );
   });
 
@@ -324,7 +325,7 @@ describe("the codec of peers' messages", () => {
           }
         }
       }),
-      { numRuns: 3000 },
+      { numRuns: sized({ short: 300, full: 3000 }) },
     );
   });
 });

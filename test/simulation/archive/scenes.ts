@@ -4,12 +4,13 @@ import { Random } from "../../support/random.ts";
 import { restoreAndCompare } from "./checks.ts";
 import { ModelCluster } from "./model-cluster.ts";
 import { VirtualTime } from "../../support/virtual-time.ts";
+import { sized } from "../../support/test-size.ts";
 import type { World, WriterSettings } from "./writer.ts";
 
+const RUNS = Number(process.env["ARCHIVE_RUNS"] ?? sized({ short: 1, full: 6 }));
 /** `ARCHIVE_SEEDS=7,8` repeats these; `ARCHIVE_RUNS=1000` plays more. */
 export const SEEDS: readonly number[] =
-  namedSeeds(process.env["ARCHIVE_SEEDS"]) ??
-  Array.from({ length: Number(process.env["ARCHIVE_RUNS"] ?? 6) }, (_, at) => at + 1);
+  namedSeeds(process.env["ARCHIVE_SEEDS"]) ?? Array.from({ length: RUNS }, (_, at) => at + 1);
 export const ROOMY: WriterSettings = {
   bufferBytes: 1e9,
   keepMs: Infinity,

@@ -1,13 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { PAIRS, simulateMirrors } from "../../suites/simulator/mirror/run.ts";
 import { namedSeeds } from "../../support/differential-seeds.ts";
+import { sized } from "../../support/test-size.ts";
 
 const seedsUpTo = (length: number): number[] => Array.from({ length }, (_, at) => at + 1);
 
 /** `MIRROR_SEEDS=7,8` repeats these seeds, and `MIRROR_RUNS=1000` plays more. */
 const SEEDS =
   namedSeeds(process.env["MIRROR_SEEDS"]) ??
-  seedsUpTo(Number(process.env["MIRROR_RUNS"] ?? 3 * PAIRS));
+  seedsUpTo(Number(process.env["MIRROR_RUNS"] ?? sized({ short: 2, full: 3 * PAIRS })));
 const TRACE_LINES_SHOWN = 80;
 
 async function expectClean(seed: number, hasFaults: boolean): Promise<void> {
@@ -16,8 +17,9 @@ async function expectClean(seed: number, hasFaults: boolean): Promise<void> {
 }
 
 describe("simulated mirrors", () => {
-  it.each(seedsUpTo(PAIRS))("are promoted at the first request without faults, seed %i", (seed) =>
-    expectClean(seed, false),
+  it.each(seedsUpTo(sized({ short: 2, full: PAIRS })))(
+    "are promoted at the first request without faults, seed %i",
+    (seed) => expectClean(seed, false),
   );
 
   it.each(SEEDS)("keep their promises under faults, seed %i", (seed) => expectClean(seed, true));

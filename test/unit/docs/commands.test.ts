@@ -29,9 +29,13 @@ describe("the commands of the manual", () => {
   });
 
   it("are ones that a shell can read", () => {
-    const broken = commands.filter(
-      ({ text }) => spawnSync("bash", ["-n"], { input: text }).status !== 0,
-    );
+    // A small shell starts the many others much faster than this large process would.
+    const script = 'for text; do bash -n <<<"$text"; echo $?; done';
+    const texts = commands.map(({ text }) => text);
+    const { stdout } = spawnSync("bash", ["-c", script, "bash", ...texts], { encoding: "utf8" });
+    const codes = stdout.split("\n");
+
+    const broken = commands.filter((_, at) => codes[at] !== "0");
 
     expect(broken.map(nameOf)).toEqual([]);
   });

@@ -18,17 +18,19 @@ import {
   TICK_MS,
   until,
 } from "../../support/node-harness.ts";
+import { sized } from "../../support/test-size.ts";
 
 const FOREVER = { deadlineMs: NEVER_MS };
 
 describe("queues", () => {
-  it("refuses what goes beyond 5,000 of 100,000 proposals, answers the rest, and loses nothing", async () => {
+  it("refuses what goes beyond 5,000 proposals, answers the rest, and loses nothing", async () => {
     const { node, machine, storage } = await startLeader();
     const gate = new Gate();
     storage.beforeWrite = () => gate.wait();
     const outcomes = { applied: 0, refused: 0, other: 0 };
 
-    const all = Array.from({ length: 100_000 }, async (_, n) => {
+    const length = sized({ short: 10_000, full: 100_000 });
+    const all = Array.from({ length }, async (_, n) => {
       try {
         await node.propose(bytes(`value ${n}`), FOREVER);
         outcomes.applied += 1;
@@ -43,7 +45,7 @@ describe("queues", () => {
     gate.open();
     await Promise.all(all);
 
-    expect(outcomes).toEqual({ applied: 5000, refused: 95_000, other: 0 });
+    expect(outcomes).toEqual({ applied: 5000, refused: length - 5000, other: 0 });
     expect(machine.commands).toHaveLength(5000);
     expect(node.status()).toMatchObject({ pendingProposals: 0, pendingProposalBytes: 0 });
     expect((await node.propose(bytes("after"), FOREVER)).index).toBe(5003);

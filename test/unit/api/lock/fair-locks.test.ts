@@ -4,6 +4,7 @@ import { KIB, MIB } from "../../../../src/utils/byte-units.ts";
 import { eventually } from "../../../support/eventually.ts";
 import { put, remove } from "../../../support/kv-driver.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
+import { sized } from "../../../support/test-size.ts";
 import { LockDriver } from "./lock-driver.ts";
 
 const NO_MEMORY = {
@@ -63,7 +64,7 @@ async function workWith(waiters: number) {
 describe("the waiters of a lock", () => {
   it("cause the same work for each join and each handover, however many they are", async () => {
     const few = await workWith(200);
-    const many = await workWith(2000);
+    const many = await workWith(sized({ short: 600, full: 2000 }));
 
     expect(few.handovers).toBeGreaterThan(0);
     expect(many.handovers).toBe(few.handovers);

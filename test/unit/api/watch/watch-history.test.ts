@@ -12,9 +12,12 @@ import { fakeContext } from "../../../support/service-fakes.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { showEvent, showResponse, type WatchClient } from "../../../support/watch-client.ts";
 import { put, remove } from "../../../support/kv-driver.ts";
+import { sized } from "../../../support/test-size.ts";
 import { txn, WatchDriver } from "./watch-driver.ts";
 
-const SEEDS = (process.env["WATCH_SEEDS"] ?? "1,2,3,4").split(",").map(Number);
+const SEEDS = (process.env["WATCH_SEEDS"] ?? sized({ short: "1", full: "1,2,3,4" }))
+  .split(",")
+  .map(Number);
 const STEPS = 400;
 const { NOPUT, NODELETE } = pb.WatchCreateRequest.FilterType;
 const FILTERS = [[], [], [], [NOPUT], [NODELETE]];

@@ -11,9 +11,11 @@ import { FakeS3, type S3Refusal } from "../../../support/fake-s3.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 import { createTestFolder } from "../../../support/test-folder.ts";
+import { sized } from "../../../support/test-size.ts";
 
-/** Three parts of an upload. */
-const LARGE = 33;
+/** An upload is cut into parts of 16 MiB. */
+const PARTS = sized({ short: 2, full: 3 });
+const LARGE = 16 * (PARTS - 1) + 1;
 
 async function* pieces(mebibytes: number): AsyncGenerator<Uint8Array, void, void> {
   for (let at = 0; at < mebibytes; at += 1) {
@@ -71,7 +73,7 @@ describe.each([
       const parts = server.calls.filter(({ operation }) =>
         ["PutObject", "UploadPart"].includes(operation),
       );
-      expect(parts).toHaveLength(mebibytes === LARGE ? 3 : 1);
+      expect(parts).toHaveLength(mebibytes === LARGE ? PARTS : 1);
       expect(parts.every(({ headers }) => headers[header] !== undefined)).toBe(true);
       expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MIB);
     },

@@ -5,6 +5,7 @@ import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
 import { suspensionStage } from "../../../../src/operator/crd/archive-suspension.ts";
 import type { FakeWorld } from "../reconcile/fake-world.ts";
 import { settle, startCluster } from "../reconcile/scaling-world.ts";
+import { sized } from "../../../support/test-size.ts";
 
 const FOLDER = "s3://b/demo/";
 const BACKUP = {
@@ -87,7 +88,7 @@ it("ends every suspension in time, with all earlier writes archived or with a wa
       expect(reason === "ArchiveIncomplete" || uploaded === written).toBe(true);
       outcomes.add(reason);
     }),
-    { numRuns: 60, examples },
+    { numRuns: sized({ short: 10, full: 60 }), examples },
   );
   expect([...outcomes].toSorted()).toEqual(["ArchiveComplete", "ArchiveIncomplete"]);
 });

@@ -12,6 +12,7 @@ import {
   type World,
   workload,
 } from "../kubernetes-host/kubernetes-world.ts";
+import { sized } from "../../../support/test-size.ts";
 import { createKeySecret, ENCRYPTION } from "./backup-world.ts";
 
 const RESTORE = {
@@ -244,7 +245,7 @@ it("restores a backup by its name, once that is complete", async () => {
 });
 
 it("is finished by the next operator wherever one is killed", async () => {
-  for (let request = 0; ; request += 1) {
+  for (let request = 0; ; request += sized({ short: 13, full: 1 })) {
     await using world = await startRestoring();
     let seen = 0;
     // Whatever one operator has done, the next sees only what the API server has.

@@ -8,6 +8,7 @@ import {
   type CertificateStep,
   type MemberReport,
 } from "../../../../src/operator/cluster-certificates/plan-certificates.ts";
+import { sized } from "../../../support/test-size.ts";
 import { findRefusal } from "./handshake.ts";
 import { authority, leafOf, NOW_MS } from "./pairs.ts";
 
@@ -196,7 +197,7 @@ describe("a rotation", () => {
           world.latest.certificate,
         );
       }),
-      { numRuns: 15 },
+      { numRuns: sized({ short: 2, full: 15 }) },
     );
   });
 });

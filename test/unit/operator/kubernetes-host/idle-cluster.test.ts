@@ -5,6 +5,7 @@ import { integerAt } from "../../../../src/utils/json.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { FakeStatefulSets } from "../../../support/fake-stateful-sets.ts";
 import { SettledNodes } from "../../../support/settled-nodes.ts";
+import { sized } from "../../../support/test-size.ts";
 import { KEY, LABELS, SIGNAL, startWorld, type World } from "./kubernetes-world.ts";
 
 interface Idle {
@@ -199,11 +200,12 @@ it("fights no one who changes its budget again and again", async () => {
   });
 
   server.change("poddisruptionbudgets", "demo", { spec: { minAvailable: 0 } });
-  await idle.run(HOUR_S);
+  const seconds = sized({ short: HOUR_S / 6, full: HOUR_S });
+  await idle.run(seconds);
   stop();
 
-  expect(undone).toBeGreaterThan(HOUR_S / 120);
-  expect(undone).toBeLessThan(HOUR_S / 60 + 25);
+  expect(undone).toBeGreaterThan(seconds / 120);
+  expect(undone).toBeLessThan(seconds / 60 + 25);
   await idle.run(61);
   expect(minAvailable()).toBe(2);
 });

@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { sized } from "../../../support/test-size.ts";
 import { FakeWorld, KEY, makeSpec } from "./fake-world.ts";
 
 const SIGNAL = new AbortController().signal;
@@ -218,7 +219,7 @@ describe("bootstrap", () => {
         const isMismatch = world.condition("Degraded") === "True/IdentityMismatch";
         expect(isMismatch || world.condition("Ready") === "True/MembersReady").toBe(true);
       }),
-      { numRuns: 400 },
+      { numRuns: sized({ short: 40, full: 400 }) },
     );
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { sized } from "../../../support/test-size.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import {
   everyViolation,
@@ -114,6 +115,9 @@ function expectDone(world: FakeWorld, { ends }: Change): void {
   expect(world.current().status?.operation).toBeUndefined();
 }
 
+/** The number is odd, so that operators die both before and after their steps. */
+const KILL_EVERY = sized({ short: 5, full: 1 });
+
 describe.each(Object.keys(CHANGES) as ChangeName[])("a %s", (name) => {
   const change: Change = CHANGES[name];
 
@@ -135,7 +139,7 @@ describe.each(Object.keys(CHANGES) as ChangeName[])("a %s", (name) => {
     const points = await run(whole);
     expect(points.length).toBeGreaterThan(10);
 
-    for (let killAt = 1; killAt <= points.length; killAt += 1) {
+    for (let killAt = 1; killAt <= points.length; killAt += KILL_EVERY) {
       const world = await startCluster(change.from);
       change.begin(world);
       const passed = await run(world, killAt);
@@ -150,7 +154,7 @@ describe.each(Object.keys(CHANGES) as ChangeName[])("a %s", (name) => {
     change.begin(whole);
     const points = new Set(await run(whole));
 
-    for (const point of points) {
+    for (const point of [...points].filter((_, at) => at % KILL_EVERY === 0)) {
       const world = await startCluster(change.from);
       change.begin(world);
       for (let life = 0; life < 2; life += 1) {
@@ -172,7 +176,7 @@ describe.each(Object.keys(CHANGES) as ChangeName[])("a %s", (name) => {
     change.begin(whole);
     const points = await run(whole);
 
-    for (let killAt = 1; killAt <= points.length; killAt += 1) {
+    for (let killAt = 1; killAt <= points.length; killAt += KILL_EVERY) {
       const world = await startCluster(change.from);
       const clusterID = world.current().status?.clusterID;
       change.begin(world);

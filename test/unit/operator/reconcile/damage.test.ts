@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { NodeComparison, NodeDamage } from "../../../../src/operator/facts/node-integrity.ts";
+import { sized } from "../../../support/test-size.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import {
   everyViolation,
@@ -125,7 +126,7 @@ describe("a member with permanent damage", () => {
   );
 
   it("is replaced by the next operator wherever one is killed", async () => {
-    for (let killAt = 1, isKilled = true; isKilled; killAt += 1) {
+    for (let killAt = 1, isKilled = true; isKilled; killAt += sized({ short: 7, full: 1 })) {
       const world = await start(3);
       damage(world, 1);
       let points = 0;

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
 import { rangeOf } from "../../../../src/operator/members/ordinals.ts";
+import { sized } from "../../../support/test-size.ts";
 import { FakeWorld, makeSpec } from "./fake-world.ts";
 import {
   everyViolation,
@@ -174,7 +175,7 @@ describe("a cluster without a quorum", () => {
       "operator-after-end-recovery",
     ]);
 
-    for (let killAt = 1; killAt <= points.length; killAt += 1) {
+    for (let killAt = 1; killAt <= points.length; killAt += sized({ short: 7, full: 1 })) {
       const world = await loseQuorum();
       const old = world.current().status?.clusterID;
       ask(world);

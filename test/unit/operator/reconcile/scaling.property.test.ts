@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { sized } from "../../../support/test-size.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import { KEY } from "./fake-world.ts";
 import {
@@ -308,7 +309,7 @@ describe("scaling", () => {
         expect(voterOrdinals(world)).toEqual(Array.from({ length: replicas }, (_, index) => index));
         expect(world.workload?.size).toBe(replicas);
       }),
-      { numRuns: 400, examples: [...KNOWN] },
+      { numRuns: sized({ short: 20, full: 400 }), examples: [...KNOWN] },
     );
   });
 });

@@ -134,7 +134,7 @@ export class RotationWorld implements RotationHost {
         volumes: [],
         pods: this.members.map(observe),
         adminToken: this.tokens.current,
-        certificates: files && credentialsOf(files),
+        certificates: files && parsed(files),
       },
       {
         host: this,
@@ -191,6 +191,15 @@ export class RotationWorld implements RotationHost {
   }
 }
 
+const PARSED = new WeakMap<StoredCertificates, ReturnType<typeof credentialsOf>>();
+
+/** Parsing certificates is slow, and every round looks at the same ones. */
+function parsed(files: StoredCertificates): ReturnType<typeof credentialsOf> {
+  const credentials = PARSED.get(files) ?? credentialsOf(files);
+  PARSED.set(files, credentials);
+  return credentials;
+}
+
 function observe(
   { files, tokens, state, terminating = false }: Member,
   ordinal: number,
@@ -213,7 +222,7 @@ function observe(
   if (state === "unreachable") {
     return { pod, report: { kind: "unreachable", reason: "no response" } };
   }
-  const loaded = credentialsOf(files)!;
+  const loaded = parsed(files)!;
   const tls = {
     policy: INITIAL_POLICY,
     certificate: loaded.fingerprint,

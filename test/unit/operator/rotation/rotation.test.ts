@@ -4,6 +4,7 @@ import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.
 import { isRotating, ROTATE } from "../../../../src/operator/crd/rotation.ts";
 import { credentialsRotatedVerdict } from "../../../../src/operator/verdicts/credentials-rotated.ts";
 import { Random } from "../../../support/random.ts";
+import { sized } from "../../../support/test-size.ts";
 import { RotationWorld } from "./rotation-world.ts";
 
 const REFUSED_BY_ALL = [0, 1, 2].flatMap(() => ["token", "certificate", "server"]);
@@ -14,7 +15,7 @@ beforeEach(async () => {
 });
 
 describe("a rotation", () => {
-  it.each([1, 2, 3])(
+  it.each(sized({ short: [1], full: [1, 2, 3] }))(
     "locks nobody out despite slow members and failed writes (seed %i)",
     async (seed) => {
       const random = new Random(seed);

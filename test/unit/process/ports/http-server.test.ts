@@ -103,7 +103,11 @@ describe("http server", () => {
   it.each([
     ["garbage", "\0\x01garbage\r\n\r\n", "400"],
     ["a header of 100 kB", `GET /livez HTTP/1.1\r\nx: ${"y".repeat(100_000)}\r\n\r\n`, "431"],
-    ["a target that is no path", "GET http://[ HTTP/1.1\r\nhost: x\r\n\r\n", ""],
+    [
+      "a target that is no path",
+      "GET http://[ HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n",
+      "",
+    ],
   ])("answers %s shortly and goes on serving", async (_name, bytes, status) => {
     const { url, port } = await start();
 

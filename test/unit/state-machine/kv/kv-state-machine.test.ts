@@ -28,6 +28,7 @@ import {
 import type { CommandResult } from "../../../../src/state-machine/types.ts";
 import { ALL, hex, KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
+import { sized } from "../../../support/test-size.ts";
 
 const NEVER = new AbortController().signal;
 const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 13);
@@ -57,9 +58,11 @@ describe("cost", () => {
     expect((await kv.applyBytes(commands)).writes).toEqual([]);
   });
 
-  it("is one read for the latest record of a key and one row for a range, after 100,000 puts of it", async () => {
+  it("is one read for the latest record of a key and one row for a range, after many puts of it", async () => {
     const kv = new KvDriver({ cacheBytesMax: 0 });
-    for (let batch = 0; batch < 100; batch += 1) {
+    const batches = sized({ short: 10, full: 100 });
+    const puts = 1000 * batches;
+    for (let batch = 0; batch < batches; batch += 1) {
       await kv.apply(
         ...Array.from({ length: 1000 }, (_, number) => put("hot", `${batch}/${number}`)),
       );
@@ -67,7 +70,7 @@ describe("cost", () => {
     kv.store.forget();
 
     expect(kv.shown({ key: Buffer.from("hot"), rangeEnd: Buffer.alloc(0) })).toEqual([
-      "hot=99/999@2/100001/100000",
+      `hot=${batches - 1}/999@2/${puts + 1}/${puts}`,
     ]);
     expect([kv.store.gets, kv.store.scans]).toEqual([1, 0]);
 
@@ -76,7 +79,9 @@ describe("cost", () => {
     expect([kv.store.gets, kv.store.scans, kv.store.rowsScanned]).toEqual([0, 1, 1]);
 
     kv.store.forget();
-    expect(kv.shown({ revision: 50_001 })).toEqual(["hot=49/999@2/50001/50000"]);
+    expect(kv.shown({ revision: puts / 2 + 1 })).toEqual([
+      `hot=${batches / 2 - 1}/999@2/${puts / 2 + 1}/${puts / 2}`,
+    ]);
     expect(kv.store.rowsScanned).toBeLessThan(5);
   });
 

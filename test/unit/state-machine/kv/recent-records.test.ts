@@ -9,6 +9,7 @@ import {
   type KvRangeResult,
 } from "../../../../src/state-machine/kv/commands/query.ts";
 import { ALL, KvDriver, put, remove } from "../../../support/kv-driver.ts";
+import { sized } from "../../../support/test-size.ts";
 
 const KEYS = 4 * BLOCK_KEYS;
 const { signal } = new AbortController();
@@ -162,7 +163,7 @@ describe("records that are listed again and again", () => {
       const number = fc.integer({ min: 0, max: KEYS });
       const steps = fc.sample(
         fc.tuple(number, number, fc.constantFrom("put", "new", "remove"), fc.nat({ max: 40 })),
-        { seed: 7, numRuns: 150 },
+        { seed: 7, numRuns: sized({ short: 15, full: 150 }) },
       );
       for (const [changed, other, change, limit] of steps) {
         const key = change === "new" ? `${name(changed)}+` : name(changed);

@@ -8,7 +8,7 @@ import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const signal = new AbortController().signal;
 /** So large that no chunk becomes full: each one is sent only to keep the reader waiting. */
-const chunkBytesMax: number = 64 * 1024 * 1024;
+const chunkBytesMax: number = 16 * 1024 * 1024;
 /** The 32 steps between two chunks read up to 256 rows each, and one more may look ahead. */
 const ROWS_PER_CHUNK_MAX: number = 33 * 256;
 const COUNT = 4500;

@@ -16,6 +16,7 @@ import { MemoryStateStage } from "../../../../../src/state-machine/memory-state-
 import type { CommandResult } from "../../../../../src/state-machine/types.ts";
 import { ANONYMOUS, type Caller, CLUSTER } from "../../../../../src/model/caller.ts";
 import { ALL, KvDriver, put, remove } from "../../../../support/kv-driver.ts";
+import { sized } from "../../../../support/test-size.ts";
 
 const DENIED = "etcdserver: permission denied";
 
@@ -239,7 +240,7 @@ describe("writes of users, when they are applied", () => {
           expect(apart.rows()).toEqual(together.rows());
         },
       ),
-      { numRuns: 80 },
+      { numRuns: sized({ short: 10, full: 80 }) },
     );
   });
 });
