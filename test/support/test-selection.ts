@@ -1,27 +1,63 @@
 import type { TestProjectInlineConfiguration } from "vitest/config";
 
-/**
- * The integration tests that belong to `npm test`: the most telling ones of each module that take
- * seconds. `npm run test:all` runs all of them.
- */
-const QUICK_INTEGRATION = [
-  "test/integration/bad-input/foreign-volume.test.ts",
-  "test/integration/operator/raft-operator.test.ts",
-  "test/integration/samples/library-example.test.ts",
-  "test/integration/server/gateway.test.ts",
-  "test/integration/server/graceful-stop.test.ts",
-  "test/integration/server/grpc-front.test.ts",
-  "test/integration/server/locks.test.ts",
-  "test/integration/storage/crash.test.ts",
-  "test/integration/storage/sync.test.ts",
-  "test/integration/transport/raft-over-grpc.test.ts",
-  "test/integration/transport/refusals.test.ts",
-];
-const QUICK = [
-  "test/{unit,property,golden,paper,compliance,simulation}/**/*.test.ts",
-  ...QUICK_INTEGRATION,
-];
+const IN_PROCESS = "test/{unit,property,golden,paper,compliance,simulation}/**/*.test.ts";
 const INTEGRATION = "test/integration/**/*.test.ts";
+
+/** The integration tests that belong to `npm test`, because they are telling and cheap. */
+export const QUICK_INTEGRATION: readonly string[] = [
+  "test/integration/local/three-members.test.ts",
+  "test/integration/server/grpc-front.test.ts",
+];
+
+/**
+ * The other tests that `npm test` leaves to `npm run test:rest`. Each takes seconds even in its
+ * short form, because it plays long scenarios, reaches real limits with large data, waits for real
+ * timeouts, or starts other programs.
+ */
+export const SLOW: readonly string[] = [
+  "test/compliance/backup-destination.test.ts",
+  "test/compliance/host-local.test.ts",
+  "test/property/state-machine/leases-on-disk.test.ts",
+  "test/simulation/archive/archive.test.ts",
+  "test/simulation/archive/timelines.test.ts",
+  "test/simulation/damage/damage.test.ts",
+  "test/simulation/mirror/scenes.test.ts",
+  "test/unit/api/kv/costly-txns.test.ts",
+  "test/unit/api/kv/large-deletions.test.ts",
+  "test/unit/api/kv/range-stream.test.ts",
+  "test/unit/api/lock/one-holder.test.ts",
+  "test/unit/api/watch/etcd-faults.test.ts",
+  "test/unit/api/watch/large-deletion.test.ts",
+  "test/unit/api/watch/large-revisions.test.ts",
+  "test/unit/backup/s3/s3-destination.test.ts",
+  "test/unit/bench/calls.test.ts",
+  "test/unit/cli/raftctl/check/check.test.ts",
+  "test/unit/cli/raftctl/connect/any-member.test.ts",
+  "test/unit/cli/raftctl/connect/kv-client.test.ts",
+  "test/unit/cli/raftctl/snapshot/saved-folder.test.ts",
+  "test/unit/cli/raftctl/status/status.test.ts",
+  "test/unit/manifests/chart.test.ts",
+  "test/unit/manifests/existing-definition.test.ts",
+  "test/unit/manifests/rights.test.ts",
+  "test/unit/operator/backup/restore-snapshot.test.ts",
+  "test/unit/operator/kubernetes-host/ending-namespaces.test.ts",
+  "test/unit/operator/kubernetes-host/idle-cluster.test.ts",
+  "test/unit/operator/kubernetes-host/refused-writes.test.ts",
+  "test/unit/operator/local-host/local-host.test.ts",
+  "test/unit/operator/reconcile/damage.test.ts",
+  "test/unit/operator/reconcile/disruption-budget.test.ts",
+  "test/unit/operator/reconcile/recovery.test.ts",
+  "test/unit/operator/rotation/rotation.test.ts",
+  "test/unit/release/bundle.test.ts",
+  "test/unit/release/command.test.ts",
+  "test/unit/simulator/regressions.test.ts",
+  "test/unit/simulator/run.test.ts",
+  "test/unit/state-machine/kv/key-counts.test.ts",
+  "test/unit/state-machine/kv/large-values.test.ts",
+  "test/unit/state-machine/kv/listed-rows.test.ts",
+  "test/unit/state-machine/kv/recent-records.test.ts",
+  "test/unit/state-machine/kv/snapshot-work.test.ts",
+];
 
 /** Tests that replace a module (`vi.mock`), and so cannot share those of other tests. */
 export const REPLACING_MODULES: readonly string[] = [
@@ -33,34 +69,51 @@ export const REPLACING_MODULES: readonly string[] = [
   "test/unit/state-machine/kv/leases.test.ts",
 ];
 
+/**
+ * The quick tests keep both cores busy and make much garbage that dies young. These options of V8
+ * collect it less often, and without threads that would compete with the other worker.
+ */
+const QUICK_NODE_OPTIONS = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--single-threaded-gc",
+];
+
 interface Selection {
   readonly include: string[];
   readonly exclude: string[];
 }
 
+/** Whether the file, named from the repository's root, belongs to `npm test`. */
+export function isQuick(file: string): boolean {
+  return file.startsWith("test/integration/")
+    ? QUICK_INTEGRATION.includes(file)
+    : !SLOW.includes(file);
+}
+
 /** Most files share the modules that they import, which takes half the time. */
 export function createProjects(selection: string | undefined): TestProjectInlineConfiguration[] {
   const { include, exclude } = selectTests(selection);
-  const shared: TestProjectInlineConfiguration = {
-    extends: true,
-    test: { name: "shared", isolate: false, include, exclude: [...exclude, ...REPLACING_MODULES] },
-  };
-  const own: TestProjectInlineConfiguration = {
-    extends: true,
-    test: { name: "own modules", include: [...REPLACING_MODULES] },
-  };
-  return selection === "rest" ? [shared] : [shared, own];
+  const execArgv = selection === "quick" ? QUICK_NODE_OPTIONS : [];
+  const replacing = REPLACING_MODULES.filter(
+    (file) => selection === undefined || isQuick(file) === (selection === "quick"),
+  );
+  const shared = { isolate: false, include, exclude: [...exclude, ...REPLACING_MODULES] };
+  return [
+    { extends: true, test: { name: "shared", execArgv, ...shared } },
+    { extends: true, test: { name: "own modules", execArgv, include: replacing } },
+  ];
 }
 
 /** The files for `RAFT_TESTS`: `quick`, `rest` for all others, or unset for all. */
 function selectTests(selection: string | undefined): Selection {
   switch (selection) {
     case undefined:
-      return { include: [...QUICK, INTEGRATION], exclude: [] };
+      return { include: [IN_PROCESS, INTEGRATION], exclude: [] };
     case "quick":
-      return { include: QUICK, exclude: [] };
+      return { include: [IN_PROCESS, ...QUICK_INTEGRATION], exclude: [...SLOW] };
     case "rest":
-      return { include: [INTEGRATION], exclude: QUICK_INTEGRATION };
+      return { include: [INTEGRATION, ...SLOW], exclude: [...QUICK_INTEGRATION] };
     default:
       throw new Error(
         `RAFT_TESTS is ${JSON.stringify(selection)}: it must be quick, rest or unset`,

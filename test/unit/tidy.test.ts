@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { posix as path } from "node:path";
 import { describe, expect, it } from "vitest";
-import { REPLACING_MODULES } from "../support/test-selection.ts";
+import { isQuick, QUICK_INTEGRATION, REPLACING_MODULES, SLOW } from "../support/test-selection.ts";
 
 /**
  * For each module, what it may import from other modules. This table is the architecture
@@ -306,6 +306,18 @@ describe("the sources", () => {
       .filter((file) => readFileSync(path.join("test", file), "utf8").includes("RAFTCTL_DIR"));
 
     expect(setting).toEqual(["support/local-environment.ts"]);
+  });
+
+  it("keeps tests of every module in npm test", () => {
+    const tests = readdirSync("test", { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(".test.ts"))
+      .map((file) => path.join("test", file));
+    const tested = tests.filter(isQuick).map((file) => file.split("/")[2]);
+    // The first is generated, and the second only exports parts of other modules.
+    const modules = Object.keys(allowed).filter((name) => name !== "gen" && name !== "index.ts");
+
+    expect(modules.filter((name) => !tested.includes(path.basename(name, ".ts")))).toEqual([]);
+    expect([...QUICK_INTEGRATION, ...SLOW].filter((file) => !tests.includes(file))).toEqual([]);
   });
 
   it("has no line of a comment beyond 100 columns", () => {
