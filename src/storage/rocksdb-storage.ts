@@ -336,7 +336,11 @@ export class RocksDbStorage implements Storage {
         await this.#deleteRanges(
           generationRanges(before.log.generation, before.log.generation + 1),
         );
-        this.#flushInBackground();
+        // A new member has no space to free, and the padding of a flush can be hundreds of
+        // megabytes, which its first writes would have to wait for.
+        if (before.log.lastIndex > 0) {
+          this.#flushInBackground();
+        }
         await this.#values.installed(next.log);
       }
     } finally {

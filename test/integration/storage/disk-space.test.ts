@@ -2,8 +2,9 @@ import { randomBytes } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import type { Entry } from "../../../src/raft/types.ts";
+import { HeldLogs } from "../../../src/storage/rocksdb/held-logs.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING, apply, append } from "../../compliance/storage.ts";
@@ -151,6 +152,26 @@ it("what a snapshot replaces is off the disk soon, without a write after it, and
   expect(storage.stateView().get(new TextEncoder().encode("key 3"))).toHaveLength(VALUE_BYTES);
   await append(storage, [{ ...randomEntry(1001), term: 2 }]);
   await apply(storage, 1001);
+});
+
+it("a new member writes no padding for its first snapshot, which replaces nothing", async () => {
+  const { storage } = await openStore({ diskBytesMax: 256 * MIB });
+  const padding = vi.spyOn(HeldLogs.prototype, "flushBatches");
+  onTestFinished(() => padding.mockRestore());
+  const install = async (index: number): Promise<void> => {
+    const { generation } = await storage.stage();
+    const metadata = { index, term: 2, confState: CONF_STATE };
+    await storage.writeBatch({
+      ...NOTHING,
+      snapshot: { metadata, memberBook: MEMBER_BOOK, generation },
+    });
+  };
+
+  await install(1000);
+  expect(padding).not.toHaveBeenCalled();
+
+  await install(2000);
+  expect(padding).toHaveBeenCalled();
 });
 
 it("what is deleted is off the disk soon, also if somebody has read since and nothing is written", async () => {
