@@ -55,3 +55,11 @@ export function commandOf(name: ProgramName): readonly [string, ...string[]] {
     ? [process.execPath, join(PACKAGE, "dist/cli", `${name}.js`)]
     : [process.execPath, "--import", "tsx", join(PACKAGE, "src/cli", `${name}.ts`)];
 }
+
+/**
+ * The environment for a program that only connects to loopback. Node.js 20 parses the certificates
+ * of `NODE_EXTRA_CA_CERTS` at every start, which can take longer than a whole command of raftctl.
+ */
+export function programEnvironment(own: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv {
+  return { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...own };
+}

@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import type { ConnectionOptions } from "node:tls";
 import { etcdserverpb, raft } from "../../src/gen/proto.js";
 import { H2Connection } from "./h2-client.ts";
-import { commandOf } from "./programs.ts";
+import { commandOf, programEnvironment } from "./programs.ts";
 import { createTempFolder } from "./temp-folder.ts";
 
 /** Another build of raft-node, so that a long run is not disturbed by changes to this one. */
@@ -136,7 +136,7 @@ export class RaftNodeProcess {
     const [program = "", ...args] = command;
     const child = spawn(program, args, {
       stdio: ["ignore", "ignore", "pipe"],
-      env: { ...process.env, ...options.environment },
+      env: programEnvironment(options.environment),
     });
     return new RaftNodeProcess(child, { folder: options.folder, token, peerAddress });
   }

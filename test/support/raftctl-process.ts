@@ -9,7 +9,7 @@ import { endProcess } from "../../src/operator/local-host/pod-process.ts";
 import { findByArgument, identify } from "../../src/operator/local-host/process-identity.ts";
 import { eventually } from "./eventually.ts";
 import { localEnvironment } from "./local-environment.ts";
-import { commandOf } from "./programs.ts";
+import { commandOf, programEnvironment } from "./programs.ts";
 import { createTempFolder } from "./temp-folder.ts";
 
 /** Whether a test can have a small disk of its own. */
@@ -91,7 +91,7 @@ export class RaftctlProcess {
       throw new Error("a test that timed out starts nothing more");
     }
     const child = spawn(program, [...first, ...args], {
-      env: { ...process.env, ...localEnvironment(this.root), ...environment },
+      env: programEnvironment({ ...localEnvironment(this.root), ...environment }),
       stdio: ["ignore", "pipe", "pipe"],
     });
     onTestFinished(() => {
