@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type ChaosOptions, type ChaosResult, runChaos } from "../suites/chaos/chaos.ts";
+import { fullOnly } from "../support/full-only.ts";
 
 const SECONDS = 15;
 
@@ -32,7 +33,10 @@ describe(`under faults of every kind for ${SECONDS} s (npm run chaos -- --minute
     expect(witnesses?.locks.attempts).toBeGreaterThan(0);
   });
 
-  it("three members with their own state machine carry out each command of a session once", async () => {
-    await run({ members: 3, rows: true });
-  });
+  fullOnly?.it(
+    "three members with their own state machine carry out each command of a session once",
+    async () => {
+      await run({ members: 3, rows: true });
+    },
+  );
 });

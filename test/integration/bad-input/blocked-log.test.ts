@@ -7,6 +7,7 @@ import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { freePort } from "../../support/free-port.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { commandOf } from "../../support/programs.ts";
 import { AcknowledgedPuts, ServingNode, newFolder } from "./bad-input-node.ts";
 
@@ -97,7 +98,7 @@ describe.skipIf(process.platform !== "linux")("a log that nobody reads", () => {
     expect(await exited).toBe(70);
   });
 
-  it.each(["archive", "mirror"])(
+  fullOnly?.it.each(["archive", "mirror"])(
     "does not keep raftctl %s from running or ending",
     async (name) => {
       const folder = await newFolder();

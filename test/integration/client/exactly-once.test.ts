@@ -4,6 +4,7 @@ import { connect } from "../../../src/client/connect.ts";
 import type { RaftClient } from "../../../src/client/types.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 
 const MODULE = fileURLToPath(
@@ -85,22 +86,25 @@ describe("a session under a constant load", () => {
     await proposers.check();
   });
 
-  it("does each command once while all members are replaced, also those it was given", async () => {
-    const { cluster, client } = await startCounting();
-    const proposers = new SteadyProposers(client);
+  fullOnly?.it(
+    "does each command once while all members are replaced, also those it was given",
+    async () => {
+      const { cluster, client } = await startCounting();
+      const proposers = new SteadyProposers(client);
 
-    for (const nodeId of [4, 5, 6]) {
-      const { addresses } = await cluster.add(nodeId);
-      await eventually(() => expect(client.endpoints).toContain(addresses.client));
-    }
-    for (const nodeId of [1, 2, 3]) {
-      await cluster.change("RemoveNode", (configurationIndex) =>
-        raft.v1.RemoveNodeRequest.encode({ configurationIndex, nodeId }).finish(),
-      );
-      await cluster.kill(nodeId);
-      await proposers.moreAnswers();
-    }
+      for (const nodeId of [4, 5, 6]) {
+        const { addresses } = await cluster.add(nodeId);
+        await eventually(() => expect(client.endpoints).toContain(addresses.client));
+      }
+      for (const nodeId of [1, 2, 3]) {
+        await cluster.change("RemoveNode", (configurationIndex) =>
+          raft.v1.RemoveNodeRequest.encode({ configurationIndex, nodeId }).finish(),
+        );
+        await cluster.kill(nodeId);
+        await proposers.moreAnswers();
+      }
 
-    await proposers.check();
-  });
+      await proposers.check();
+    },
+  );
 });

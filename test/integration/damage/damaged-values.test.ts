@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import { DamagedCluster, valueOf } from "./damaged-cluster.ts";
 
@@ -164,26 +165,29 @@ describe("a damaged value in a cluster of three", () => {
     ]);
   });
 
-  it("keeps writes that would need it out of the log if all members have the same damage", async () => {
-    const cluster = await DamagedCluster.start(3);
-    await cluster.write(["lost"]);
-    for (const nodeId of ALL) {
-      await cluster.damage(nodeId, "lost");
-    }
-    await cluster.scrub(1);
-    await cluster.untilDamage(1, "NoGoodCopy");
+  fullOnly?.it(
+    "keeps writes that would need it out of the log if all members have the same damage",
+    async () => {
+      const cluster = await DamagedCluster.start(3);
+      await cluster.write(["lost"]);
+      for (const nodeId of ALL) {
+        await cluster.damage(nodeId, "lost");
+      }
+      await cluster.scrub(1);
+      await cluster.untilDamage(1, "NoGoodCopy");
 
-    // The next attempts get no answer from this member, which must not make the value look
-    // repairable.
-    await cluster.members.kill(3);
-    await cluster.scrub(1);
+      // The next attempts get no answer from this member, which must not make the value look
+      // repairable.
+      await cluster.members.kill(3);
+      await cluster.scrub(1);
 
-    expect((await cluster.integrity(1)).damage?.kind).toBe("NoGoodCopy");
-    expect(await cluster.put(1, { key: Buffer.from("lost"), prevKv: true })).toMatchObject({
-      code: RPC_CODE.FAILED_PRECONDITION,
-    });
-    await cluster.write(["other"]);
-  });
+      expect((await cluster.integrity(1)).damage?.kind).toBe("NoGoodCopy");
+      expect(await cluster.put(1, { key: Buffer.from("lost"), prevKv: true })).toMatchObject({
+        code: RPC_CODE.FAILED_PRECONDITION,
+      });
+      await cluster.write(["other"]);
+    },
+  );
 
   it("stops a member that needs it after all others have removed it", async () => {
     const cluster = await DamagedCluster.start(3);

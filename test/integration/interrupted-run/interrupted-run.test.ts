@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { identify } from "../../../src/operator/local-host/process-identity.ts";
 import { eventually } from "../../support/eventually.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
+import { sized } from "../../support/test-size.ts";
 
 const PACKAGE = fileURLToPath(new URL("../../../", import.meta.url));
 const ARGUMENTS = [
@@ -19,7 +20,7 @@ function commandsWith(folder: string): readonly string[] {
   return commands.split("\n").filter((command) => command.includes(folder));
 }
 
-it.each(["SIGKILL", "SIGTERM", "SIGINT"] as const)(
+it.each(sized<NodeJS.Signals[]>({ short: ["SIGKILL"], full: ["SIGKILL", "SIGTERM", "SIGINT"] }))(
   "a test run that %s ends leaves no node and no folder behind",
   async (signal) => {
     const report = join(await createTempFolder("interrupted-run-"), "report.json");

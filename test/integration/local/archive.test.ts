@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { DELETE_KEYS_MAX } from "../../../src/state-machine/kv/writing/deletion-rules.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftCluster, type RaftClusterOptions } from "../../support/raft-cluster.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
@@ -121,55 +122,61 @@ describe("raftctl archive", () => {
     });
   });
 
-  it("proves by a trial restore that a large deletion is archived, and notices another hash", async () => {
-    const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
-    const endpoint = `--endpoint=${cluster.node(1).addresses.client}`;
-    const client = connect(cluster.node(1).addresses.client);
-    const folder = join(raftctl.root, "backups/");
-    const scratch = join(raftctl.root, "scratch");
-    const verify = (): Promise<Finished> =>
-      raftctl.run("snapshot", "verify", folder, `--data-dir=${scratch}`, "--json");
-    expect(await verify()).toMatchObject({
-      code: 78,
-      stderr: expect.stringContaining("does not exist"),
-    });
-    const archive = await RunningArchive.start(raftctl, [folder, endpoint]);
-    await archive.until({ reason: "Archiving" });
+  fullOnly?.it(
+    "proves by a trial restore that a large deletion is archived, and notices another hash",
+    async () => {
+      const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
+      const endpoint = `--endpoint=${cluster.node(1).addresses.client}`;
+      const client = connect(cluster.node(1).addresses.client);
+      const folder = join(raftctl.root, "backups/");
+      const scratch = join(raftctl.root, "scratch");
+      const verify = (): Promise<Finished> =>
+        raftctl.run("snapshot", "verify", folder, `--data-dir=${scratch}`, "--json");
+      expect(await verify()).toMatchObject({
+        code: 78,
+        stderr: expect.stringContaining("does not exist"),
+      });
+      const archive = await RunningArchive.start(raftctl, [folder, endpoint]);
+      await archive.until({ reason: "Archiving" });
 
-    for (let at = 0; at <= DELETE_KEYS_MAX + 1000; at += 100) {
-      const success = Array.from({ length: 100 }, (_, number) => ({
-        requestPut: { key: bytes(`k/${at + number}/${"x".repeat(200)}`) },
-      }));
-      await call(
-        client,
-        "KV/Txn",
-        { request: pb.TxnRequest, response: pb.TxnResponse },
-        { success },
+      for (let at = 0; at <= DELETE_KEYS_MAX + 1000; at += 100) {
+        const success = Array.from({ length: 100 }, (_, number) => ({
+          requestPut: { key: bytes(`k/${at + number}/${"x".repeat(200)}`) },
+        }));
+        await call(
+          client,
+          "KV/Txn",
+          { request: pb.TxnRequest, response: pb.TxnResponse },
+          { success },
+        );
+      }
+      await done(raftctl.run("kv", "del", "k/", "--prefix", endpoint, "--timeout=600"));
+      const revision = await put(client, "k/1", "after");
+      await archive.until({ revision });
+      const { path } = JSON.parse(
+        await done(raftctl.run("snapshot", "save", folder, endpoint, "--json")),
       );
-    }
-    await done(raftctl.run("kv", "del", "k/", "--prefix", endpoint, "--timeout=600"));
-    const revision = await put(client, "k/1", "after");
-    await archive.until({ revision });
-    const { path } = JSON.parse(
-      await done(raftctl.run("snapshot", "save", folder, endpoint, "--json")),
-    );
 
-    expect(JSON.parse(await done(verify()))).toMatchObject({
-      path,
-      revision,
-      replayedFrom: expect.stringMatching(/Z-1\.snapshot$/),
-    });
-    expect(await readdir(scratch)).toEqual([]);
-    await rm(`${path}.hash`);
-    await writeFile(`${path}.hash`, "7\n");
-    expect(await verify()).toMatchObject({ code: 1, stderr: expect.stringContaining("had 7 at") });
+      expect(JSON.parse(await done(verify()))).toMatchObject({
+        path,
+        revision,
+        replayedFrom: expect.stringMatching(/Z-1\.snapshot$/),
+      });
+      expect(await readdir(scratch)).toEqual([]);
+      await rm(`${path}.hash`);
+      await writeFile(`${path}.hash`, "7\n");
+      expect(await verify()).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining("had 7 at"),
+      });
 
-    const other = (await startCluster({ clusterId: "other" })).node(1).addresses.client;
-    expect(await raftctl.run("archive", folder, `--endpoint=${other}`)).toMatchObject({
-      code: 78,
-      stderr: expect.stringContaining("give each cluster a folder of its own"),
-    });
-  });
+      const other = (await startCluster({ clusterId: "other" })).node(1).addresses.client;
+      expect(await raftctl.run("archive", folder, `--endpoint=${other}`)).toMatchObject({
+        code: 78,
+        stderr: expect.stringContaining("give each cluster a folder of its own"),
+      });
+    },
+  );
 
   it("exits with 69 and keeps its buffer if the last changes cannot be uploaded", async () => {
     const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { fullOnly } from "../../support/full-only.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { hasProgram, SnapshotShell } from "./snapshot-shell.ts";
 
@@ -60,7 +61,7 @@ describe("encrypted backups", () => {
     expect(older).toContain("revision 2");
   });
 
-  it("can be written with public keys alone, each of which decrypts them", async () => {
+  fullOnly?.it("can be written with public keys alone, each of which decrypts them", async () => {
     const shell = await SnapshotShell.withCluster();
     const [first, second] = [await shell.newKey("first"), await shell.newKey("second")];
     await shell.ok(`raftctl snapshot save b/ --recipient ${first} --recipient ${second}`);
@@ -92,7 +93,7 @@ describe("encrypted backups", () => {
     expect(await shell.ok(`${restore} keys`)).toContain("revision 4");
   });
 
-  it("pass through pipes and exports", async () => {
+  fullOnly?.it("pass through pipes and exports", async () => {
     const shell = await SnapshotShell.withCluster();
     const recipient = await shell.newKey("key");
     shell.environment["RAFT_ENCRYPTION_KEY"] = "key";

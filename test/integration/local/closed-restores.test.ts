@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
+import { fullOnly } from "../../support/full-only.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { latin1, type UserClient } from "../../support/user-client.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
@@ -134,7 +135,7 @@ describe("a restore that closes its tenant", () => {
     await expect(tenant.range({ key: latin1("a"), revision })).rejects.toThrow("compacted");
   });
 
-  it("leaves a tenant to its mirror, and keeps the plan of a promoted one", async () => {
+  fullOnly?.it("leaves a tenant to its mirror, and keeps the plan of a promoted one", async () => {
     const { raftctl, run } = await asRoot(shared);
     await shared.add({ name: "cat" });
     const file = join(raftctl.root, "saved");
@@ -158,7 +159,7 @@ describe("a restore that closes its tenant", () => {
     });
   });
 
-  it("raises the revision, in an archive that has waited for a promotion", async () => {
+  fullOnly?.it("raises the revision, in an archive that has waited for a promotion", async () => {
     const target = await SharedNode.start({ hasUsers: true });
     onTestFinished(() => target.close());
     const { raftctl, environment, run } = await asRoot(target);

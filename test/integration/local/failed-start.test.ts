@@ -4,7 +4,9 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftctlProcess, canMount } from "../../support/raftctl-process.ts";
+import { sized } from "../../support/test-size.ts";
 
 const ONE = "  replicas: 1\n";
 /** Far longer than any test: a command that only ends with its time fails. */
@@ -58,7 +60,7 @@ describe("a cluster that cannot start in the background", () => {
     await access(once);
   });
 
-  it("names a port of a member that another program has taken", async () => {
+  fullOnly?.it("names a port of a member that another program has taken", async () => {
     const raftctl = await RaftctlProcess.create(ONE);
     await up(raftctl);
     await raftctl.run("local", "stop");
@@ -99,7 +101,7 @@ describe.skipIf(!canMount)("a cluster on a full disk (root on Linux: it mounts a
     return ballast;
   }
 
-  it.each([0, 1, 8, 11])(
+  it.each(sized({ short: [0, 11], full: [0, 1, 8, 11] }))(
     "with %i MiB left is not made, or takes no writes, and says why",
     async (freeMib) => {
       const raftctl = await RaftctlProcess.create(ONE, { diskMib: 64 });

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import type { LocalCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const RETAIN = "  replicas: 1\n";
@@ -127,39 +128,42 @@ describe("a local cluster in the background", () => {
     expect(await raftctl.run("kv", "get", "a")).toMatchObject({ code: 1 });
   });
 
-  it("restarts running members with another version of it, and tells scripts where they are", async () => {
-    const raftctl = await RaftctlProcess.create(RETAIN);
-    const first = ["--state-machine", COUNTER];
-    const up = await raftctl.run("local", "up", "-f", raftctl.manifest, ...first, ...DETACHED);
-    expect(up.code, up.stderr).toBe(0);
-    const add = JSON.stringify({ counter: "hits", add: 5 });
-    expect(await raftctl.run("propose", add)).toMatchObject({ stdout: "5\n" });
-    const second = join(raftctl.root, "counter-2.mjs");
-    await writeFile(
-      second,
-      `export * from ${JSON.stringify(COUNTER)};\nexport const version = 2;\n`,
-    );
+  fullOnly?.it(
+    "restarts running members with another version of it, and tells scripts where they are",
+    async () => {
+      const raftctl = await RaftctlProcess.create(RETAIN);
+      const first = ["--state-machine", COUNTER];
+      const up = await raftctl.run("local", "up", "-f", raftctl.manifest, ...first, ...DETACHED);
+      expect(up.code, up.stderr).toBe(0);
+      const add = JSON.stringify({ counter: "hits", add: 5 });
+      expect(await raftctl.run("propose", add)).toMatchObject({ stdout: "5\n" });
+      const second = join(raftctl.root, "counter-2.mjs");
+      await writeFile(
+        second,
+        `export * from ${JSON.stringify(COUNTER)};\nexport const version = 2;\n`,
+      );
 
-    const rolled = await raftctl.run("local", "up", "it", "--state-machine", second, ...DETACHED);
+      const rolled = await raftctl.run("local", "up", "it", "--state-machine", second, ...DETACHED);
 
-    expect(rolled.stderr).toContain(`restart one after another with ${second}`);
-    await eventually(async () => {
-      const pods = (await raftctl.cluster())?.state.pods ?? [];
-      expect(pods.map(({ stateMachine }) => stateMachine)).toEqual(pods.map(() => undefined));
-    });
-    await eventually(async () => {
-      expect(await raftctl.run("query", '"hits"')).toMatchObject({ stdout: "5\n" });
-    });
-    const { endpoints } = JSON.parse((await raftctl.run("local", "env", "--json")).stdout);
-    expect((await raftctl.run("local", "env")).stdout).toBe(
-      `export ETCDCTL_ENDPOINTS=${endpoints.join()}\n`,
-    );
-    expect(await raftctl.run("query", '"hits"', "--endpoint", endpoints[0])).toMatchObject({
-      stdout: "5\n",
-    });
-    await raftctl.run("local", "stop");
-    expect(await raftctl.run("local", "env")).toMatchObject({ code: 69, stdout: "" });
-  });
+      expect(rolled.stderr).toContain(`restart one after another with ${second}`);
+      await eventually(async () => {
+        const pods = (await raftctl.cluster())?.state.pods ?? [];
+        expect(pods.map(({ stateMachine }) => stateMachine)).toEqual(pods.map(() => undefined));
+      });
+      await eventually(async () => {
+        expect(await raftctl.run("query", '"hits"')).toMatchObject({ stdout: "5\n" });
+      });
+      const { endpoints } = JSON.parse((await raftctl.run("local", "env", "--json")).stdout);
+      expect((await raftctl.run("local", "env")).stdout).toBe(
+        `export ETCDCTL_ENDPOINTS=${endpoints.join()}\n`,
+      );
+      expect(await raftctl.run("query", '"hits"', "--endpoint", endpoints[0])).toMatchObject({
+        stdout: "5\n",
+      });
+      await raftctl.run("local", "stop");
+      expect(await raftctl.run("local", "env")).toMatchObject({ code: 69, stdout: "" });
+    },
+  );
 });
 
 async function holdPort(port: number): Promise<void> {

@@ -5,6 +5,7 @@ import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts
 import { identify } from "../../../src/operator/local-host/process-identity.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const RETAIN = "  replicas: 1\n";
@@ -154,17 +155,20 @@ describe("raftctl local", () => {
 });
 
 describe("raftctl demo", () => {
-  it("goes from three nodes to five and back, over a kill of the leader, and loses nothing", async () => {
-    const raftctl = await RaftctlProcess.create(RETAIN);
+  fullOnly?.it(
+    "goes from three nodes to five and back, over a kill of the leader, and loses nothing",
+    async () => {
+      const raftctl = await RaftctlProcess.create(RETAIN);
 
-    const { code, stdout, stderr } = await raftctl.run("demo", "--json");
+      const { code, stdout, stderr } = await raftctl.run("demo", "--json");
 
-    expect(stderr).toMatch(/kill -9 \d+: demo-\d, the leader in term \d+/);
-    expect(code, stderr).toBe(0);
-    const result = JSON.parse(stdout) as { readonly acknowledged: number };
-    expect(result).toMatchObject({ ok: true, lost: 0 });
-    expect(result.acknowledged).toBeGreaterThanOrEqual(400);
-  });
+      expect(stderr).toMatch(/kill -9 \d+: demo-\d, the leader in term \d+/);
+      expect(code, stderr).toBe(0);
+      const result = JSON.parse(stdout) as { readonly acknowledged: number };
+      expect(result).toMatchObject({ ok: true, lost: 0 });
+      expect(result.acknowledged).toBeGreaterThanOrEqual(400);
+    },
+  );
 
   it("stopped by a signal, leaves no process and no folder behind", async () => {
     const raftctl = await RaftctlProcess.create(RETAIN);

@@ -9,6 +9,7 @@ import {
   releasedBuild,
   testedReleases,
 } from "../../suites/roll/released-build.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const SPEC = "  replicas: 3\n  resources: { limits: { memory: 256Mi } }\n";
@@ -111,16 +112,19 @@ describe.each(releases)(
       },
     );
 
-    it.skipIf(!isHere)("with a deleted cluster: creates it again from its kept data", async () => {
-      const raftctl = await RaftctlProcess.create(SPEC);
-      const released = await runReleased(raftctl);
-      const deleted = raftctl.start(["local", "delete", "it", PATIENT], {}, program);
-      expect(await deleted.finished).toMatchObject({ code: 0 });
-      expect(await released.finished).toMatchObject({ code: 0 });
+    fullOnly?.it.skipIf(!isHere)(
+      "with a deleted cluster: creates it again from its kept data",
+      async () => {
+        const raftctl = await RaftctlProcess.create(SPEC);
+        const released = await runReleased(raftctl);
+        const deleted = raftctl.start(["local", "delete", "it", PATIENT], {}, program);
+        expect(await deleted.finished).toMatchObject({ code: 0 });
+        expect(await released.finished).toMatchObject({ code: 0 });
 
-      await done(raftctl, "local", "up", "it", "--detach", PATIENT);
+        await done(raftctl, "local", "up", "it", "--detach", PATIENT);
 
-      await expectGreeting(raftctl);
-    });
+        await expectGreeting(raftctl);
+      },
+    );
   },
 );

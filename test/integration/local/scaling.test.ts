@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { crashPoints, isEveryPointAsked, TIMEOUT_MS } from "./crash-points.ts";
 import { LocalCluster } from "./local-cluster.ts";
 import { SteadyWriter } from "./steady-writer.ts";
@@ -125,7 +126,7 @@ describe("a local cluster of real nodes", () => {
     TIMEOUT_MS,
   );
 
-  it(
+  fullOnly?.it(
     "is given more space, suspended and continued though the operator dies at every step",
     async () => {
       const cluster = await LocalCluster.create("elected");
@@ -188,7 +189,7 @@ describe("a local cluster of real nodes", () => {
     TIMEOUT_MS,
   );
 
-  it(
+  fullOnly?.it(
     "is scaled out and in though the operator dies at every step",
     async () => {
       const cluster = await LocalCluster.create();

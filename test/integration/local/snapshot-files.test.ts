@@ -4,11 +4,13 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
 import { quoteWord } from "../../../src/cli/raftctl/shell/invocation.ts";
 import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
 import { commandOf } from "../../support/programs.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
 import { canMount } from "../../support/raftctl-process.ts";
+import { sized } from "../../support/test-size.ts";
 import { hasProgram, SnapshotShell } from "./snapshot-shell.ts";
 
 const ZIP = "python3 -m zipfile -c";
@@ -95,7 +97,7 @@ describe("pipes", () => {
       raftctl snapshot save encrypted --endpoint ${etcd} --encryption-key key`);
   });
 
-  it.each(["", "--encryption-key key"])(
+  it.each(sized({ short: [""], full: ["", "--encryption-key key"] }))(
     "get no complete stream from a failed save %s",
     async (key) => {
       const shell = await SnapshotShell.create();
@@ -125,16 +127,19 @@ describe("pipes", () => {
     await shell.fails(stalled, 130, "stopped");
   });
 
-  it.skipIf(!canMount)("are not copied to a disk until it is full (needs root)", async () => {
-    const shell = await SnapshotShell.create({ diskMib: 16 });
-    const endpoint = await serveSnapshot(() => largeSnapshot(32));
-    const save = `(raftctl snapshot save - --endpoint ${endpoint} || true)`;
+  fullOnly?.it.skipIf(!canMount)(
+    "are not copied to a disk until it is full (needs root)",
+    async () => {
+      const shell = await SnapshotShell.create({ diskMib: 16 });
+      const endpoint = await serveSnapshot(() => largeSnapshot(32));
+      const save = `(raftctl snapshot save - --endpoint ${endpoint} || true)`;
 
-    await shell.fails(`${save} | TMPDIR=. raftctl snapshot status -`, 78, "free some space");
-  });
+      await shell.fails(`${save} | TMPDIR=. raftctl snapshot status -`, 78, "free some space");
+    },
+  );
 });
 
-it("inspects a copy of etcd's database, and restores it only on request", async () => {
+fullOnly?.it("inspects a copy of etcd's database, and restores it only on request", async () => {
   const shell = await withSnapshots();
   await shell.ok("head -c -32 etcd.db >db; head -c -4096 db >cut");
 
@@ -146,7 +151,7 @@ it("inspects a copy of etcd's database, and restores it only on request", async 
 });
 
 describe("the path of a folder", () => {
-  it("means the same in every spelling", async () => {
+  fullOnly?.it("means the same in every spelling", async () => {
     const shell = await SnapshotShell.withCluster();
     await shell.ok("mkdir -p a/b a/c; ln -s a/b link; ln -s a/c side");
 

@@ -10,17 +10,19 @@ import {
 } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
 import { canMount, type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
+import { sized } from "../../support/test-size.ts";
 
 const SPEC = "  replicas: 1\n  resources: { limits: { memory: 256Mi } }\n";
 const BUCKET = "backups";
 /** Of 1 MiB each: several parts of an upload. */
-const LIVE_VALUES = 100;
+const LIVE_VALUES = sized({ short: 20, full: 100 });
 const program = installS3Server();
 
 const REPORT = 'process.on("exit",()=>console.error("KIB",process.resourceUsage().maxRSS))';
@@ -114,7 +116,7 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
     }
   });
 
-  it("names the setting that is wrong, and never replaces an object", async () => {
+  fullOnly?.it("names the setting that is wrong, and never replaces an object", async () => {
     const raftctl = await RaftctlProcess.create(SPEC);
     const endpoint = await serveSnapshot(() => largeSnapshot(1));
     const save = (path: string, environment: Readonly<Record<string, string>> = {}) =>
@@ -181,7 +183,7 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
     await expect(stat(volume)).rejects.toThrow("ENOENT");
   });
 
-  it.skipIf(!canMount)("says that a server may be full (root on Linux)", async () => {
+  fullOnly?.it.skipIf(!canMount)("says that a server may be full (root on Linux)", async () => {
     const disk = await createTempFolder("s3-full-");
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=24m", "tmpfs", disk]);
     onTestFinished(async () => {
@@ -246,7 +248,7 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
     expect(JSON.parse(keys.stdout)).toHaveLength(LIVE_VALUES);
   });
 
-  it("needs less than 512 MiB of memory for 1 GiB", async () => {
+  fullOnly?.it("needs less than 512 MiB of memory for 1 GiB", async () => {
     const raftctl = await RaftctlProcess.create(SPEC);
     const endpoint = await serveSnapshot(() => largeSnapshot(1024));
     const path = "s3://backups/large/a";

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { etcdserverpb as pb } from "../../../src/gen/proto.js";
 import { EtcdProcess, findEtcd, findEtcdutl } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { latin1, UserClient } from "../../support/user-client.ts";
 import { serve } from "../../unit/cli/raftctl/fake-kv-server.ts";
@@ -100,38 +101,41 @@ describe("raftctl tenant", () => {
     expect((await readdir(raftctl.root)).filter((name) => name.includes("scratch"))).toEqual([]);
   });
 
-  it("restores the largest value that Put accepts, and refuses a larger one first", async () => {
-    const { raftctl, run } = await asRoot(shared);
-    const big = await shared.add({ name: "big" });
-    const lease = await big.grant(3);
-    for (const [key, id] of [
-      ["plain", 0],
-      ["leased", lease],
-    ] as const) {
-      let size = 1.5 * 1024 * 1024 - 20;
-      while (!(await big.put(key, "x".repeat(size), id).then(Boolean, () => false))) {
-        size -= 1;
+  fullOnly?.it(
+    "restores the largest value that Put accepts, and refuses a larger one first",
+    async () => {
+      const { raftctl, run } = await asRoot(shared);
+      const big = await shared.add({ name: "big" });
+      const lease = await big.grant(3);
+      for (const [key, id] of [
+        ["plain", 0],
+        ["leased", lease],
+      ] as const) {
+        let size = 1.5 * 1024 * 1024 - 20;
+        while (!(await big.put(key, "x".repeat(size), id).then(Boolean, () => false))) {
+          size -= 1;
+        }
       }
-    }
-    const [before, file] = [await big.list(), join(raftctl.root, "big.snapshot")];
-    await done(run("tenant", "save", "big", file));
-    await big.delete("a", "z");
+      const [before, file] = [await big.list(), join(raftctl.root, "big.snapshot")];
+      await done(run("tenant", "save", "big", file));
+      await big.delete("a", "z");
 
-    expect(await run("tenant", "restore", "big", file)).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining("from a backup of tenant big"),
-    });
-    expect((await big.list()).join() === before.join()).toBe(true);
+      expect(await run("tenant", "restore", "big", file)).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining("from a backup of tenant big"),
+      });
+      expect((await big.list()).join() === before.join()).toBe(true);
 
-    // The longer prefix makes the same keys too large.
-    const longer = await shared.add({ name: "a-much-longer-name" });
-    await longer.put("own", "1");
-    expect(await run("tenant", "restore", "a-much-longer-name", file, "--yes")).toMatchObject({
-      code: 78,
-      stderr: expect.stringMatching(/"leased" has \d+ bytes.*at most \d+[^]*no key was changed/),
-    });
-    expect(await longer.list()).toEqual(["own=1"]);
-  });
+      // The longer prefix makes the same keys too large.
+      const longer = await shared.add({ name: "a-much-longer-name" });
+      await longer.put("own", "1");
+      expect(await run("tenant", "restore", "a-much-longer-name", file, "--yes")).toMatchObject({
+        code: 78,
+        stderr: expect.stringMatching(/"leased" has \d+ bytes.*at most \d+[^]*no key was changed/),
+      });
+      expect(await longer.list()).toEqual(["own=1"]);
+    },
+  );
 
   it("checks the limit first, and lets the tenant write at once without a compaction", async () => {
     const { raftctl, run } = await asRoot(shared);
@@ -163,67 +167,73 @@ describe("raftctl tenant", () => {
     );
   });
 
-  it("refuses a restore that would fill the volume, but not one that changes little", async () => {
-    const small = await SharedNode.start({ hasUsers: true, nodeArgs: ["--disk-limit-mb=128"] });
-    onTestFinished(() => small.close());
-    const { raftctl, run } = await asRoot(small);
-    const [ann, bob] = [await small.add({ name: "ann" }), await small.add({ name: "bob" })];
-    for (let at = 0; at < 60; at += 1) {
-      await ann.put(`key/${at}`, randomBytes(1_000_000).toString("latin1"));
-    }
-    await bob.put("own", "1");
-    const file = join(raftctl.root, "ann.snapshot");
-    await done(run("tenant", "save", "ann", file));
-    await ann.delete("key/7");
+  fullOnly?.it(
+    "refuses a restore that would fill the volume, but not one that changes little",
+    async () => {
+      const small = await SharedNode.start({ hasUsers: true, nodeArgs: ["--disk-limit-mb=128"] });
+      onTestFinished(() => small.close());
+      const { raftctl, run } = await asRoot(small);
+      const [ann, bob] = [await small.add({ name: "ann" }), await small.add({ name: "bob" })];
+      for (let at = 0; at < 60; at += 1) {
+        await ann.put(`key/${at}`, randomBytes(1_000_000).toString("latin1"));
+      }
+      await bob.put("own", "1");
+      const file = join(raftctl.root, "ann.snapshot");
+      await done(run("tenant", "save", "ann", file));
+      await ann.delete("key/7");
 
-    expect(await run("tenant", "restore", "bob", file, "--yes")).toMatchObject({
-      code: 78,
-      stderr: expect.stringMatching(/needs about 57.\d MiB on each volume[^]*no key was changed/),
-    });
-    const restored = await done(run("tenant", "restore", "ann", file, "--yes", "--json"));
-    expect(JSON.parse(restored)).toMatchObject({ keys: 60, written: 1, deleted: 0 });
-    await bob.put("later", "2");
-    expect(await bob.list()).toEqual(["later=2", "own=1"]);
-  });
+      expect(await run("tenant", "restore", "bob", file, "--yes")).toMatchObject({
+        code: 78,
+        stderr: expect.stringMatching(/needs about 57.\d MiB on each volume[^]*no key was changed/),
+      });
+      const restored = await done(run("tenant", "restore", "ann", file, "--yes", "--json"));
+      expect(JSON.parse(restored)).toMatchObject({ keys: 60, written: 1, deleted: 0 });
+      await bob.put("later", "2");
+      expect(await bob.list()).toEqual(["later=2", "own=1"]);
+    },
+  );
 
-  it("stops if the volume fills meanwhile, and restores all keys once there is room", async () => {
-    const small = await SharedNode.start({ hasUsers: true, nodeArgs: ["--disk-limit-mb=96"] });
-    onTestFinished(() => small.close());
-    const { raftctl, environment, run } = await asRoot(small);
-    const [ann, bob] = [await small.add({ name: "ann" }), await small.add({ name: "bob" })];
-    const megabyte = (): string => randomBytes(1_000_000).toString("latin1");
-    for (const key of "abcdef") {
-      await ann.put(key, megabyte());
-    }
-    const [before, file] = [await ann.list(), join(raftctl.root, "ann.snapshot")];
-    await done(run("tenant", "save", "ann", file));
-    await ann.delete("a", "z");
-    await ann.put("surplus", "");
-    // The program is frozen, because it would give up a connection that is held back for long.
-    let isFrozen = false;
-    const endpoint = await pausingAfter(2_500_000, small.node.addresses.client, async () => {
-      isFrozen = restore.child.kill("SIGSTOP");
-    });
-    const args = ["tenant", "restore", "ann", file, "--yes", `--endpoint=${endpoint}`];
-    const restore: ReturnType<typeof raftctl.start> = raftctl.start(
-      [...args, "--timeout=600"],
-      environment,
-    );
-    await eventually(() => expect(isFrozen).toBe(true));
-    for (let at = 0; await bob.put(`${at}`, megabyte()).then(Boolean, () => false); at += 1) {
-      // The neighbour writes until the member refuses it.
-    }
+  fullOnly?.it(
+    "stops if the volume fills meanwhile, and restores all keys once there is room",
+    async () => {
+      const small = await SharedNode.start({ hasUsers: true, nodeArgs: ["--disk-limit-mb=96"] });
+      onTestFinished(() => small.close());
+      const { raftctl, environment, run } = await asRoot(small);
+      const [ann, bob] = [await small.add({ name: "ann" }), await small.add({ name: "bob" })];
+      const megabyte = (): string => randomBytes(1_000_000).toString("latin1");
+      for (const key of "abcdef") {
+        await ann.put(key, megabyte());
+      }
+      const [before, file] = [await ann.list(), join(raftctl.root, "ann.snapshot")];
+      await done(run("tenant", "save", "ann", file));
+      await ann.delete("a", "z");
+      await ann.put("surplus", "");
+      // The program is frozen, because it would give up a connection that is held back for long.
+      let isFrozen = false;
+      const endpoint = await pausingAfter(2_500_000, small.node.addresses.client, async () => {
+        isFrozen = restore.child.kill("SIGSTOP");
+      });
+      const args = ["tenant", "restore", "ann", file, "--yes", `--endpoint=${endpoint}`];
+      const restore: ReturnType<typeof raftctl.start> = raftctl.start(
+        [...args, "--timeout=600"],
+        environment,
+      );
+      await eventually(() => expect(isFrozen).toBe(true));
+      for (let at = 0; await bob.put(`${at}`, megabyte()).then(Boolean, () => false); at += 1) {
+        // The neighbour writes until the member refuses it.
+      }
 
-    restore.child.kill("SIGCONT");
-    const stopped = await restore.finished;
+      restore.child.kill("SIGCONT");
+      const stopped = await restore.finished;
 
-    expect(stopped.code).not.toBe(0);
-    expect(stopped.stderr).toMatch(/(space|full)[^]*at least \d of 7 changes were made/);
-    await expect(ann.list()).rejects.toThrow("not supported for learner");
-    await small.root.compact((await bob.delete("\0", "\0")).header?.revision ?? 0);
-    await eventually(() => done(run("tenant", "restore", "ann", file, "--yes")));
-    expect((await ann.list()).join() === before.join()).toBe(true);
-  });
+      expect(stopped.code).not.toBe(0);
+      expect(stopped.stderr).toMatch(/(space|full)[^]*at least \d of 7 changes were made/);
+      await expect(ann.list()).rejects.toThrow("not supported for learner");
+      await small.root.compact((await bob.delete("\0", "\0")).header?.revision ?? 0);
+      await eventually(() => done(run("tenant", "restore", "ann", file, "--yes")));
+      expect((await ann.list()).join() === before.join()).toBe(true);
+    },
+  );
 
   it("replaces and deletes more large values than one transaction may", async () => {
     const { raftctl, run } = await asRoot(shared);
@@ -293,7 +303,7 @@ describe("raftctl tenant", () => {
     expect(await pia.list()).toEqual(["a=ola"]);
   });
 
-  it("restores leases without keys, but not those of other tenants", async () => {
+  fullOnly?.it("restores leases without keys, but not those of other tenants", async () => {
     const { raftctl, run } = await asRoot(shared);
     const [quin, rae] = [await shared.add({ name: "quin" }), await shared.add({ name: "rae" })];
     await Promise.all([quin.grant(1), quin.grant(2), rae.grant(3)]);
@@ -403,7 +413,7 @@ describe("raftctl tenant", () => {
     }
   });
 
-  it("encrypts, and reads compressed files and pipes", async () => {
+  fullOnly?.it("encrypts, and reads compressed files and pipes", async () => {
     const { raftctl, run } = await asRoot(shared);
     const max = await shared.add({ name: "max" });
     await max.put("a", "a-secret-value");
@@ -434,39 +444,42 @@ describe("raftctl tenant", () => {
     expect(await max.list()).toEqual(["a=a-secret-value"]);
   });
 
-  it("names the users that a restore brings back, and removes one without its data", async () => {
-    const { raftctl, environment, run } = await asRoot(shared);
-    const command = "kubectl edit raftuser gone --namespace team";
-    const gone = await shared.add({ name: "gone", command });
-    await gone.put("a", "kept");
-    const file = join(raftctl.root, "whole");
-    await done(run("snapshot", "save", file));
-    const remove = (...args: readonly string[]): Promise<Finished> =>
-      run(
-        "user",
-        "remove",
-        ...args,
-        `--admin-endpoint=${shared.node.addresses.admin}`,
-        `--admin-token-file=${environment["RAFT_ADMIN_TOKEN_FILE"]}`,
-      );
+  fullOnly?.it(
+    "names the users that a restore brings back, and removes one without its data",
+    async () => {
+      const { raftctl, environment, run } = await asRoot(shared);
+      const command = "kubectl edit raftuser gone --namespace team";
+      const gone = await shared.add({ name: "gone", command });
+      await gone.put("a", "kept");
+      const file = join(raftctl.root, "whole");
+      await done(run("snapshot", "save", file));
+      const remove = (...args: readonly string[]): Promise<Finished> =>
+        run(
+          "user",
+          "remove",
+          ...args,
+          `--admin-endpoint=${shared.node.addresses.admin}`,
+          `--admin-token-file=${environment["RAFT_ADMIN_TOKEN_FILE"]}`,
+        );
 
-    expect(await raftctl.run("snapshot", "restore", file, "back")).toMatchObject({
-      code: 0,
-      stderr: expect.stringMatching(/managed users can log in.*\bgone\b.*user remove USER/),
-    });
-    expect(await remove("gone")).toMatchObject({
-      code: 64,
-      stderr: expect.stringContaining("whether the RaftUser team/gone still exists"),
-    });
-    expect(await gone.list()).toEqual(["a=kept"]);
-    expect(await done(remove("gone", "--yes"))).toContain("tenants/gone/ are kept");
-    await expect(gone.list()).rejects.toThrow(/user|permission/);
-    expect(await remove("gone")).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('no managed user "gone"'),
-    });
-    expect(await (await shared.add({ name: "gone" })).list()).toEqual(["a=kept"]);
-  });
+      expect(await raftctl.run("snapshot", "restore", file, "back")).toMatchObject({
+        code: 0,
+        stderr: expect.stringMatching(/managed users can log in.*\bgone\b.*user remove USER/),
+      });
+      expect(await remove("gone")).toMatchObject({
+        code: 64,
+        stderr: expect.stringContaining("whether the RaftUser team/gone still exists"),
+      });
+      expect(await gone.list()).toEqual(["a=kept"]);
+      expect(await done(remove("gone", "--yes"))).toContain("tenants/gone/ are kept");
+      await expect(gone.list()).rejects.toThrow(/user|permission/);
+      expect(await remove("gone")).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('no managed user "gone"'),
+      });
+      expect(await (await shared.add({ name: "gone" })).list()).toEqual(["a=kept"]);
+    },
+  );
 
   it("takes one tenant out of the cluster's archive, and never the keys of all", async () => {
     const { raftctl, environment, run } = await asRoot(shared);

@@ -13,6 +13,7 @@ import type { NodeTls } from "../../../src/operator/facts/admin-client.ts";
 import { readCertificates } from "../../../src/tls/pem.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { TestCa } from "../../support/test-certificates.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
@@ -54,71 +55,74 @@ async function loaded(raftctl: RaftctlProcess, file: string): Promise<readonly s
   return readCertificates(text).map(({ fingerprint }) => fingerprint);
 }
 
-it("changes to TLS, to other certificates and back under writes, and loses none", async () => {
-  const raftctl = await RaftctlProcess.create("  replicas: 3\n");
-  expect(await up(raftctl)).not.toContain("https:");
-  const plain = await pidsOf(raftctl);
-  const addresses = clientEndpoints((await raftctl.cluster())!);
-  const clock = new SystemClock();
-  const writers = new DemoWriters(
-    { writers: 2, pauseMs: 20 },
-    { clock, endpoints: () => addresses },
-  );
-  const { meter } = writers;
-  const progress = async (): Promise<void> => {
-    const before = meter.acknowledged;
-    await eventually(() => expect(meter.acknowledged).toBeGreaterThan(before + 20));
-  };
-  writers.start();
+fullOnly?.it(
+  "changes to TLS, to other certificates and back under writes, and loses none",
+  async () => {
+    const raftctl = await RaftctlProcess.create("  replicas: 3\n");
+    expect(await up(raftctl)).not.toContain("https:");
+    const plain = await pidsOf(raftctl);
+    const addresses = clientEndpoints((await raftctl.cluster())!);
+    const clock = new SystemClock();
+    const writers = new DemoWriters(
+      { writers: 2, pauseMs: 20 },
+      { clock, endpoints: () => addresses },
+    );
+    const { meter } = writers;
+    const progress = async (): Promise<void> => {
+      const before = meter.acknowledged;
+      await eventually(() => expect(meter.acknowledged).toBeGreaterThan(before + 20));
+    };
+    writers.start();
 
-  await raftctl.specify(`  replicas: 3\n${PEERS}`);
-  expect(await up(raftctl)).toContain("ETCDCTL_ENDPOINTS=https://");
-  const policies = (await membersOf(raftctl)).map(({ policy }) => policy.peers);
-  expect(policies).toEqual(["Require", "Require", "Require"]);
-  const encrypted = await pidsOf(raftctl);
-  expect(encrypted.filter((pid) => plain.includes(pid))).toEqual([]);
-  await progress();
+    await raftctl.specify(`  replicas: 3\n${PEERS}`);
+    expect(await up(raftctl)).toContain("ETCDCTL_ENDPOINTS=https://");
+    const policies = (await membersOf(raftctl)).map(({ policy }) => policy.peers);
+    expect(policies).toEqual(["Require", "Require", "Require"]);
+    const encrypted = await pidsOf(raftctl);
+    expect(encrypted.filter((pid) => plain.includes(pid))).toEqual([]);
+    await progress();
 
-  const [leaf] = await loaded(raftctl, "tls.crt");
-  const [root] = await loaded(raftctl, "ca.crt");
-  await rm(join(raftctl.root, "default/it/tls"));
-  await eventually(async () => {
-    const [renewed] = await loaded(raftctl, "tls.crt");
-    expect(renewed).not.toBe(leaf);
-    for (const { certificate, trusted } of await membersOf(raftctl)) {
-      expect([certificate, trusted]).toEqual([renewed, [root]]);
-    }
-  });
-  await progress();
+    const [leaf] = await loaded(raftctl, "tls.crt");
+    const [root] = await loaded(raftctl, "ca.crt");
+    await rm(join(raftctl.root, "default/it/tls"));
+    await eventually(async () => {
+      const [renewed] = await loaded(raftctl, "tls.crt");
+      expect(renewed).not.toBe(leaf);
+      for (const { certificate, trusted } of await membersOf(raftctl)) {
+        expect([certificate, trusted]).toEqual([renewed, [root]]);
+      }
+    });
+    await progress();
 
-  await rm(join(raftctl.root, "default/it/authority"));
-  await eventually(async () => {
-    const [renewed, ...others] = await loaded(raftctl, "ca.crt");
-    expect(renewed).not.toBe(root);
-    expect(others).toEqual([]);
-    for (const { trusted } of await membersOf(raftctl)) {
-      expect(trusted).toEqual([renewed]);
-    }
-  });
-  await progress();
+    await rm(join(raftctl.root, "default/it/authority"));
+    await eventually(async () => {
+      const [renewed, ...others] = await loaded(raftctl, "ca.crt");
+      expect(renewed).not.toBe(root);
+      expect(others).toEqual([]);
+      for (const { trusted } of await membersOf(raftctl)) {
+        expect(trusted).toEqual([renewed]);
+      }
+    });
+    await progress();
 
-  await raftctl.specify("  replicas: 3\n");
-  await up(raftctl);
-  expect((await membersOf(raftctl)).map(({ policy }) => policy.peers)).toEqual([
-    "Off",
-    "Off",
-    "Off",
-  ]);
-  await progress();
+    await raftctl.specify("  replicas: 3\n");
+    await up(raftctl);
+    expect((await membersOf(raftctl)).map(({ policy }) => policy.peers)).toEqual([
+      "Off",
+      "Off",
+      "Off",
+    ]);
+    await progress();
 
-  await writers.stop();
-  expect(await pidsOf(raftctl)).toEqual(encrypted);
-  const reader = new KvClient({ endpoints: addresses, timeoutMs: 60_000, signal });
-  expect(await countLost(reader, writers.counts, () => undefined)).toBe(0);
-  process.stdout.write(
-    `${meter.acknowledged} writes; the longest gap was ${Math.round(meter.longestGapMs(meter.lastMs ?? 0))} ms\n`,
-  );
-});
+    await writers.stop();
+    expect(await pidsOf(raftctl)).toEqual(encrypted);
+    const reader = new KvClient({ endpoints: addresses, timeoutMs: 60_000, signal });
+    expect(await countLost(reader, writers.counts, () => undefined)).toBe(0);
+    process.stdout.write(
+      `${meter.acknowledged} writes; the longest gap was ${Math.round(meter.longestGapMs(meter.lastMs ?? 0))} ms\n`,
+    );
+  },
+);
 
 describe("a local cluster that requires certificates of clients", () => {
   const SPEC = `  replicas: 1

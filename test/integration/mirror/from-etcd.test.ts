@@ -3,6 +3,7 @@ import { etcdserverpb as pb } from "../../../src/gen/proto.js";
 import { findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import type { UserClient } from "../../support/user-client.ts";
 import { OwnedCluster, recordsOf, startEtcd } from "./mirror-stage.ts";
 
@@ -97,29 +98,32 @@ describe.skipIf(etcd === null)("a mirror of an etcd", () => {
     await mirror.shows({ phase: "Promoted", reason: "SourceWritten" });
   });
 
-  it("catches up with more than one response can hold, and can be discarded", async () => {
-    const [{ endpoint, client }, target] = await Promise.all([
-      startEtcd(etcd?.path ?? ""),
-      OwnedCluster.start(false),
-    ]);
-    const first = await target.mirror("--from", endpoint);
-    await first.shows({ reason: "Following" });
-    await first.stop();
-    for (let at = 0; at < 20; at += 1) {
-      await client.put(`large/${at}`, "x".repeat(1_200_000));
-    }
-    const second = await target.mirror("--from", endpoint, "--copy-rate-mib=3");
-    await second.shows({ reason: "Following", position: 21 });
-    const startedMs = performance.now();
-    expect(await target.run("promote", "--dry-run")).toMatchObject({ code: 0 });
-    // Reading 24 MB at 3 MiB a second takes 7.6 seconds, however fast the machine is.
-    expect(performance.now() - startedMs).toBeGreaterThan(7500);
-    await second.stop();
+  fullOnly?.it(
+    "catches up with more than one response can hold, and can be discarded",
+    async () => {
+      const [{ endpoint, client }, target] = await Promise.all([
+        startEtcd(etcd?.path ?? ""),
+        OwnedCluster.start(false),
+      ]);
+      const first = await target.mirror("--from", endpoint);
+      await first.shows({ reason: "Following" });
+      await first.stop();
+      for (let at = 0; at < 20; at += 1) {
+        await client.put(`large/${at}`, "x".repeat(1_200_000));
+      }
+      const second = await target.mirror("--from", endpoint, "--copy-rate-mib=3");
+      await second.shows({ reason: "Following", position: 21 });
+      const startedMs = performance.now();
+      expect(await target.run("promote", "--dry-run")).toMatchObject({ code: 0 });
+      // Reading 24 MB at 3 MiB a second takes 7.6 seconds, however fast the machine is.
+      expect(performance.now() - startedMs).toBeGreaterThan(7500);
+      await second.stop();
 
-    const discarded = await target.run("reopen", "--discard", "--yes");
-    expect(discarded).toMatchObject({ code: 0, stderr: expect.stringContaining("All 20 keys") });
-    expect(await target.shared.connect().list()).toEqual([]);
-  });
+      const discarded = await target.run("reopen", "--discard", "--yes");
+      expect(discarded).toMatchObject({ code: 0, stderr: expect.stringContaining("All 20 keys") });
+      expect(await target.shared.connect().list()).toEqual([]);
+    },
+  );
 
   it("fences a lost source even if the mirror was down during the failover", async () => {
     const [{ endpoint, client }, target] = await Promise.all([

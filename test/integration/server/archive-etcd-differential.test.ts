@@ -20,9 +20,10 @@ import { RunningArchive } from "../../support/running-archive.ts";
 import { stagedDriver } from "../../support/staged-driver.ts";
 import { ALL, hex } from "../../support/kv-driver.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
+import { sized } from "../../support/test-size.ts";
 import { TestClient } from "./grpc-client.ts";
 
-const REQUESTS = 600;
+const REQUESTS = sized({ short: 150, full: 600 });
 const SEEDS = namedSeeds(process.env["KV_DIFFERENTIAL_SEEDS"]) ?? differentialSeeds([1]);
 const BYTES = {
   encode: (bytes: Uint8Array) => ({ finish: () => bytes }),

@@ -23,9 +23,12 @@ import {
   USERS,
 } from "../../support/random-auth-requests.ts";
 import { fakeFairness, callUnary, fakeContext } from "../../support/service-fakes.ts";
+import { sized } from "../../support/test-size.ts";
 
 const REQUESTS = 1000;
-const SEEDS = namedSeeds(process.env["AUTH_DIFFERENTIAL_SEEDS"]) ?? differentialSeeds([1, 2]);
+const SEEDS =
+  namedSeeds(process.env["AUTH_DIFFERENTIAL_SEEDS"]) ??
+  differentialSeeds(sized({ short: [1], full: [1, 2] }));
 const pb = etcdserverpb;
 /** Older ones do not check every call (CVE-2026-33413, CVE-2026-33343, CVE-2026-44283). */
 const etcd = /^3\.([7-9]|\d\d)\./.test(findEtcd()?.version ?? "") ? findEtcd() : null;

@@ -17,6 +17,7 @@ import {
 } from "../../support/random-kv-requests.ts";
 import { callAll, fakeContext } from "../../support/service-fakes.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { sized } from "../../support/test-size.ts";
 import { bytes, TestClient, text } from "./grpc-client.ts";
 
 interface StreamRequest {
@@ -27,7 +28,9 @@ interface StreamRequest {
 type AnyRequest = KvRequest | LeaseRequest | StreamRequest;
 
 const REQUESTS = 1000;
-const SEEDS = namedSeeds(process.env["KV_DIFFERENTIAL_SEEDS"]) ?? differentialSeeds([1, 2]);
+const SEEDS =
+  namedSeeds(process.env["KV_DIFFERENTIAL_SEEDS"]) ??
+  differentialSeeds(sized({ short: [1], full: [1, 2] }));
 
 const pb = etcdserverpb;
 const election = v3electionpb;

@@ -6,10 +6,13 @@ import { EtcdProcess, findEtcd } from "../../support/etcd-process.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { Random } from "../../support/random.ts";
 import { type KvRequest, RandomKvRequests } from "../../support/random-kv-requests.ts";
+import { sized } from "../../support/test-size.ts";
 import { showEvent, showResponse, WatchClient } from "../../support/watch-client.ts";
 
 const STEPS = 150;
-const SEEDS = namedSeeds(process.env["WATCH_DIFFERENTIAL_SEEDS"]) ?? differentialSeeds([1, 2]);
+const SEEDS =
+  namedSeeds(process.env["WATCH_DIFFERENTIAL_SEEDS"]) ??
+  differentialSeeds(sized({ short: [1], full: [1, 2] }));
 const ALL_KEYS_ID = 1000;
 /** How often progress is asked for: etcd does not answer before all watches are up to date. */
 const ASK_AGAIN_MS = 50;

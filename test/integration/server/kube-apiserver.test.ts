@@ -8,6 +8,7 @@ import { buildBackupJob } from "../../../src/operator/backup/backup-job.ts";
 import { toRaftBackup } from "../../../src/operator/backup/raft-backup.ts";
 import { toRaftCluster } from "../../../src/operator/kubernetes-host/raft-cluster.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { KubeApiServer } from "../../support/kube-apiserver.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
@@ -106,7 +107,7 @@ it.skipIf(!hasApiServer).each([
   expect(JSON.parse(read.body)).toMatchObject({ data: map.data });
 });
 
-it.skipIf(!hasApiServer)("a kube-apiserver goes on in each mode, as a user", async () => {
+fullOnly?.it.skipIf(!hasApiServer)("a kube-apiserver goes on in each mode, as a user", async () => {
   const [authority, clients] = [await TestCa.create("cluster"), await TestCa.create("users")];
   const node = await startNode(authority, ClientCertificates.CERTIFICATES_NONE, clients);
   node.tls = tlsOptions(authority, await authority.issue());

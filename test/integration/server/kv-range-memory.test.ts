@@ -5,6 +5,7 @@ import { etcdserverpb } from "../../../src/gen/proto.js";
 import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { planMemory } from "../../../src/process/memory/memory-plan.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
 import { type GrpcProbe, answerOf, framed } from "../bad-input/grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
@@ -143,31 +144,36 @@ it("holds the memory of answers that no client takes until the clients are gone,
   await eventually(async () => expect(await bytesInFlight(node)).toBe(0));
 });
 
-it("answers with a hundred megabytes within its memory limit, to several clients in turn", async () => {
-  const folder = await newFolder();
-  const writer = await start(folder);
-  const all = 200;
-  await putValues(writer, all);
-  writer.process.kill();
-  await writer.process.exited;
-  const node = await start(folder);
-  const before = await peakMib(node.process.pid);
-  const probes = Array.from({ length: 3 }, () => node.connect("client"));
+fullOnly?.it(
+  "answers with a hundred megabytes within its memory limit, to several clients in turn",
+  async () => {
+    const folder = await newFolder();
+    const writer = await start(folder);
+    const all = 200;
+    await putValues(writer, all);
+    writer.process.kill();
+    await writer.process.exited;
+    const node = await start(folder);
+    const before = await peakMib(node.process.pid);
+    const probes = Array.from({ length: 3 }, () => node.connect("client"));
 
-  const answers = await Promise.all(probes.map(async (probe) => await answerOf(openRange(probe))));
+    const answers = await Promise.all(
+      probes.map(async (probe) => await answerOf(openRange(probe))),
+    );
 
-  const peak = await peakMib(node.process.pid);
-  process.stdout.write(
-    `${answers.length} ranges of ${(all * VALUE_BYTES) / MIB} MiB: highest RSS ${before} MiB before, ${peak} MiB after\n`,
-  );
-  for (const { code, sentence, messages } of answers) {
-    expect([code, sentence]).toEqual([CODE.ok, ""]);
-    const { kvs, count } = etcdserverpb.RangeResponse.decode(messages[0]!);
-    expect([kvs.length, count]).toEqual([all, all]);
-  }
-  expect(peak ?? 0).toBeLessThan(MEMORY_LIMIT_MIB);
-  await eventually(async () => expect(await bytesInFlight(node)).toBe(0));
-});
+    const peak = await peakMib(node.process.pid);
+    process.stdout.write(
+      `${answers.length} ranges of ${(all * VALUE_BYTES) / MIB} MiB: highest RSS ${before} MiB before, ${peak} MiB after\n`,
+    );
+    for (const { code, sentence, messages } of answers) {
+      expect([code, sentence]).toEqual([CODE.ok, ""]);
+      const { kvs, count } = etcdserverpb.RangeResponse.decode(messages[0]!);
+      expect([kvs.length, count]).toEqual([all, all]);
+    }
+    expect(peak ?? 0).toBeLessThan(MEMORY_LIMIT_MIB);
+    await eventually(async () => expect(await bytesInFlight(node)).toBe(0));
+  },
+);
 
 /** Keys as long as those of Kubernetes; its objects are larger, but no page holds more bytes. */
 async function putMany(node: ServingNode): Promise<void> {
@@ -202,39 +208,42 @@ async function listAll(probe: GrpcProbe, method: "Range" | "RangeStream"): Promi
   return code === "0" ? bytes : 0;
 }
 
-it("goes on working within its memory limit while 100 clients list 300,000 keys at once", async () => {
-  const node = await start(await newFolder(), [], LISTING_LIMIT_MIB);
-  await putMany(node);
-  const before = await peakMib(node.process.pid);
-  const probes = Array.from({ length: LISTING_CLIENTS }, () => node.connect("client"));
-  const sizes: number[] = [];
-  const lists = probes.map(async (probe, number) => {
-    sizes.push(await listAll(probe, number % 2 === 0 ? "Range" : "RangeStream"));
-  });
-
-  let others = 0;
-  while (sizes.length < LISTS_DONE) {
-    others += 1;
-    expect((await node.put("other", String(others))).code).toBe(CODE.ok);
-    expect(await node.get("other")).toBe(String(others));
-    const few = await node.range({
-      key: Buffer.from("many/"),
-      rangeEnd: Buffer.from("n"),
-      limit: 500,
+fullOnly?.it(
+  "goes on working within its memory limit while 100 clients list 300,000 keys at once",
+  async () => {
+    const node = await start(await newFolder(), [], LISTING_LIMIT_MIB);
+    await putMany(node);
+    const before = await peakMib(node.process.pid);
+    const probes = Array.from({ length: LISTING_CLIENTS }, () => node.connect("client"));
+    const sizes: number[] = [];
+    const lists = probes.map(async (probe, number) => {
+      sizes.push(await listAll(probe, number % 2 === 0 ? "Range" : "RangeStream"));
     });
-    expect(etcdserverpb.RangeResponse.decode(few.messages[0]!).kvs).toHaveLength(500);
-  }
 
-  const peak = await peakMib(node.process.pid);
-  process.stdout.write(
-    `${LISTING_CLIENTS} clients list ${LISTED_KEYS} keys: ${sizes.length} done when others had ${others} puts, gets and short lists; highest RSS ${before} MiB before, ${peak} MiB after\n`,
-  );
-  const bytesMin = LISTED_KEYS * (100 + "many/namespace/000000000".length);
-  expect(sizes.every((bytes) => bytes > bytesMin)).toBe(true);
-  expect(peak ?? 0).toBeLessThan(LISTING_LIMIT_MIB);
-  for (const probe of probes) {
-    probe.close();
-  }
-  await Promise.all(lists);
-  await eventually(async () => expect(await bytesInFlight(node)).toBe(0));
-});
+    let others = 0;
+    while (sizes.length < LISTS_DONE) {
+      others += 1;
+      expect((await node.put("other", String(others))).code).toBe(CODE.ok);
+      expect(await node.get("other")).toBe(String(others));
+      const few = await node.range({
+        key: Buffer.from("many/"),
+        rangeEnd: Buffer.from("n"),
+        limit: 500,
+      });
+      expect(etcdserverpb.RangeResponse.decode(few.messages[0]!).kvs).toHaveLength(500);
+    }
+
+    const peak = await peakMib(node.process.pid);
+    process.stdout.write(
+      `${LISTING_CLIENTS} clients list ${LISTED_KEYS} keys: ${sizes.length} done when others had ${others} puts, gets and short lists; highest RSS ${before} MiB before, ${peak} MiB after\n`,
+    );
+    const bytesMin = LISTED_KEYS * (100 + "many/namespace/000000000".length);
+    expect(sizes.every((bytes) => bytes > bytesMin)).toBe(true);
+    expect(peak ?? 0).toBeLessThan(LISTING_LIMIT_MIB);
+    for (const probe of probes) {
+      probe.close();
+    }
+    await Promise.all(lists);
+    await eventually(async () => expect(await bytesInFlight(node)).toBe(0));
+  },
+);

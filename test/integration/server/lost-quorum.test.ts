@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { KvClient } from "../../../src/cli/raftctl/connect/kv-client.ts";
 import { raft } from "../../../src/gen/proto.js";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import {
   followRestarts,
@@ -88,50 +89,58 @@ describe("a cluster that has lost its quorum for good", () => {
     ]);
   });
 
-  it("serves nobody once it is abandoned, although its members are a majority", async () => {
-    const nodes = await started(3);
-    await nodes.put(1, "key", "value");
-    await listForAll(nodes, "earlier\ntest\n");
-    await withdrawn(nodes, [1, 2, 3]);
+  fullOnly?.it(
+    "serves nobody once it is abandoned, although its members are a majority",
+    async () => {
+      const nodes = await started(3);
+      await nodes.put(1, "key", "value");
+      await listForAll(nodes, "earlier\ntest\n");
+      await withdrawn(nodes, [1, 2, 3]);
 
-    await nodes.kill(2);
-    await nodes.start(2);
-    for (const nodeId of [1, 2, 3]) {
-      await expect(nodes.node(nodeId).connectClient()).rejects.toThrow("ECONNREFUSED");
-    }
-    // Their data can still be read, on the admin port.
-    for (const nodeId of [1, 2]) {
-      const { addresses, token } = nodes.node(nodeId);
-      const { signal } = new AbortController();
-      const reader = new KvClient({ endpoints: [addresses.admin], token, timeoutMs: 5000, signal });
-      const rows = await reader.getFrom(Buffer.from("k"), 10);
-      expect(rows.map(({ value }) => Buffer.from(value).toString())).toEqual(["value"]);
-    }
-    // The quorum was not lost after all.
-    await listForAll(nodes, "");
-    await followRestarts(nodes, [1, 2, 3]);
-    await nodes.put(1, "key", "later value");
+      await nodes.kill(2);
+      await nodes.start(2);
+      for (const nodeId of [1, 2, 3]) {
+        await expect(nodes.node(nodeId).connectClient()).rejects.toThrow("ECONNREFUSED");
+      }
+      // Their data can still be read, on the admin port.
+      for (const nodeId of [1, 2]) {
+        const { addresses, token } = nodes.node(nodeId);
+        const { signal } = new AbortController();
+        const reader = new KvClient({
+          endpoints: [addresses.admin],
+          token,
+          timeoutMs: 5000,
+          signal,
+        });
+        const rows = await reader.getFrom(Buffer.from("k"), 10);
+        expect(rows.map(({ value }) => Buffer.from(value).toString())).toEqual(["value"]);
+      }
+      // The quorum was not lost after all.
+      await listForAll(nodes, "");
+      await followRestarts(nodes, [1, 2, 3]);
+      await nodes.put(1, "key", "later value");
 
-    await listForAll(nodes, "test\n");
-    await withdrawn(nodes, [1, 2, 3]);
-    // It needs no time without a leader, because the old cluster certainly has none.
-    expect(await recover(nodes.node(2), { abandonedClusterId: "another" })).toBe(false);
-    expect(await recover(nodes.node(2), { storeId: "another" })).toBe(false);
-    expect(await recover(nodes.node(2))).toBe(true);
-    await restart(nodes, 2);
-    await leadsNewCluster(nodes, 2);
-    expect(await recover(nodes.node(2))).toBe(true);
-    await nodes.until(
-      "the key is there",
-      async () => (await nodes.get(2, "key")) === "later value",
-    );
+      await listForAll(nodes, "test\n");
+      await withdrawn(nodes, [1, 2, 3]);
+      // It needs no time without a leader, because the old cluster certainly has none.
+      expect(await recover(nodes.node(2), { abandonedClusterId: "another" })).toBe(false);
+      expect(await recover(nodes.node(2), { storeId: "another" })).toBe(false);
+      expect(await recover(nodes.node(2))).toBe(true);
+      await restart(nodes, 2);
+      await leadsNewCluster(nodes, 2);
+      expect(await recover(nodes.node(2))).toBe(true);
+      await nodes.until(
+        "the key is there",
+        async () => (await nodes.get(2, "key")) === "later value",
+      );
 
-    // Too late: the new cluster has begun.
-    await abandon(nodes, 1, "");
-    await abandon(nodes, 3, "");
-    await followRestarts(nodes, [1, 3]);
-    await withdrawn(nodes, [1, 3]);
-  });
+      // Too late: the new cluster has begun.
+      await abandon(nodes, 1, "");
+      await abandon(nodes, 3, "");
+      await followRestarts(nodes, [1, 3]);
+      await withdrawn(nodes, [1, 3]);
+    },
+  );
 
   it("either begins a new cluster or gives that up, whichever is asked first", async () => {
     const nodes = await started(1);

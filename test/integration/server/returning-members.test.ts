@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { putKey } from "../../support/raft-node-process.ts";
 import {
@@ -113,7 +114,7 @@ describe("members of a cluster that was replaced while they were away", () => {
     });
   });
 
-  it("acknowledge nothing when their machines go on after a pause", async () => {
+  fullOnly?.it("acknowledge nothing when their machines go on after a pause", async () => {
     const nodes = await startThree();
     for (const nodeId of OLD) {
       nodes.node(nodeId).kill("SIGSTOP");

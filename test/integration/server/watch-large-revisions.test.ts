@@ -4,6 +4,8 @@ import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { planMemory } from "../../../src/process/memory/memory-plan.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { memoryMib } from "../../bench/cluster/process-usage.ts";
+import { fullOnly } from "../../support/full-only.ts";
+import { sized } from "../../support/test-size.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import { CODE, newFolder, ServingNode } from "../bad-input/bad-input-node.ts";
 import { framed } from "../bad-input/grpc-probe.ts";
@@ -118,7 +120,7 @@ function peakMib({ process: { pid } }: ServingNode): number {
   return memoryMib(pid)?.peak ?? 0;
 }
 
-it("delivers 500,000 deletions to clients with a receive limit of 4 MiB", async () => {
+fullOnly?.it("delivers 500,000 deletions to clients with a receive limit of 4 MiB", async () => {
   const count = 500_000;
   const node = await startWithKeys({ count, valueBytes: 0, limitMib: 512 });
   const live = await watchWithLimit(node, {});
@@ -131,11 +133,13 @@ it("delivers 500,000 deletions to clients with a receive limit of 4 MiB", async 
   expect(peakMib(node)).toBeLessThan(512);
 });
 
-it("sends 20 MiB in one response to each of 40 watchers, within its memory limit", async () => {
+const WATCHERS = sized({ short: 8, full: 40 });
+
+it(`sends 20 MiB in one response to each of ${WATCHERS} watchers, within its memory limit`, async () => {
   const keys = 14_000;
   const node = await startWithKeys({ count: keys, valueBytes: 1440, limitMib: 256 });
   const revision = 2 + keys / 500;
-  const watchers = Array.from({ length: 40 }, (_, at) => firstEvents(node, revision, at));
+  const watchers = Array.from({ length: WATCHERS }, (_, at) => firstEvents(node, revision, at));
   expect(await deleteAll(node)).toBe(revision);
 
   for (const { bytes, ...response } of await Promise.all(watchers)) {

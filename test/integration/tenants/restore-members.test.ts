@@ -9,6 +9,7 @@ import {
   releasedBuild,
 } from "../../suites/roll/released-build.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { clusterLogin, UserClient, UserManager } from "../../support/user-client.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
@@ -80,7 +81,7 @@ it("restores a tenant in three members, and finds its clients at any of them", a
   await ann.put("b", "3".repeat(600_000));
 });
 
-it.skipIf(!hasHistory)("restores a tenant in a member of release 0.3.0", async () => {
+fullOnly?.it.skipIf(!hasHistory)("restores a tenant in a member of release 0.3.0", async () => {
   const folder = await releasedBuild(RELEASE, (line) => process.stderr.write(`${line}\n`));
   const programs = new Map([[1, join(folder, "dist/cli/raft-node.js")]]);
   const cluster = await RaftCluster.bootstrap({ programs });

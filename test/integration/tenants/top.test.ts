@@ -6,6 +6,7 @@ import type { UsageView } from "../../../src/cli/raftctl/top/usage-view.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePort } from "../../support/free-port.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { KubeApiServer } from "../../support/kube-apiserver.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { UserClient } from "../../support/user-client.ts";
@@ -114,29 +115,32 @@ it("shows the calls that a tenant's limits delay and refuse", async () => {
   );
 });
 
-it.skipIf(!existsSync(API_SERVER))("names a kube-apiserver's flood of events first", async () => {
-  const { shared, view } = await setup();
-  await (await shared.add({ name: "calm" })).put("/registry/pods/default/a", "x".repeat(300_000));
-  await shared.users.put({ name: "noisy" });
-  const { certificate, key } = await shared.clientCa.issueTo("noisy");
-  const files = { "ca.crt": shared.memberCa.certificate, "tls.crt": certificate, "tls.key": key };
-  await using server = await KubeApiServer.start(API_SERVER, {
-    address: shared.node.addresses.client,
-    files,
-  });
-  const event = {
-    metadata: { generateName: "web." },
-    involvedObject: { kind: "Pod", namespace: "default", name: "web" },
-    message: "Back-off restarting failed container. ".repeat(20),
-  };
+fullOnly?.it.skipIf(!existsSync(API_SERVER))(
+  "names a kube-apiserver's flood of events first",
+  async () => {
+    const { shared, view } = await setup();
+    await (await shared.add({ name: "calm" })).put("/registry/pods/default/a", "x".repeat(300_000));
+    await shared.users.put({ name: "noisy" });
+    const { certificate, key } = await shared.clientCa.issueTo("noisy");
+    const files = { "ca.crt": shared.memberCa.certificate, "tls.crt": certificate, "tls.key": key };
+    await using server = await KubeApiServer.start(API_SERVER, {
+      address: shared.node.addresses.client,
+      files,
+    });
+    const event = {
+      metadata: { generateName: "web." },
+      involvedObject: { kind: "Pod", namespace: "default", name: "web" },
+      message: "Back-off restarting failed container. ".repeat(20),
+    };
 
-  await under(
-    () => server.call("POST", "/api/v1/namespaces/default/events", event),
-    async () => {
-      const { users, prefixes } = await view();
-      expect(users[0]?.name).toBe("noisy");
-      expect(prefixes[0]).toMatchObject({ tenant: "noisy", prefix: "/registry/events/" });
-      expect(prefixes[0]?.callsPerSecond).toBeGreaterThan(0);
-    },
-  );
-});
+    await under(
+      () => server.call("POST", "/api/v1/namespaces/default/events", event),
+      async () => {
+        const { users, prefixes } = await view();
+        expect(users[0]?.name).toBe("noisy");
+        expect(prefixes[0]).toMatchObject({ tenant: "noisy", prefix: "/registry/events/" });
+        expect(prefixes[0]?.callsPerSecond).toBeGreaterThan(0);
+      },
+    );
+  },
+);
