@@ -27,7 +27,7 @@ export function enterOwnNetwork<T extends object | null>(download: () => T): T {
   }
   const downloaded = download();
   if (spawnSync("unshare", [...UNSHARE_ARGUMENTS, "true"]).status !== 0) {
-    console.error("unshare gives no network namespace here, so pods use this machine's loopback");
+    process.stderr.write("unshare gives no network namespace here: pods use the default ports\n");
     return downloaded;
   }
   const program = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
