@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type ChaosOptions, type ChaosResult, runChaos } from "../suites/chaos/chaos.ts";
 import { fullOnly } from "../support/full-only.ts";
+import { note } from "../support/note.ts";
 
 const SECONDS = 15;
 
@@ -16,8 +17,8 @@ async function run(options: Pick<ChaosOptions, "members" | "rows">): Promise<Cha
     throw new Error(`seed ${seed}:\n${lines.join("\n")}`, { cause: error });
   });
   const { counts, workload, checkedRequests, state } = result;
-  process.stderr.write(
-    `chaos, ${SECONDS} s, seed ${seed}: ${counts.kills} kills, ${counts.leaderKills} of the leader; ${workload.acknowledgedWrites} writes acknowledged, ${workload.unknownWrites} of unknown outcome, ${checkedRequests} requests linearizable, all members equal at index ${state.index}; faults: ${[...result.faults.keys()].join(", ")}\n`,
+  note(
+    `chaos, ${SECONDS} s, seed ${seed}: ${counts.kills} kills, ${counts.leaderKills} of the leader; ${workload.acknowledgedWrites} writes acknowledged, ${workload.unknownWrites} of unknown outcome, ${checkedRequests} requests linearizable, all members equal at index ${state.index}; faults: ${[...result.faults.keys()].join(", ")}`,
   );
   expect(counts.kills).toBeGreaterThan(0);
   expect(workload.acknowledgedWrites).toBeGreaterThan(0);

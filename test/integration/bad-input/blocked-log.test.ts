@@ -70,7 +70,7 @@ function openFullPipe(path: string): number {
   return pipe;
 }
 
-describe.skipIf(process.platform !== "linux")("a log that nobody reads", () => {
+describe.skipIf(process.platform !== "linux")("a log that nobody reads (needs Linux)", () => {
   it.each([
     ["logger", "socket"],
     ["logger", "pipe"],

@@ -10,9 +10,6 @@ import type { ProbeAnswer } from "./grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
 const canMount = process.platform === "linux" && process.getuid?.() === 0;
-if (!canMount) {
-  process.stderr.write("SKIPPED: a node on a full disk needs root on Linux, to mount a tmpfs\n");
-}
 
 function run(command: string, ...args: readonly string[]): string {
   const { status, stderr } = spawnSync(command, args, { encoding: "utf8" });
@@ -22,7 +19,7 @@ function run(command: string, ...args: readonly string[]): string {
 const VOLUME_MIB = 192;
 const VALUE_BYTES = 512 * 1024;
 
-describe.skipIf(!canMount)("a node on a full disk (root on Linux: it mounts a tmpfs)", () => {
+describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => {
   let folder: string;
   const ballast = (): string => join(dataFolder(folder), "ballast");
 

@@ -10,6 +10,7 @@ import { commandOf } from "../../support/programs.ts";
 import { CODE, ServingNode, newFolder } from "./bad-input-node.ts";
 import { type ProbeAnswer, answerOf, framed } from "./grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { note } from "../../support/note.ts";
 
 const MEMORY_LIMIT_MIB = 256;
 const LIMITED = {
@@ -32,7 +33,7 @@ async function peakMib(node: ServingNode): Promise<number> {
 
 async function expectServing(node: ServingNode): Promise<void> {
   const peak = await peakMib(node);
-  process.stdout.write(`at most ${Math.round(peak)} of ${MEMORY_LIMIT_MIB} MiB\n`);
+  note(`at most ${Math.round(peak)} of ${MEMORY_LIMIT_MIB} MiB`);
   expect(peak).toBeLessThan(MEMORY_LIMIT_MIB);
   expect((await node.put("after", "1")).code).toBe(CODE.ok);
   expect((await node.status()).ready).toBe(true);

@@ -8,9 +8,6 @@ import { commandOf } from "../../support/programs.ts";
 import { ServingNode, dataFolder, failureOf, newFolder, startFailureOf } from "./bad-input-node.ts";
 
 const canMount = process.platform === "linux" && process.getuid?.() === 0;
-if (!canMount) {
-  process.stderr.write("SKIPPED: a volume without inodes needs root on Linux, to mount a tmpfs\n");
-}
 
 async function mountVolume(path: string): Promise<void> {
   await mkdir(path);
@@ -35,7 +32,7 @@ function expectInodesNamed(failure: { readonly code: number | null; readonly sen
   expect(failure.code).toBe(71);
 }
 
-describe.skipIf(!canMount)("a volume without inodes (root on Linux: it mounts a tmpfs)", () => {
+describe.skipIf(!canMount)("a volume without inodes (needs root on Linux)", () => {
   it("is named by a member that writes or starts, which works again once some are free", async () => {
     const folder = await newFolder();
     await mountVolume(dataFolder(folder));

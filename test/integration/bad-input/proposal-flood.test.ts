@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import { note } from "../../support/note.ts";
 import { CODE, ServingNode, newFolder } from "./bad-input-node.ts";
 import { answerOf, framed } from "./grpc-probe.ts";
 
@@ -82,9 +83,9 @@ describe("100,000 proposals at once", () => {
     const acknowledged = answers.filter(({ code }) => code === CODE.ok);
     const refused = answers.filter(({ code }) => code === CODE.resourceExhausted);
     const after = await memoryOf(node.process.pid);
-    process.stdout.write(
+    note(
       `${PROPOSALS} proposals at once: ${acknowledged.length} acknowledged, ${refused.length} refused, ${seconds.toFixed(1)} s, ` +
-        `RSS before ${before?.nowMib} MiB, highest ${after?.peakMib} MiB, after ${after?.nowMib} MiB\n`,
+        `RSS before ${before?.nowMib} MiB, highest ${after?.peakMib} MiB, after ${after?.nowMib} MiB`,
     );
     expect(streams.map(({ code }) => code)).toEqual(streams.map(() => CODE.ok));
     expect(new Set(answers.map(({ sequence }) => sequence)).size).toBe(PROPOSALS);

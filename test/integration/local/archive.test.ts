@@ -207,7 +207,7 @@ describe("raftctl archive", () => {
   });
 
   it.skipIf(s3 === null)(
-    "has no gap with two writers, a killed leader, and a bucket that is away during a compaction",
+    "has no gap with two writers, a killed leader, and a bucket that is away during a compaction (needs pip)",
     async () => {
       const server = await S3Server.start(s3 ?? "");
       onTestFinished(() => server.close());

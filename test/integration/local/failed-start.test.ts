@@ -12,10 +12,6 @@ const ONE = "  replicas: 1\n";
 /** Far longer than any test: a command that only ends with its time fails. */
 const DETACHED = ["--detach", "--timeout", "3600"] as const;
 
-if (!canMount) {
-  process.stderr.write("SKIPPED: a cluster on a full disk needs root on Linux, to mount a tmpfs\n");
-}
-
 async function up(raftctl: RaftctlProcess, ...options: readonly string[]) {
   return await raftctl.run("local", "up", "-f", raftctl.manifest, ...options, ...DETACHED);
 }
@@ -92,7 +88,7 @@ describe("a cluster that cannot start in the background", () => {
   });
 });
 
-describe.skipIf(!canMount)("a cluster on a full disk (root on Linux: it mounts a tmpfs)", () => {
+describe.skipIf(!canMount)("a cluster on a full disk (needs root on Linux)", () => {
   /** Leaves some MiB to others. */
   async function fill(raftctl: RaftctlProcess, { freeMib }: { freeMib: number }): Promise<string> {
     const ballast = join(raftctl.root, "ballast");

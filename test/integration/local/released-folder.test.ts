@@ -11,6 +11,7 @@ import {
 } from "../../suites/roll/released-build.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
+import { note } from "../../support/note.ts";
 
 const SPEC = "  replicas: 3\n  resources: { limits: { memory: 256Mi } }\n";
 const PATIENT = "--timeout=600";
@@ -66,7 +67,7 @@ describe.each(releases)(
     let program: readonly [string, ...string[]] = [process.execPath];
 
     beforeAll(async () => {
-      const folder = await releasedBuild(release, (line) => process.stderr.write(`${line}\n`));
+      const folder = await releasedBuild(release, note);
       program = [process.execPath, join(folder, "dist/cli/raftctl.js")];
     });
 

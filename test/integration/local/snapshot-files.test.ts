@@ -128,7 +128,7 @@ describe("pipes", () => {
   });
 
   fullOnly?.it.skipIf(!canMount)(
-    "are not copied to a disk until it is full (needs root)",
+    "are not copied to a disk until it is full (needs root on Linux)",
     async () => {
       const shell = await SnapshotShell.create({ diskMib: 16 });
       const endpoint = await serveSnapshot(() => largeSnapshot(32));

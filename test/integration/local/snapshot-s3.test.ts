@@ -18,6 +18,7 @@ import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
 import { canMount, type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { sized } from "../../support/test-size.ts";
+import { note } from "../../support/note.ts";
 
 const SPEC = "  replicas: 1\n  resources: { limits: { memory: 256Mi } }\n";
 const BUCKET = "backups";
@@ -183,26 +184,29 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
     await expect(stat(volume)).rejects.toThrow("ENOENT");
   });
 
-  fullOnly?.it.skipIf(!canMount)("says that a server may be full (root on Linux)", async () => {
-    const disk = await createTempFolder("s3-full-");
-    execFileSync("mount", ["-t", "tmpfs", "-o", "size=24m", "tmpfs", disk]);
-    onTestFinished(async () => {
-      execFileSync("umount", ["--lazy", disk]);
-      await rm(disk, { recursive: true, force: true });
-    });
-    const small = await S3Server.start(program ?? "", { parent: disk });
-    onTestFinished(() => small.close());
-    const raftctl = await RaftctlProcess.create(SPEC);
-    const endpoint = await serveSnapshot(() => largeSnapshot(64));
-    const through = { AWS_ENDPOINT_URL: small.endpoint };
-    const path = "s3://backups/full/a";
+  fullOnly?.it.skipIf(!canMount)(
+    "says that a server may be full (needs root on Linux)",
+    async () => {
+      const disk = await createTempFolder("s3-full-");
+      execFileSync("mount", ["-t", "tmpfs", "-o", "size=24m", "tmpfs", disk]);
+      onTestFinished(async () => {
+        execFileSync("umount", ["--lazy", disk]);
+        await rm(disk, { recursive: true, force: true });
+      });
+      const small = await S3Server.start(program ?? "", { parent: disk });
+      onTestFinished(() => small.close());
+      const raftctl = await RaftctlProcess.create(SPEC);
+      const endpoint = await serveSnapshot(() => largeSnapshot(64));
+      const through = { AWS_ENDPOINT_URL: small.endpoint };
+      const path = "s3://backups/full/a";
 
-    expect(await run(raftctl, ["save", path, "--endpoint", endpoint], through)).toMatchObject({
-      code: 69,
-      stderr: expect.stringContaining("its storage may be full") as string,
-    });
-    expect((await run(raftctl, ["status", path], through)).code).toBe(78);
-  });
+      expect(await run(raftctl, ["save", path, "--endpoint", endpoint], through)).toMatchObject({
+        code: 69,
+        stderr: expect.stringContaining("its storage may be full") as string,
+      });
+      expect((await run(raftctl, ["status", path], through)).code).toBe(78);
+    },
+  );
 
   it("saves a cluster while it is written to, and restores it", async () => {
     const raftctl = await RaftctlProcess.create("  replicas: 1\n");
@@ -261,7 +265,7 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
 
       expect(finished.code, finished.stderr).toBe(0);
       expect(peakMib(finished)).toBeLessThan(512);
-      process.stdout.write(`snapshot ${args[0]} of 1 GiB: ${peakMib(finished)} MiB\n`);
+      note(`snapshot ${args[0]} of 1 GiB: ${peakMib(finished)} MiB`);
     }
   });
 });

@@ -539,7 +539,7 @@ describe("raftctl tenant", () => {
   });
 
   it.skipIf(etcd === null || etcdutl === null)(
-    "moves a tenant to a real etcd, and back",
+    "moves a tenant to a real etcd, and back (needs etcd)",
     async () => {
       const { raftctl, run } = await asRoot(shared);
       const hal = await shared.add({ name: "hal" });

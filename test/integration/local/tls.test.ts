@@ -16,6 +16,7 @@ import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { TestCa } from "../../support/test-certificates.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
+import { note } from "../../support/note.ts";
 
 const DETACHED = ["--detach", "--timeout", "600"] as const;
 const COUNTER = fileURLToPath(new URL("../../../samples/counter/counter.js", import.meta.url));
@@ -118,8 +119,8 @@ fullOnly?.it(
     expect(await pidsOf(raftctl)).toEqual(encrypted);
     const reader = new KvClient({ endpoints: addresses, timeoutMs: 60_000, signal });
     expect(await countLost(reader, writers.counts, () => undefined)).toBe(0);
-    process.stdout.write(
-      `${meter.acknowledged} writes; the longest gap was ${Math.round(meter.longestGapMs(meter.lastMs ?? 0))} ms\n`,
+    note(
+      `${meter.acknowledged} writes; the longest gap was ${Math.round(meter.longestGapMs(meter.lastMs ?? 0))} ms`,
     );
   },
 );

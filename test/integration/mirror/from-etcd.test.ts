@@ -18,7 +18,7 @@ async function disarm(client: UserClient): Promise<void> {
   }
 }
 
-describe.skipIf(etcd === null)("a mirror of an etcd", () => {
+describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
   it("fences only after confirmation, and never again once it was stopped for the way back", async () => {
     const [{ endpoint, client }, target] = await Promise.all([
       startEtcd(etcd?.path ?? ""),

@@ -45,7 +45,7 @@ function show(record: etcdserverpb.RangeResponse["kvs"][number]): string {
 }
 
 it.skipIf(etcd === null).each(SEEDS)(
-  "an archive restores the ranges of a real etcd at every revision, with seed %i",
+  "an archive restores the ranges of a real etcd at every revision, with seed %i (needs etcd)",
   async (seed) => {
     const [theirs, ours] = await Promise.all([
       EtcdProcess.start(etcd!.path),

@@ -170,66 +170,61 @@ async function preparationOf(
  * The same requests of the same users, one after another, to a real etcd and to our services: every
  * answer must be the same, error texts included.
  */
-describe.skipIf(etcd === null)(
-  etcd === null
-    ? "answers to users beside a real etcd: no etcd 3.7 or newer here, see ETCD_BIN"
-    : `answers to users beside etcd ${etcd.version}`,
-  () => {
-    let process: EtcdProcess | null = null;
-    let client: Client | null = null;
+describe.skipIf(etcd === null)("answers to users beside a real etcd (needs etcd)", () => {
+  let process: EtcdProcess | null = null;
+  let client: Client | null = null;
 
-    beforeEach(async () => {
-      process = await EtcdProcess.start(etcd!.path);
-      client = await process.connect();
-    });
+  beforeEach(async () => {
+    process = await EtcdProcess.start(etcd!.path);
+    client = await process.connect();
+  });
 
-    afterEach(async () => {
-      client?.close();
-      await process?.stop();
-    });
+  afterEach(async () => {
+    client?.close();
+    await process?.stop();
+  });
 
-    it.each(SEEDS)("are the same, with seed %i", async (seed) => {
-      const servers = [serverOf(client!), await startOurs()] as const;
-      const random = new RandomAuthRequests(seed);
-      let tokens: readonly ReadonlyMap<string | null, string>[] | null = null;
-      const counts = { done: 0, forbidden: 0 };
-      const compare = async (request: UserRequest, what: string): Promise<void> => {
-        const [expected = "", found] = await Promise.all(
-          servers.map(async (server, at) =>
-            show(request, await server(request, tokens?.[at]?.get(request.user) ?? null)),
-          ),
-        );
-        const { user, method, shown } = request;
-        if (user === null && found === NOBODY) {
-          // etcd first says what else is wrong, and answers a transaction that names no keys.
-          counts.forbidden += 1;
-          return;
-        }
-        expect(
-          found,
-          `seed ${seed}, ${what}: ${user} ${method} ${inspect(shown, { depth: null })}`,
-        ).toBe(expected);
-        counts.done += expected.startsWith("{") ? 1 : 0;
-        counts.forbidden += /permission denied|user name is empty/.test(expected) ? 1 : 0;
-      };
-
-      for (const [at, request] of setUp(passwordOf).entries()) {
-        await compare(request, `preparation ${at + 1}`);
+  it.each(SEEDS)("are the same, with seed %i", async (seed) => {
+    const servers = [serverOf(client!), await startOurs()] as const;
+    const random = new RandomAuthRequests(seed);
+    let tokens: readonly ReadonlyMap<string | null, string>[] | null = null;
+    const counts = { done: 0, forbidden: 0 };
+    const compare = async (request: UserRequest, what: string): Promise<void> => {
+      const [expected = "", found] = await Promise.all(
+        servers.map(async (server, at) =>
+          show(request, await server(request, tokens?.[at]?.get(request.user) ?? null)),
+        ),
+      );
+      const { user, method, shown } = request;
+      if (user === null && found === NOBODY) {
+        // etcd first says what else is wrong, and answers a transaction that names no keys.
+        counts.forbidden += 1;
+        return;
       }
-      tokens = await Promise.all(servers.map(logIn));
-      const rootToken = tokens[0]?.get("root") ?? null;
-      for (let number = 1; number <= REQUESTS; number += 1) {
-        // A bit more than a third: what takes permissions away does not act at once.
-        const request = random.next(counts.forbidden < 0.37 * number);
-        const preparation = await preparationOf(request, (asked) => servers[0](asked, rootToken));
-        if (preparation !== null) {
-          await compare(preparation, `before request ${number}`);
-        }
-        await compare(request, `request ${number}`);
-      }
+      expect(
+        found,
+        `seed ${seed}, ${what}: ${user} ${method} ${inspect(shown, { depth: null })}`,
+      ).toBe(expected);
+      counts.done += expected.startsWith("{") ? 1 : 0;
+      counts.forbidden += /permission denied|user name is empty/.test(expected) ? 1 : 0;
+    };
 
-      expect(counts.forbidden).toBeGreaterThan(REQUESTS / 3);
-      expect(counts.done).toBeGreaterThan(REQUESTS / 4);
-    });
-  },
-);
+    for (const [at, request] of setUp(passwordOf).entries()) {
+      await compare(request, `preparation ${at + 1}`);
+    }
+    tokens = await Promise.all(servers.map(logIn));
+    const rootToken = tokens[0]?.get("root") ?? null;
+    for (let number = 1; number <= REQUESTS; number += 1) {
+      // A bit more than a third: what takes permissions away does not act at once.
+      const request = random.next(counts.forbidden < 0.37 * number);
+      const preparation = await preparationOf(request, (asked) => servers[0](asked, rootToken));
+      if (preparation !== null) {
+        await compare(preparation, `before request ${number}`);
+      }
+      await compare(request, `request ${number}`);
+    }
+
+    expect(counts.forbidden).toBeGreaterThan(REQUESTS / 3);
+    expect(counts.done).toBeGreaterThan(REQUESTS / 4);
+  });
+});

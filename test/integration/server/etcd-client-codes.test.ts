@@ -30,19 +30,16 @@ async function putThatFails(detail: RaftErrorDetail): Promise<string> {
  * It takes the code of an error that it knows from a list of its own, whatever code was sent; only
  * of others it shows the code.
  */
-describe.skipIf(etcdctl === null)(
-  `etcd's client${etcdctl === null ? ": no etcdctl here" : ""}`,
-  () => {
-    it("is told by the code that a write may still be carried out", async () => {
-      expect(await putThatFails({ code: "OUTCOME_UNKNOWN", index: 7 })).toContain(
-        "Error: rpc error: code = Unknown desc = etcdserver: no answer in time, the request may still be carried out",
-      );
-    });
+describe.skipIf(etcdctl === null)("etcd's client (needs etcd)", () => {
+  it("is told by the code that a write may still be carried out", async () => {
+    expect(await putThatFails({ code: "OUTCOME_UNKNOWN", index: 7 })).toContain(
+      "Error: rpc error: code = Unknown desc = etcdserver: no answer in time, the request may still be carried out",
+    );
+  });
 
-    it("is told by the code that a write was not carried out", async () => {
-      expect(await putThatFails({ code: "PROPOSAL_DROPPED", reason: "expired" })).toContain(
-        "Error: rpc error: code = Unavailable desc = etcdserver: no answer in time, the request was not carried out",
-      );
-    });
-  },
-);
+  it("is told by the code that a write was not carried out", async () => {
+    expect(await putThatFails({ code: "PROPOSAL_DROPPED", reason: "expired" })).toContain(
+      "Error: rpc error: code = Unavailable desc = etcdserver: no answer in time, the request was not carried out",
+    );
+  });
+});

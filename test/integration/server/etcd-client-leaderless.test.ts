@@ -12,93 +12,88 @@ const etcdctl = findEtcdctl();
  * etcd's own Go client at a member that knows no leader: what it repeats and what it does not is
  * decided by our codes and texts.
  */
-describe.skipIf(etcdctl === null)(
-  etcdctl === null
-    ? "etcd's client without a leader: no etcdctl here"
-    : "etcd's client without a leader",
-  () => {
-    let cluster: RaftCluster;
-    let survivor = 0;
-    let stopped: readonly number[] = [];
+describe.skipIf(etcdctl === null)("etcd's client without a leader (needs etcd)", () => {
+  let cluster: RaftCluster;
+  let survivor = 0;
+  let stopped: readonly number[] = [];
 
-    beforeAll(async () => {
-      cluster = await RaftCluster.bootstrap({
-        tickMs: 20,
-        args: [`--request-timeout-ms=${REQUEST_TIMEOUT_MS}`],
-      });
-      await cluster.add(2);
-      await cluster.add(3);
-      await put("before", 1);
-      await cluster.until("the write is everywhere", async () => {
-        const values = await Promise.all([1, 2, 3].map((nodeId) => cluster.get(nodeId, "k")));
-        return values.every((value) => value === "before");
-      });
-      const leader = await cluster.leader();
-      [survivor = 0] = [1, 2, 3].filter((nodeId) => nodeId !== leader);
-      stopped = [1, 2, 3].filter((nodeId) => nodeId !== survivor);
-      for (const nodeId of stopped) {
-        await cluster.kill(nodeId);
-      }
-      await cluster.until("nobody leads", async () => {
-        return (await cluster.node(survivor).status()).leaderId === 0;
-      });
+  beforeAll(async () => {
+    cluster = await RaftCluster.bootstrap({
+      tickMs: 20,
+      args: [`--request-timeout-ms=${REQUEST_TIMEOUT_MS}`],
     });
-
-    afterAll(async () => {
-      await cluster.close();
+    await cluster.add(2);
+    await cluster.add(3);
+    await put("before", 1);
+    await cluster.until("the write is everywhere", async () => {
+      const values = await Promise.all([1, 2, 3].map((nodeId) => cluster.get(nodeId, "k")));
+      return values.every((value) => value === "before");
     });
+    const leader = await cluster.leader();
+    [survivor = 0] = [1, 2, 3].filter((nodeId) => nodeId !== leader);
+    stopped = [1, 2, 3].filter((nodeId) => nodeId !== survivor);
+    for (const nodeId of stopped) {
+      await cluster.kill(nodeId);
+    }
+    await cluster.until("nobody leads", async () => {
+      return (await cluster.node(survivor).status()).leaderId === 0;
+    });
+  });
 
-    interface Outcome {
-      readonly code: number;
-      readonly out: string;
-      readonly err: string;
+  afterAll(async () => {
+    await cluster.close();
+  });
+
+  interface Outcome {
+    readonly code: number;
+    readonly out: string;
+    readonly err: string;
+  }
+
+  async function run(args: readonly string[], nodeId: number): Promise<Outcome> {
+    const endpoint = cluster.node(nodeId).addresses.client;
+    return await new Promise<Outcome>((resolve) => {
+      const child = execFile(
+        etcdctl ?? "",
+        [`--endpoints=${endpoint}`, "--command-timeout=150s", ...args],
+        (_error, out, err) => resolve({ code: child.exitCode ?? -1, out, err }),
+      );
+    });
+  }
+
+  /** Until it is acknowledged: the client does not repeat a write by itself. */
+  async function put(value: string, nodeId: number): Promise<void> {
+    await eventually(async () => {
+      expect(await run(["put", "k", value], nodeId)).toMatchObject({ code: 0, out: "OK\n" });
+    });
+  }
+
+  it("reads what the member has where it asks for no more", async () => {
+    expect(
+      await run(["get", "k", "--consistency=s", "--print-value-only"], survivor),
+    ).toMatchObject({ code: 0, out: "before\n" });
+  });
+
+  it("is told that nobody leads, and does not repeat a write by itself", async () => {
+    const { code, err } = await run(["put", "k", "never"], survivor);
+
+    expect(code).toBe(1);
+    expect(err).toContain("Error: etcdserver: no leader");
+    expect(err.match(/code = Unavailable desc = etcdserver: no leader/g)).toHaveLength(1);
+  });
+
+  it("repeats a read, and reads and writes once there is a leader again", async () => {
+    const read = ["get", "k", "--print-value-only"];
+    const { err } = await run(read, survivor);
+    const attempts = err.match(/code = Unavailable desc = etcdserver: no leader/g) ?? [];
+    expect(attempts.length).toBeGreaterThan(1);
+    for (const nodeId of stopped) {
+      await cluster.start(nodeId);
     }
 
-    async function run(args: readonly string[], nodeId: number): Promise<Outcome> {
-      const endpoint = cluster.node(nodeId).addresses.client;
-      return await new Promise<Outcome>((resolve) => {
-        const child = execFile(
-          etcdctl ?? "",
-          [`--endpoints=${endpoint}`, "--command-timeout=150s", ...args],
-          (_error, out, err) => resolve({ code: child.exitCode ?? -1, out, err }),
-        );
-      });
-    }
-
-    /** Until it is acknowledged: the client does not repeat a write by itself. */
-    async function put(value: string, nodeId: number): Promise<void> {
-      await eventually(async () => {
-        expect(await run(["put", "k", value], nodeId)).toMatchObject({ code: 0, out: "OK\n" });
-      });
-    }
-
-    it("reads what the member has where it asks for no more", async () => {
-      expect(
-        await run(["get", "k", "--consistency=s", "--print-value-only"], survivor),
-      ).toMatchObject({ code: 0, out: "before\n" });
+    await eventually(async () => {
+      expect(await run(read, survivor)).toMatchObject({ code: 0, out: "before\n" });
     });
-
-    it("is told that nobody leads, and does not repeat a write by itself", async () => {
-      const { code, err } = await run(["put", "k", "never"], survivor);
-
-      expect(code).toBe(1);
-      expect(err).toContain("Error: etcdserver: no leader");
-      expect(err.match(/code = Unavailable desc = etcdserver: no leader/g)).toHaveLength(1);
-    });
-
-    it("repeats a read, and reads and writes once there is a leader again", async () => {
-      const read = ["get", "k", "--print-value-only"];
-      const { err } = await run(read, survivor);
-      const attempts = err.match(/code = Unavailable desc = etcdserver: no leader/g) ?? [];
-      expect(attempts.length).toBeGreaterThan(1);
-      for (const nodeId of stopped) {
-        await cluster.start(nodeId);
-      }
-
-      await eventually(async () => {
-        expect(await run(read, survivor)).toMatchObject({ code: 0, out: "before\n" });
-      });
-      await put("after", survivor);
-    });
-  },
-);
+    await put("after", survivor);
+  });
+});

@@ -183,117 +183,112 @@ function aroundLargeDeletion(): readonly AnyRequest[] {
  * The same requests, one after another, to a real etcd and to our service: every answer must be the
  * same, headers' revisions and error texts included.
  */
-describe.skipIf(etcd === null)(
-  etcd === null
-    ? "answers beside a real etcd: no etcd 3.7 or newer here: npm run etcd"
-    : `answers beside etcd ${etcd.version}`,
-  () => {
-    let process: EtcdProcess | null = null;
-    let client: Client | null = null;
+describe.skipIf(etcd === null)("answers beside a real etcd (needs etcd)", () => {
+  let process: EtcdProcess | null = null;
+  let client: Client | null = null;
 
-    beforeEach(async () => {
-      process = await EtcdProcess.start(etcd!.path);
-      client = await process.connect();
-    });
+  beforeEach(async () => {
+    process = await EtcdProcess.start(etcd!.path);
+    client = await process.connect();
+  });
 
-    afterEach(async () => {
-      client?.close();
-      await process?.stop();
-    });
+  afterEach(async () => {
+    client?.close();
+    await process?.stop();
+  });
 
-    async function streamFromEtcd(request: StreamRequest): Promise<string> {
-      const messages: Uint8Array[] = [];
-      const stream = client!.makeServerStreamRequest(
-        "/etcdserverpb.KV/RangeStream",
+  async function streamFromEtcd(request: StreamRequest): Promise<string> {
+    const messages: Uint8Array[] = [];
+    const stream = client!.makeServerStreamRequest(
+      "/etcdserverpb.KV/RangeStream",
+      (bytes: Buffer) => bytes,
+      (bytes: Buffer) => bytes,
+      encode(request),
+      { deadline: Date.now() + WAIT_MAX_MS },
+    );
+    try {
+      for await (const message of stream) {
+        messages.push(message as Buffer);
+      }
+    } catch (error) {
+      const { code, details } = error as ServiceError;
+      return `${code} ${details}`;
+    }
+    return show(request, mergeStream(messages));
+  }
+
+  async function askEtcd(request: AnyRequest): Promise<string> {
+    if (request.method === "RangeStream") {
+      return await streamFromEtcd(request);
+    }
+    return await new Promise((resolve) => {
+      client!.makeUnaryRequest(
+        `/etcdserverpb.${request.method.startsWith("Lease") ? "Lease" : "KV"}/${request.method}`,
         (bytes: Buffer) => bytes,
         (bytes: Buffer) => bytes,
         encode(request),
         { deadline: Date.now() + WAIT_MAX_MS },
+        (error: ServiceError | null, response?: Buffer) =>
+          resolve(
+            error === null && response !== undefined
+              ? show(request, response)
+              : `${error?.code} ${error?.details}`,
+          ),
       );
-      try {
-        for await (const message of stream) {
-          messages.push(message as Buffer);
-        }
-      } catch (error) {
-        const { code, details } = error as ServiceError;
-        return `${code} ${details}`;
-      }
-      return show(request, mergeStream(messages));
-    }
+    });
+  }
 
-    async function askEtcd(request: AnyRequest): Promise<string> {
-      if (request.method === "RangeStream") {
-        return await streamFromEtcd(request);
-      }
-      return await new Promise((resolve) => {
-        client!.makeUnaryRequest(
-          `/etcdserverpb.${request.method.startsWith("Lease") ? "Lease" : "KV"}/${request.method}`,
-          (bytes: Buffer) => bytes,
-          (bytes: Buffer) => bytes,
-          encode(request),
-          { deadline: Date.now() + WAIT_MAX_MS },
-          (error: ServiceError | null, response?: Buffer) =>
-            resolve(
-              error === null && response !== undefined
-                ? show(request, response)
-                : `${error?.code} ${error?.details}`,
-            ),
-        );
-      });
-    }
-
-    /** Returns how many requests were answered without an error. */
-    async function compare(requests: Iterable<AnyRequest>, what: string): Promise<number> {
-      const { service: kv, leases } = await createKvServiceHarness({
-        keyBytesMax: 1 << 20,
-        rangeBytesMax: 1 << 22,
-      });
-      let succeeded = 0;
-      let number = 0;
-      for (const request of requests) {
-        number += 1;
-        const expected = await askEtcd(request);
-        const context = fakeContext({});
-        const service = request.method.startsWith("Lease") ? leases : kv;
-        const found = await callAll(service, request.method, encode(request), context).then(
-          ([first, ...rest]) =>
-            show(request, request.method === "RangeStream" ? mergeStream([first, ...rest]) : first),
-          (error: unknown) =>
-            error instanceof RpcError ? `${error.code} ${error.message}` : String(error),
-        );
-        context.end();
-        expect(found, `${what}, request ${number}: ${showRequest(request)}`).toBe(expected);
-        succeeded += expected.startsWith("{") ? 1 : 0;
-      }
-      return succeeded;
-    }
-
-    it.each(SEEDS)("are the same, with seed %i", async (seed) => {
-      const random = new RandomKvRequests(seed);
-      const requests = Array.from({ length: REQUESTS }, (_, number) =>
-        streamSome(random.nextWithLeases(), number),
+  /** Returns how many requests were answered without an error. */
+  async function compare(requests: Iterable<AnyRequest>, what: string): Promise<number> {
+    const { service: kv, leases } = await createKvServiceHarness({
+      keyBytesMax: 1 << 20,
+      rangeBytesMax: 1 << 22,
+    });
+    let succeeded = 0;
+    let number = 0;
+    for (const request of requests) {
+      number += 1;
+      const expected = await askEtcd(request);
+      const context = fakeContext({});
+      const service = request.method.startsWith("Lease") ? leases : kv;
+      const found = await callAll(service, request.method, encode(request), context).then(
+        ([first, ...rest]) =>
+          show(request, request.method === "RangeStream" ? mergeStream([first, ...rest]) : first),
+        (error: unknown) =>
+          error instanceof RpcError ? `${error.code} ${error.message}` : String(error),
       );
+      context.end();
+      expect(found, `${what}, request ${number}: ${showRequest(request)}`).toBe(expected);
+      succeeded += expected.startsWith("{") ? 1 : 0;
+    }
+    return succeeded;
+  }
 
-      expect(await compare(requests, `seed ${seed}`)).toBeGreaterThan(REQUESTS / 2);
-    });
+  it.each(SEEDS)("are the same, with seed %i", async (seed) => {
+    const random = new RandomKvRequests(seed);
+    const requests = Array.from({ length: REQUESTS }, (_, number) =>
+      streamSome(random.nextWithLeases(), number),
+    );
 
-    it("are the same for short leases", async () => {
-      // Each is asked for once: in the real etcd it soon ends.
-      const requests = [-1, 0, 1, 2, 3].map((TTL, at) => ({
-        method: "LeaseGrant" as const,
-        request: { ID: 10 + at, TTL },
-      }));
+    expect(await compare(requests, `seed ${seed}`)).toBeGreaterThan(REQUESTS / 2);
+  });
 
-      expect(await compare(requests, "short leases")).toBe(requests.length);
-    });
+  it("are the same for short leases", async () => {
+    // Each is asked for once: in the real etcd it soon ends.
+    const requests = [-1, 0, 1, 2, 3].map((TTL, at) => ({
+      method: "LeaseGrant" as const,
+      request: { ID: 10 + at, TTL },
+    }));
 
-    it("are the same while very many keys are being removed", async () => {
-      const requests = aroundLargeDeletion();
+    expect(await compare(requests, "short leases")).toBe(requests.length);
+  });
 
-      expect(await compare(requests, "large deletion")).toBe(requests.length);
-    });
-  },
-);
+  it("are the same while very many keys are being removed", async () => {
+    const requests = aroundLargeDeletion();
+
+    expect(await compare(requests, "large deletion")).toBe(requests.length);
+  });
+});
 
 /** What each of them shows to one who observes an election, and to one who makes backups. */
 interface Told {
@@ -372,7 +367,7 @@ async function tell(address: string): Promise<Told> {
 }
 
 it.skipIf(etcd === null)(
-  "hashes, snapshots and elections tell the same as those of a real etcd",
+  "hashes, snapshots and elections tell the same as those of a real etcd (needs etcd)",
   async () => {
     const theirs = await EtcdProcess.start(etcd!.path);
     const ours = await RaftCluster.bootstrap();

@@ -125,7 +125,7 @@ function showAnswered(record: etcdserverpb.RangeResponse["kvs"][number]): string
 }
 
 it.skipIf(etcdutl === null).each(["random", "jumped"])(
-  "etcdutl restores a %s state",
+  "etcdutl restores a %s state (needs etcd)",
   async (kind) => {
     const machine = await (kind === "random" ? randomState(4) : jumpedState());
     const file = await exported(machine);

@@ -282,7 +282,7 @@ describe("etcd's metrics on the client port", () => {
 
 const etcd = findEtcd();
 
-describe.skipIf(etcd === null)(`etcd ${etcd?.version}`, () => {
+describe.skipIf(etcd === null)("a real etcd (needs etcd)", () => {
   it("has the same metrics with the same types and labels", async () => {
     const process = await EtcdProcess.start(etcd!.path);
     try {

@@ -212,78 +212,73 @@ function nextWatchRequest(
  * The same writes and the same requests for watches to a real etcd and to a node of ours: every
  * watch must be told the same, in the same order.
  */
-describe.skipIf(etcd === null)(
-  etcd === null
-    ? "watches beside a real etcd: no etcd 3.7 or newer here: npm run etcd"
-    : `watches beside etcd ${etcd.version}`,
-  () => {
-    let process: EtcdProcess | null = null;
-    let cluster: RaftCluster | null = null;
-    let sides: readonly Side[] = [];
+describe.skipIf(etcd === null)("watches beside a real etcd (needs etcd)", () => {
+  let process: EtcdProcess | null = null;
+  let cluster: RaftCluster | null = null;
+  let sides: readonly Side[] = [];
 
-    beforeEach(async () => {
-      process = await EtcdProcess.start(etcd!.path);
-      cluster = await RaftCluster.bootstrap();
-      sides = [new Side(process.endpoint), new Side(cluster.node(1).addresses.client)];
-    });
+  beforeEach(async () => {
+    process = await EtcdProcess.start(etcd!.path);
+    cluster = await RaftCluster.bootstrap();
+    sides = [new Side(process.endpoint), new Side(cluster.node(1).addresses.client)];
+  });
 
-    afterEach(async () => {
-      await Promise.all(sides.map(async (side) => await side.close()));
-      await process?.stop();
-      await cluster?.close();
-    });
+  afterEach(async () => {
+    await Promise.all(sides.map(async (side) => await side.close()));
+    await process?.stop();
+    await cluster?.close();
+  });
 
-    it.each(SEEDS)("are told the same, with seed %i", async (seed) => {
-      const [theirs, ours] = sides;
-      const random = new Random(seed);
-      const requests = new RandomKvRequests(seed);
-      let revision = 1;
-      let compacted = 0;
-      const all = { key: Buffer.of(0), rangeEnd: Buffer.of(0), watchId: ALL_KEYS_ID };
-      for (const side of sides) {
-        await side.ask({ createRequest: all });
-      }
-      for (let step = 0; step < STEPS; step += 1) {
-        let said = "";
-        if (random.chance(25)) {
-          const request = nextWatchRequest(random, { revision, compacted });
-          said = JSON.stringify(request);
-          await Promise.all(sides.map(async (side) => await side.ask(request)));
-        } else {
-          const request = requests.next();
-          said = `${request.method} ${JSON.stringify(request.request)}`;
-          const done = await Promise.all(sides.map(async (side) => await side.write(request)));
-          expect(done[1], `seed ${seed}, step ${step}: ${said}`).toBe(done[0]);
-          revision = done[0] ?? revision;
-          if (request.method === "Compact" && done[0] !== null) {
-            compacted = request.request.revision ?? compacted;
-          }
+  it.each(SEEDS)("are told the same, with seed %i", async (seed) => {
+    const [theirs, ours] = sides;
+    const random = new Random(seed);
+    const requests = new RandomKvRequests(seed);
+    let revision = 1;
+    let compacted = 0;
+    const all = { key: Buffer.of(0), rangeEnd: Buffer.of(0), watchId: ALL_KEYS_ID };
+    for (const side of sides) {
+      await side.ask({ createRequest: all });
+    }
+    for (let step = 0; step < STEPS; step += 1) {
+      let said = "";
+      if (random.chance(25)) {
+        const request = nextWatchRequest(random, { revision, compacted });
+        said = JSON.stringify(request);
+        await Promise.all(sides.map(async (side) => await side.ask(request)));
+      } else {
+        const request = requests.next();
+        said = `${request.method} ${JSON.stringify(request.request)}`;
+        const done = await Promise.all(sides.map(async (side) => await side.write(request)));
+        expect(done[1], `seed ${seed}, step ${step}: ${said}`).toBe(done[0]);
+        revision = done[0] ?? revision;
+        if (request.method === "Compact" && done[0] !== null) {
+          compacted = request.request.revision ?? compacted;
         }
-        revision += 1;
-        const expected = await theirs!.heard();
-        expect(await ours!.heard(), `seed ${seed}, step ${step}: ${said}`).toEqual(expected);
       }
-    });
+      revision += 1;
+      const expected = await theirs!.heard();
+      expect(await ours!.heard(), `seed ${seed}, step ${step}: ${said}`).toEqual(expected);
+    }
+  });
 
-    it("are told the current revision once they have caught up, and nothing compacted", async () => {
-      const addresses = [process!.endpoint, cluster!.node(1).addresses.client];
-      const told = await Promise.all(
-        sides.map(async (side, at) => {
-          for (const [key, value] of ["a1", "a2", "a3", "b1", "b2"]) {
-            const request = { key: Buffer.from(key ?? ""), value: Buffer.from(value ?? "") };
-            await side.write({ method: "Put", request });
-          }
-          await side.write({ method: "Compact", request: { revision: 3, physical: true } });
-          const watches = WatchClient.connect(addresses[at] ?? "");
-          watches.create({ key: "a", prevKv: true, startRevision: 3 });
-          const said = await watches.take(2);
-          await watches.leave();
-          return said;
-        }),
-      );
+  it("are told the current revision once they have caught up, and nothing compacted", async () => {
+    const addresses = [process!.endpoint, cluster!.node(1).addresses.client];
+    const told = await Promise.all(
+      sides.map(async (side, at) => {
+        for (const [key, value] of ["a1", "a2", "a3", "b1", "b2"]) {
+          const request = { key: Buffer.from(key ?? ""), value: Buffer.from(value ?? "") };
+          await side.write({ method: "Put", request });
+        }
+        await side.write({ method: "Compact", request: { revision: 3, physical: true } });
+        const watches = WatchClient.connect(addresses[at] ?? "");
+        watches.create({ key: "a", prevKv: true, startRevision: 3 });
+        const said = await watches.take(2);
+        await watches.leave();
+        return said;
+      }),
+    );
 
-      expect(told[1]).toEqual(told[0]);
-      expect(told[1]?.[1]).toBe("0 r6 | a=2@3 | a=3@4 was a=2@3");
-    });
-  },
-);
+    expect(told[1]).toEqual(told[0]);
+    expect(told[1]?.[1]).toBe("0 r6 | a=2@3 | a=3@4 was a=2@3");
+  });
+});

@@ -81,59 +81,56 @@ describe("two voters and a learner", () => {
     return JSON.parse(text.split("\n")[0] ?? "");
   }
 
-  describe.skipIf(etcdctl === null)(
-    `for etcd's own client${etcdctl === null ? ": no etcdctl here" : ""}`,
-    () => {
-      it("are healthy, and equal", async () => {
-        expect(await json("endpoint", "health", "--cluster")).toMatchObject(
-          [1, 2, 3].map(() => ({ health: true })),
-        );
-        const [code, text] = await say("endpoint", "hashkv", "--cluster", "--rev=3");
-        expect(code, text).toBe(0);
-        const lines = text.trim().split("\n");
-        expect(lines).toHaveLength(3);
-        const hashes = new Set(lines.map((line) => line.slice(line.indexOf(", "))));
-        expect([...hashes]).toEqual([expect.stringMatching(/^, [1-9]\d*, 3$/)]);
-      });
+  describe.skipIf(etcdctl === null)("for etcd's own client (needs etcd)", () => {
+    it("are healthy, and equal", async () => {
+      expect(await json("endpoint", "health", "--cluster")).toMatchObject(
+        [1, 2, 3].map(() => ({ health: true })),
+      );
+      const [code, text] = await say("endpoint", "hashkv", "--cluster", "--rev=3");
+      expect(code, text).toBe(0);
+      const lines = text.trim().split("\n");
+      expect(lines).toHaveLength(3);
+      const hashes = new Set(lines.map((line) => line.slice(line.indexOf(", "))));
+      expect([...hashes]).toEqual([expect.stringMatching(/^, [1-9]\d*, 3$/)]);
+    });
 
-      it("have a status each, the learner too", async () => {
-        const leader = await cluster.leader();
+    it("have a status each, the learner too", async () => {
+      const leader = await cluster.leader();
 
-        expect(await json("endpoint", "status", "--cluster")).toMatchObject([
-          { Endpoint: urlOf(1), Status: { leader, header: { member_id: 1, revision: 3 } } },
-          { Endpoint: urlOf(2), Status: { leader, header: { member_id: 2, revision: 3 } } },
-          { Endpoint: urlOf(3), Status: { leader, isLearner: true } },
-        ]);
-        const [, table] = await say("endpoint", "status", "--cluster", "--write-out=table");
-        expect(table.split("\n").filter((line) => line.includes("http://"))).toHaveLength(3);
-      });
+      expect(await json("endpoint", "status", "--cluster")).toMatchObject([
+        { Endpoint: urlOf(1), Status: { leader, header: { member_id: 1, revision: 3 } } },
+        { Endpoint: urlOf(2), Status: { leader, header: { member_id: 2, revision: 3 } } },
+        { Endpoint: urlOf(3), Status: { leader, isLearner: true } },
+      ]);
+      const [, table] = await say("endpoint", "status", "--cluster", "--write-out=table");
+      expect(table.split("\n").filter((line) => line.includes("http://"))).toHaveLength(3);
+    });
 
-      it.each([
-        ["defrag --cluster", 0, "Finished defragmenting etcd member"],
-        ["member promote 3", 1, "MemberPromote is not accepted"],
-        ["move-leader 3", 1, "etcdserver: bad leader transferee"],
-      ])("answer to %s with exit code %d", async (line, code, sentence) => {
-        const leader = await cluster.leader();
-        const [found, text] = await say(...line.split(" "), `--endpoints=${urlOf(leader)}`);
+    it.each([
+      ["defrag --cluster", 0, "Finished defragmenting etcd member"],
+      ["member promote 3", 1, "MemberPromote is not accepted"],
+      ["move-leader 3", 1, "etcdserver: bad leader transferee"],
+    ])("answer to %s with exit code %d", async (line, code, sentence) => {
+      const leader = await cluster.leader();
+      const [found, text] = await say(...line.split(" "), `--endpoints=${urlOf(leader)}`);
 
-        expect(found, text).toBe(code);
-        expect(text).toContain(sentence);
-      });
+      expect(found, text).toBe(code);
+      expect(text).toContain(sentence);
+    });
 
-      it("move their leader, and give a snapshot", async () => {
-        const leader = await cluster.leader();
-        const other = leader === 1 ? 2 : 1;
-        const endpoints = `--endpoints=${urlOf(1)},${urlOf(2)}`;
+    it("move their leader, and give a snapshot", async () => {
+      const leader = await cluster.leader();
+      const other = leader === 1 ? 2 : 1;
+      const endpoints = `--endpoints=${urlOf(1)},${urlOf(2)}`;
 
-        expect(await say("move-leader", String(other), endpoints)).toEqual([
-          0,
-          `Leadership transferred from ${leader} to ${other}\n`,
-        ]);
-        const file = join(folder, "snapshot");
-        const [code, text] = await say("snapshot", "save", file);
-        expect(code, text).toBe(0);
-        expect((await stat(file)).size % 512).toBe(32);
-      });
-    },
-  );
+      expect(await say("move-leader", String(other), endpoints)).toEqual([
+        0,
+        `Leadership transferred from ${leader} to ${other}\n`,
+      ]);
+      const file = join(folder, "snapshot");
+      const [code, text] = await say("snapshot", "save", file);
+      expect(code, text).toBe(0);
+      expect((await stat(file)).size % 512).toBe(32);
+    });
+  });
 });

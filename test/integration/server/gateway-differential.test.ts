@@ -146,92 +146,87 @@ async function watch(address: string, body: string, count: number): Promise<stri
   return `ended after ${text}`;
 }
 
-describe.skipIf(etcd === null)(
-  etcd === null
-    ? "answers by HTTP beside a real etcd: no etcd 3.7 or newer here: npm run etcd"
-    : `answers by HTTP beside etcd ${etcd.version}`,
-  () => {
-    let theirs: EtcdProcess;
-    let ours: RaftNodeProcess;
+describe.skipIf(etcd === null)("answers by HTTP beside a real etcd (needs etcd)", () => {
+  let theirs: EtcdProcess;
+  let ours: RaftNodeProcess;
 
-    beforeEach(async () => {
-      theirs = await EtcdProcess.start(etcd!.path);
-      ours = await RaftNodeProcess.spawn({ folder: await createNodeFolder() });
-      await ours.listening();
-      await ours.bootstrap();
-      for (const address of [theirs.endpoint, ours.addresses.client]) {
-        await eventually(async () => {
-          expect((await fetch(`http://${address}/health`)).status).toBe(200);
-        });
+  beforeEach(async () => {
+    theirs = await EtcdProcess.start(etcd!.path);
+    ours = await RaftNodeProcess.spawn({ folder: await createNodeFolder() });
+    await ours.listening();
+    await ours.bootstrap();
+    for (const address of [theirs.endpoint, ours.addresses.client]) {
+      await eventually(async () => {
+        expect((await fetch(`http://${address}/health`)).status).toBe(200);
+      });
+    }
+  });
+
+  afterEach(async () => {
+    await theirs.stop();
+    ours.kill();
+    await ours.exited;
+    await ours.removeFolder();
+  });
+
+  it.each(differentialSeeds([3]))("are the same for random requests, seed %i", async (seed) => {
+    const requests = new RandomKvRequests(seed);
+    let succeeded = 0;
+    for (let number = 0; number < REQUESTS; number += 1) {
+      const { method, request } = requests.next();
+      const asked = ["POST", PATHS[method], toBody(request)] as const;
+      const answer = await ask(theirs.endpoint, asked);
+      expect(await ask(ours.addresses.client, asked), asked.join(" ")).toBe(answer);
+      succeeded += answer.startsWith("200") ? 1 : 0;
+    }
+    expect(succeeded).toBeGreaterThan(REQUESTS / 2);
+  });
+
+  it("are the same for the health of a member, on the client port and beside the metrics", async () => {
+    const answersOf = async (address: string): Promise<readonly string[]> => {
+      const answers: string[] = [];
+      for (const page of HEALTH_PAGES) {
+        // etcd runs its checks in an order that differs each time.
+        const lines = (await ask(address, ["GET", page])).split(/\s(?=\[)|\n/).sort();
+        answers.push(`${page}: ${lines.join("\n")}`);
       }
-    });
+      return answers;
+    };
+    const answers = await answersOf(theirs.endpoint);
 
-    afterEach(async () => {
-      await theirs.stop();
-      ours.kill();
-      await ours.exited;
-      await ours.removeFolder();
-    });
+    expect(await answersOf(ours.addresses.client)).toEqual(answers);
+    expect(await answersOf(ours.addresses.http)).toEqual(answers);
+  });
 
-    it.each(differentialSeeds([3]))("are the same for random requests, seed %i", async (seed) => {
-      const requests = new RandomKvRequests(seed);
-      let succeeded = 0;
-      for (let number = 0; number < REQUESTS; number += 1) {
-        const { method, request } = requests.next();
-        const asked = ["POST", PATHS[method], toBody(request)] as const;
-        const answer = await ask(theirs.endpoint, asked);
-        expect(await ask(ours.addresses.client, asked), asked.join(" ")).toBe(answer);
-        succeeded += answer.startsWith("200") ? 1 : 0;
+  it("are the same for watches", async () => {
+    const answersOf = async (address: string): Promise<readonly string[]> => {
+      const put = (body: string): Promise<string> => ask(address, ["POST", "/v3/kv/put", body]);
+      await put('{"key":"YQ==","value":"MQ=="}');
+      await put('{"key":"YQ==","value":"Mg=="}');
+      await ask(address, ["POST", "/v3/kv/deleterange", '{"key":"YQ=="}']);
+      const answers: string[] = [];
+      for (const [body, count] of WATCHES) {
+        answers.push(`${body}: ${await watch(address, body, count)}`);
       }
-      expect(succeeded).toBeGreaterThan(REQUESTS / 2);
-    });
+      return answers;
+    };
 
-    it("are the same for the health of a member, on the client port and beside the metrics", async () => {
-      const answersOf = async (address: string): Promise<readonly string[]> => {
-        const answers: string[] = [];
-        for (const page of HEALTH_PAGES) {
-          // etcd runs its checks in an order that differs each time.
-          const lines = (await ask(address, ["GET", page])).split(/\s(?=\[)|\n/).sort();
-          answers.push(`${page}: ${lines.join("\n")}`);
-        }
-        return answers;
-      };
-      const answers = await answersOf(theirs.endpoint);
+    expect(await answersOf(ours.addresses.client)).toEqual(await answersOf(theirs.endpoint));
+  });
 
-      expect(await answersOf(ours.addresses.client)).toEqual(answers);
-      expect(await answersOf(ours.addresses.http)).toEqual(answers);
-    });
+  it("are the same for peculiar and misformed requests", async () => {
+    const statusOf = (answer: string): string => answer.slice(0, 3);
+    const answersOf = async (address: string): Promise<readonly string[]> => {
+      const answers: string[] = [];
+      for (const asked of PECULIAR) {
+        answers.push(`${asked.join(" ")}: ${await ask(address, asked)}`);
+      }
+      for (const body of MISFORMED) {
+        answers.push(`${body}: ${statusOf(await ask(address, ["POST", "/v3/kv/range", body]))}`);
+      }
+      return answers;
+    };
 
-    it("are the same for watches", async () => {
-      const answersOf = async (address: string): Promise<readonly string[]> => {
-        const put = (body: string): Promise<string> => ask(address, ["POST", "/v3/kv/put", body]);
-        await put('{"key":"YQ==","value":"MQ=="}');
-        await put('{"key":"YQ==","value":"Mg=="}');
-        await ask(address, ["POST", "/v3/kv/deleterange", '{"key":"YQ=="}']);
-        const answers: string[] = [];
-        for (const [body, count] of WATCHES) {
-          answers.push(`${body}: ${await watch(address, body, count)}`);
-        }
-        return answers;
-      };
-
-      expect(await answersOf(ours.addresses.client)).toEqual(await answersOf(theirs.endpoint));
-    });
-
-    it("are the same for peculiar and misformed requests", async () => {
-      const statusOf = (answer: string): string => answer.slice(0, 3);
-      const answersOf = async (address: string): Promise<readonly string[]> => {
-        const answers: string[] = [];
-        for (const asked of PECULIAR) {
-          answers.push(`${asked.join(" ")}: ${await ask(address, asked)}`);
-        }
-        for (const body of MISFORMED) {
-          answers.push(`${body}: ${statusOf(await ask(address, ["POST", "/v3/kv/range", body]))}`);
-        }
-        return answers;
-      };
-
-      expect(await answersOf(ours.addresses.client)).toEqual(await answersOf(theirs.endpoint));
-    });
-  },
-);
+    expect(await answersOf(ours.addresses.client)).toEqual(await answersOf(theirs.endpoint));
+  });
+});

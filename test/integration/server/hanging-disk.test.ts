@@ -8,9 +8,6 @@ import { CODE, putRequest } from "../bad-input/bad-input-node.ts";
 import { startThree } from "./three-members.ts";
 
 const canTrace = process.platform === "linux" && spawnSync("strace", ["-V"]).status === 0;
-if (!canTrace) {
-  process.stderr.write("SKIPPED: a hanging disk needs Linux and strace, which delays the syncs\n");
-}
 
 async function put(cluster: ChaosCluster, place: number): Promise<number | null> {
   const probe = GrpcProbe.open(cluster.clientAddress(place) ?? "");
@@ -21,7 +18,7 @@ async function put(cluster: ChaosCluster, place: number): Promise<number | null>
   }
 }
 
-describe.skipIf(!canTrace)("a leader whose disk hangs (Linux with strace)", () => {
+describe.skipIf(!canTrace)("a leader whose disk hangs (needs strace)", () => {
   it("says that it is not ready and leaves the lead to one that can write, and follows when it is back", async () => {
     const cluster = await startThree();
     const leader = await cluster.findLeader();

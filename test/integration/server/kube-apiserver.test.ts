@@ -18,9 +18,6 @@ const { ClientMode, ClientCertificates, PeerMode } = raft.v1.TlsPolicy;
 
 const apiServer = process.env["KUBE_APISERVER_BIN"] ?? "";
 const hasApiServer = existsSync(apiServer);
-if (!hasApiServer) {
-  process.stderr.write("SKIPPED: no kube-apiserver: set KUBE_APISERVER_BIN\n");
-}
 
 /** A node whose clients must use TLS. */
 async function startNode(
@@ -86,64 +83,72 @@ async function startApiServer(
 it.skipIf(!hasApiServer).each([
   ["with a client certificate", true],
   ["without one", false],
-])("a kube-apiserver stores its objects by TLS, %s", async (_how, hasCertificate) => {
-  const authority = await TestCa.create("cluster");
-  const { CERTIFICATES_NONE, CERTIFICATES_REQUIRE } = ClientCertificates;
-  const demanded = hasCertificate ? CERTIFICATES_REQUIRE : CERTIFICATES_NONE;
-  const node = await startNode(authority, demanded);
-  const pair = hasCertificate ? await authority.issue() : null;
-  const call = await startApiServer(apiServer, { node, authority, pair });
-  const map = {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "stored" },
-    data: { where: "in a RaftCluster" },
-  };
+])(
+  "a kube-apiserver stores its objects by TLS, %s (needs kube-apiserver)",
+  async (_how, hasCertificate) => {
+    const authority = await TestCa.create("cluster");
+    const { CERTIFICATES_NONE, CERTIFICATES_REQUIRE } = ClientCertificates;
+    const demanded = hasCertificate ? CERTIFICATES_REQUIRE : CERTIFICATES_NONE;
+    const node = await startNode(authority, demanded);
+    const pair = hasCertificate ? await authority.issue() : null;
+    const call = await startApiServer(apiServer, { node, authority, pair });
+    const map = {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "stored" },
+      data: { where: "in a RaftCluster" },
+    };
 
-  const url = "/api/v1/namespaces/default/configmaps";
-  await eventually(async () => expect(await call("POST", url, map)).toMatchObject({ status: 201 }));
-  const read = await call("GET", `${url}/stored`);
-
-  expect(JSON.parse(read.body)).toMatchObject({ data: map.data });
-});
-
-fullOnly?.it.skipIf(!hasApiServer)("a kube-apiserver goes on in each mode, as a user", async () => {
-  const [authority, clients] = [await TestCa.create("cluster"), await TestCa.create("users")];
-  const node = await startNode(authority, ClientCertificates.CERTIFICATES_NONE, clients);
-  node.tls = tlsOptions(authority, await authority.issue());
-  const connection = await node.connectClient();
-  const { AuthRoleAddRequest, AuthUserAddRequest, AuthUserGrantRoleRequest } = etcdserverpb;
-  const options = { noPassword: true };
-  for (const [method, bytes] of [
-    ["RoleAdd", AuthRoleAddRequest.encode({ name: "root" })],
-    ...["root", "kube-apiserver"].flatMap((name) => [
-      ["UserAdd", AuthUserAddRequest.encode({ name, options })] as const,
-      ["UserGrantRole", AuthUserGrantRoleRequest.encode({ user: name, role: "root" })] as const,
-    ]),
-  ] as const) {
-    const { message } = await connection.unary(`/etcdserverpb.Auth/${method}`, bytes.finish());
-    expect(message).not.toBeNull();
-  }
-  connection.close();
-  const pair = await clients.issueTo("kube-apiserver");
-  const call = await startApiServer(apiServer, { node, authority, pair });
-  const { AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE, AUTH_MODE_OFF } = raft.v1.AuthMode;
-
-  const url = "/api/v1/namespaces/default/configmaps";
-  for (const mode of [AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE, AUTH_MODE_OFF]) {
-    const request = raft.v1.SetAuthModeRequest.encode({ mode, command: "patch it" }).finish();
-    expect(await node.admin("SetAuthMode", request, () => true)).toBe(true);
-    const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: `mode-${mode}` } };
+    const url = "/api/v1/namespaces/default/configmaps";
     await eventually(async () =>
       expect(await call("POST", url, map)).toMatchObject({ status: 201 }),
     );
-    expect(await call("GET", url)).toMatchObject({ status: 200 });
-  }
-  expect((await node.status()).auth?.lastAnonymousCall ?? null).toBeNull();
-});
+    const read = await call("GET", `${url}/stored`);
+
+    expect(JSON.parse(read.body)).toMatchObject({ data: map.data });
+  },
+);
+
+fullOnly?.it.skipIf(!hasApiServer)(
+  "a kube-apiserver goes on in each mode, as a user (needs kube-apiserver)",
+  async () => {
+    const [authority, clients] = [await TestCa.create("cluster"), await TestCa.create("users")];
+    const node = await startNode(authority, ClientCertificates.CERTIFICATES_NONE, clients);
+    node.tls = tlsOptions(authority, await authority.issue());
+    const connection = await node.connectClient();
+    const { AuthRoleAddRequest, AuthUserAddRequest, AuthUserGrantRoleRequest } = etcdserverpb;
+    const options = { noPassword: true };
+    for (const [method, bytes] of [
+      ["RoleAdd", AuthRoleAddRequest.encode({ name: "root" })],
+      ...["root", "kube-apiserver"].flatMap((name) => [
+        ["UserAdd", AuthUserAddRequest.encode({ name, options })] as const,
+        ["UserGrantRole", AuthUserGrantRoleRequest.encode({ user: name, role: "root" })] as const,
+      ]),
+    ] as const) {
+      const { message } = await connection.unary(`/etcdserverpb.Auth/${method}`, bytes.finish());
+      expect(message).not.toBeNull();
+    }
+    connection.close();
+    const pair = await clients.issueTo("kube-apiserver");
+    const call = await startApiServer(apiServer, { node, authority, pair });
+    const { AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE, AUTH_MODE_OFF } = raft.v1.AuthMode;
+
+    const url = "/api/v1/namespaces/default/configmaps";
+    for (const mode of [AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE, AUTH_MODE_OFF]) {
+      const request = raft.v1.SetAuthModeRequest.encode({ mode, command: "patch it" }).finish();
+      expect(await node.admin("SetAuthMode", request, () => true)).toBe(true);
+      const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: `mode-${mode}` } };
+      await eventually(async () =>
+        expect(await call("POST", url, map)).toMatchObject({ status: 201 }),
+      );
+      expect(await call("GET", url)).toMatchObject({ status: 200 });
+    }
+    expect((await node.status()).auth?.lastAnonymousCall ?? null).toBeNull();
+  },
+);
 
 it.skipIf(!hasApiServer)(
-  "a kube-apiserver accepts the definition of backups, and the Job of one",
+  "a kube-apiserver accepts the definition of backups, and the Job of one (needs kube-apiserver)",
   async () => {
     const authority = await TestCa.create("cluster");
     const node = await startNode(authority, ClientCertificates.CERTIFICATES_REQUIRE);
@@ -192,59 +197,64 @@ it.skipIf(!hasApiServer)(
   },
 );
 
-it.skipIf(!hasApiServer)("a kube-apiserver refuses a wrong RaftUser with a sentence", async () => {
-  const authority = await TestCa.create("cluster");
-  const node = await startNode(authority, ClientCertificates.CERTIFICATES_NONE);
-  const call = await startApiServer(apiServer, { node, authority, pair: null });
-  for (const plural of ["raftclusters", "raftusers"]) {
-    const definition = parse(readFileSync(`crds/${plural}.raft.crabmq.io.yaml`, "utf8"), {
-      maxAliasCount: -1,
+it.skipIf(!hasApiServer)(
+  "a kube-apiserver refuses a wrong RaftUser with a sentence (needs kube-apiserver)",
+  async () => {
+    const authority = await TestCa.create("cluster");
+    const node = await startNode(authority, ClientCertificates.CERTIFICATES_NONE);
+    const call = await startApiServer(apiServer, { node, authority, pair: null });
+    for (const plural of ["raftclusters", "raftusers"]) {
+      const definition = parse(readFileSync(`crds/${plural}.raft.crabmq.io.yaml`, "utf8"), {
+        maxAliasCount: -1,
+      });
+      const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+      expect(await call("POST", definitions, definition)).toMatchObject({ status: 201 });
+    }
+    const url = "/apis/raft.crabmq.io/v1alpha1/namespaces/default/raftusers";
+    const user = (spec: object, metadata: object = { generateName: "u" }): object => ({
+      apiVersion: "raft.crabmq.io/v1alpha1",
+      kind: "RaftUser",
+      metadata,
+      spec: { clusterName: "demo", ...spec },
     });
-    const definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-    expect(await call("POST", definitions, definition)).toMatchObject({ status: 201 });
-  }
-  const url = "/apis/raft.crabmq.io/v1alpha1/namespaces/default/raftusers";
-  const user = (spec: object, metadata: object = { generateName: "u" }): object => ({
-    apiVersion: "raft.crabmq.io/v1alpha1",
-    kind: "RaftUser",
-    metadata,
-    spec: { clusterName: "demo", ...spec },
-  });
-  const ranges = (range: object): object => ({ access: "Ranges", ranges: [range] });
-  const password = { authentication: { type: "Password" } };
-  await eventually(async () =>
-    expect(await call("POST", url, user({}, { name: "plain" }))).toMatchObject({ status: 201 }),
-  );
+    const ranges = (range: object): object => ({ access: "Ranges", ranges: [range] });
+    const password = { authentication: { type: "Password" } };
+    await eventually(async () =>
+      expect(await call("POST", url, user({}, { name: "plain" }))).toMatchObject({ status: 201 }),
+    );
 
-  for (const spec of [
-    {
-      limits: { storage: "2Gi", watches: 1 },
-      secret: { copies: { "etcd-client.crt": "tls.crt" } },
-    },
-    { access: "Root", secret: { authorityKey: true, copies: { key: "ca.key" } } },
-    { ...ranges({ key: "a", end: "b" }), ...password, secret: { copies: { PW: "password" } } },
-  ]) {
-    expect(await call("POST", url, user(spec))).toMatchObject({ status: 201 });
-  }
-  for (const [spec, says] of [
-    [{ access: "Ranges" }, "spec.ranges is required"],
-    [ranges({ prefix: "a", key: "a" }), "either prefix or key"],
-    [ranges({ key: "b", end: "a" }), "a key that comes before it"],
-    [{ ...ranges({ key: "a" }), limits: { storage: "1Gi" } }, "storage needs spec.access Tenant"],
-    [{ access: "Root", limits: { watches: 1 } }, "which has no limits"],
-    [{ access: "Root", retentionPolicy: { whenDeleted: "Delete" } }, "Delete needs spec.access"],
-    [{ limits: { storage: "2GB" } }, "must be a quantity from 1Ki"],
-    [{ secret: { authorityKey: true } }, "authorityKey needs spec.access Root"],
-    [{ secret: { copies: { key: "ca.key" } } }, "must copy keys that the Secret has"],
-    [{ secret: { copies: { "ca.crt": "tls.crt" } } }, "must not replace a key"],
-    [{ secret: { copies: { "a/b": "tls.crt" } } }, "must have keys of letters"],
-    [{ authentication: { passwordSecretName: "a" } }, "only allowed with the type Password"],
-  ] as const) {
-    expect((await call("POST", url, user(spec))).body).toContain(says);
-  }
-  const { metadata } = JSON.parse((await call("GET", `${url}/plain`)).body) as { metadata: object };
-  for (const spec of [{ access: "Root" }, { clusterNamespace: "other" }, password]) {
-    const { body } = await call("PUT", `${url}/plain`, user(spec, metadata));
-    expect(body).toContain("cannot be changed: create another RaftUser");
-  }
-});
+    for (const spec of [
+      {
+        limits: { storage: "2Gi", watches: 1 },
+        secret: { copies: { "etcd-client.crt": "tls.crt" } },
+      },
+      { access: "Root", secret: { authorityKey: true, copies: { key: "ca.key" } } },
+      { ...ranges({ key: "a", end: "b" }), ...password, secret: { copies: { PW: "password" } } },
+    ]) {
+      expect(await call("POST", url, user(spec))).toMatchObject({ status: 201 });
+    }
+    for (const [spec, says] of [
+      [{ access: "Ranges" }, "spec.ranges is required"],
+      [ranges({ prefix: "a", key: "a" }), "either prefix or key"],
+      [ranges({ key: "b", end: "a" }), "a key that comes before it"],
+      [{ ...ranges({ key: "a" }), limits: { storage: "1Gi" } }, "storage needs spec.access Tenant"],
+      [{ access: "Root", limits: { watches: 1 } }, "which has no limits"],
+      [{ access: "Root", retentionPolicy: { whenDeleted: "Delete" } }, "Delete needs spec.access"],
+      [{ limits: { storage: "2GB" } }, "must be a quantity from 1Ki"],
+      [{ secret: { authorityKey: true } }, "authorityKey needs spec.access Root"],
+      [{ secret: { copies: { key: "ca.key" } } }, "must copy keys that the Secret has"],
+      [{ secret: { copies: { "ca.crt": "tls.crt" } } }, "must not replace a key"],
+      [{ secret: { copies: { "a/b": "tls.crt" } } }, "must have keys of letters"],
+      [{ authentication: { passwordSecretName: "a" } }, "only allowed with the type Password"],
+    ] as const) {
+      expect((await call("POST", url, user(spec))).body).toContain(says);
+    }
+    const { metadata } = JSON.parse((await call("GET", `${url}/plain`)).body) as {
+      metadata: object;
+    };
+    for (const spec of [{ access: "Root" }, { clusterNamespace: "other" }, password]) {
+      const { body } = await call("PUT", `${url}/plain`, user(spec, metadata));
+      expect(body).toContain("cannot be changed: create another RaftUser");
+    }
+  },
+);

@@ -9,6 +9,7 @@ import { fullOnly } from "../../support/full-only.ts";
 import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
 import { type GrpcProbe, answerOf, framed } from "../bad-input/grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { note } from "../../support/note.ts";
 
 const MEMORY_LIMIT_MIB = 256;
 /** As many as a large Kubernetes has, and as many clients as read all of them after a restart. */
@@ -95,8 +96,8 @@ it("answers or refuses 40 ranges of 4 MiB at once within its memory limit, and s
   const answered = answers.filter(({ code }) => code === CODE.ok);
   const refused = answers.filter(({ code }) => code === CODE.resourceExhausted);
   const peak = await peakMib(node.process.pid);
-  process.stdout.write(
-    `${RANGES} ranges at once: ${answered.length} answered, ${refused.length} refused, highest RSS ${before} MiB before, ${peak} MiB after\n`,
+  note(
+    `${RANGES} ranges at once: ${answered.length} answered, ${refused.length} refused, highest RSS ${before} MiB before, ${peak} MiB after`,
   );
   expect(answered.length + refused.length).toBe(RANGES);
   expect(answered.length).toBeGreaterThan(0);
@@ -132,8 +133,8 @@ it("holds the memory of answers that no client takes until the clients are gone,
   expect(await node.get("big-none")).toBeNull();
   const held = await bytesInFlight(node);
   const peak = await peakMib(node.process.pid);
-  process.stdout.write(
-    `${RANGES} ranges that nobody takes: ${Math.round(held / MIB)} MiB held, highest RSS ${peak} MiB\n`,
+  note(
+    `${RANGES} ranges that nobody takes: ${Math.round(held / MIB)} MiB held, highest RSS ${peak} MiB`,
   );
   expect(codes).toEqual([]);
   expect(held).toBeLessThan(0.07 * MEMORY_LIMIT_MIB * MIB);
@@ -162,8 +163,8 @@ fullOnly?.it(
     );
 
     const peak = await peakMib(node.process.pid);
-    process.stdout.write(
-      `${answers.length} ranges of ${(all * VALUE_BYTES) / MIB} MiB: highest RSS ${before} MiB before, ${peak} MiB after\n`,
+    note(
+      `${answers.length} ranges of ${(all * VALUE_BYTES) / MIB} MiB: highest RSS ${before} MiB before, ${peak} MiB after`,
     );
     for (const { code, sentence, messages } of answers) {
       expect([code, sentence]).toEqual([CODE.ok, ""]);
@@ -234,8 +235,8 @@ fullOnly?.it(
     }
 
     const peak = await peakMib(node.process.pid);
-    process.stdout.write(
-      `${LISTING_CLIENTS} clients list ${LISTED_KEYS} keys: ${sizes.length} done when others had ${others} puts, gets and short lists; highest RSS ${before} MiB before, ${peak} MiB after\n`,
+    note(
+      `${LISTING_CLIENTS} clients list ${LISTED_KEYS} keys: ${sizes.length} done when others had ${others} puts, gets and short lists; highest RSS ${before} MiB before, ${peak} MiB after`,
     );
     const bytesMin = LISTED_KEYS * (100 + "many/namespace/000000000".length);
     expect(sizes.every((bytes) => bytes > bytesMin)).toBe(true);

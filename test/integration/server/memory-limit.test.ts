@@ -42,7 +42,7 @@ describe("a node whose memory limit changes", () => {
   it("asks for a restart, and plans anew after it", async ({ skip }) => {
     const group = makeControlGroup();
     if (group === null) {
-      skip("no control group can be made here: that takes root on Linux");
+      skip("needs root on Linux");
       return;
     }
     const folder = new NodeFolder();

@@ -71,7 +71,7 @@ describe("a node process that cannot start", () => {
   });
 
   it.skipIf(process.platform !== "linux" || process.arch !== "x64" || HAS_COMPILED_BINDING)(
-    "says what the processor lacks, and how to build for it, and ends with 78",
+    "says what the processor lacks, and how to build for it, and ends with 78 (needs the prebuilt RocksDB)",
     async () => {
       const folder = newFolder();
       const cpuInfo = join(folder.path, "cpuinfo");
@@ -136,7 +136,7 @@ describe("a node process that cannot start", () => {
   });
 
   it.skipIf(process.platform !== "linux")(
-    "ends with 74 where neither its data nor its log can be written",
+    "ends with 74 where neither its data nor its log can be written (needs Linux)",
     () => {
       const folder = newFolder();
       writeFileSync(folder.dataDir, "");
@@ -206,7 +206,7 @@ describe("a node process on damaged data", () => {
 
 describe("a node process with little memory", () => {
   it.skipIf("execve" in process)(
-    "says how to start it where Node.js cannot restart itself (before 22.15)",
+    "says how to start it where Node.js cannot restart itself (needs a Node.js before 22.15)",
     async () => {
       const folder = newFolder();
       const node = await NodeChild.start(folder, { args: ["--memory-limit-mb=256"] });
@@ -219,7 +219,7 @@ describe("a node process with little memory", () => {
   );
 
   it.runIf("execve" in process)(
-    "restarts itself with a heap that fits (needs process.execve: Node.js 22.15)",
+    "restarts itself with a heap that fits (needs Node.js 22.15)",
     async () => {
       const folder = newFolder();
       const node = await NodeChild.start(folder, { args: ["--memory-limit-mb=256"] });

@@ -355,7 +355,7 @@ describe("a damaged volume", () => {
     );
 
   it.skipIf(HAS_COMPILED_BINDING)(
-    "needs a processor with the binary's instructions: a sentence names the missing ones",
+    "needs a processor with the binary's instructions: a sentence names the missing ones (needs the prebuilt RocksDB)",
     async () => {
       const error = await errorOf(
         openOn("processor\t: 0\nflags\t\t: fpu avx fma bmi1\nbugs\t: \n"),

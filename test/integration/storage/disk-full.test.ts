@@ -12,15 +12,12 @@ import { createTempFolder } from "../../support/temp-folder.ts";
 
 const isRoot = process.getuid?.() === 0;
 const canMount = isRoot && process.platform === "linux";
-if (!canMount) {
-  process.stderr.write("SKIPPED: the tests of a full disk need root on Linux, to mount a tmpfs\n");
-}
 
 function run(command: string, ...args: readonly string[]): boolean {
   return spawnSync(command, args).status === 0;
 }
 
-describe.skipIf(!canMount)("a full disk (root on Linux: it mounts a tmpfs)", () => {
+describe.skipIf(!canMount)("a full disk (needs root on Linux)", () => {
   let mountPoint: string;
 
   beforeEach(async () => {

@@ -21,14 +21,11 @@ import { MIB } from "../../../src/utils/byte-units.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 const canMount = process.getuid?.() === 0 && process.platform === "linux";
-if (!canMount) {
-  process.stderr.write("SKIPPED: the tests of a full disk need root on Linux, to mount a tmpfs\n");
-}
 
 const KEYS = Array.from({ length: 2 * VALUES_PER_FILE }, (_, at) => `key ${at}`);
 const ROUNDS = 8;
 
-describe.skipIf(!canMount)("a completely full volume (root on Linux: it mounts a tmpfs)", () => {
+describe.skipIf(!canMount)("a completely full volume (needs root on Linux)", () => {
   const value = randomBytes(VALUE_BYTES);
   const unapplied = randomBytes(MIB);
   let scratch: string;

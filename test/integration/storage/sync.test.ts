@@ -17,7 +17,7 @@ const hasStrace = spawnSync("strace", ["-V"]).status === 0;
 
 // A killed process loses nothing that the kernel has: only the system calls show what a power
 // failure would take.
-describe.runIf(hasStrace)("RocksDbStorage under strace (Linux with strace)", () => {
+describe.runIf(hasStrace)("RocksDbStorage under strace (needs strace)", () => {
   let folder: string;
 
   beforeEach(async () => {

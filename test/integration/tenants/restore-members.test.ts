@@ -13,6 +13,7 @@ import { fullOnly } from "../../support/full-only.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { clusterLogin, UserClient, UserManager } from "../../support/user-client.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
+import { note } from "../../support/note.ts";
 
 /** This is release 0.3.0, the first one with tenants. */
 const RELEASE = RELEASES.find(({ commit }) => commit.startsWith("c1209834"))!;
@@ -81,17 +82,20 @@ it("restores a tenant in three members, and finds its clients at any of them", a
   await ann.put("b", "3".repeat(600_000));
 });
 
-fullOnly?.it.skipIf(!hasHistory)("restores a tenant in a member of release 0.3.0", async () => {
-  const folder = await releasedBuild(RELEASE, (line) => process.stderr.write(`${line}\n`));
-  const programs = new Map([[1, join(folder, "dist/cli/raft-node.js")]]);
-  const cluster = await RaftCluster.bootstrap({ programs });
-  onTestFinished(() => cluster.close());
-  const { ann, run } = await saveAndChange(cluster);
+fullOnly?.it.skipIf(!hasHistory)(
+  "restores a tenant in a member of release 0.3.0 (needs the repository's history)",
+  async () => {
+    const folder = await releasedBuild(RELEASE, note);
+    const programs = new Map([[1, join(folder, "dist/cli/raft-node.js")]]);
+    const cluster = await RaftCluster.bootstrap({ programs });
+    onTestFinished(() => cluster.close());
+    const { ann, run } = await saveAndChange(cluster);
 
-  expect(await run("restore")).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining("runs an older release"),
-  });
+    expect(await run("restore")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("runs an older release"),
+    });
 
-  await expectRestored(ann);
-});
+    await expectRestored(ann);
+  },
+);

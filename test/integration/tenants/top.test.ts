@@ -116,7 +116,7 @@ it("shows the calls that a tenant's limits delay and refuse", async () => {
 });
 
 fullOnly?.it.skipIf(!existsSync(API_SERVER))(
-  "names a kube-apiserver's flood of events first",
+  "names a kube-apiserver's flood of events first (needs kube-apiserver)",
   async () => {
     const { shared, view } = await setup();
     await (await shared.add({ name: "calm" })).put("/registry/pods/default/a", "x".repeat(300_000));
