@@ -25,7 +25,7 @@ const OWN_PROCESSES = [
   "--kill-child",
   "--mount-proc",
 ] as const;
-/** The pages name port 2379, which other tests use at the same time. */
+/** The pages name port 2379, which must stay free on the machine itself. */
 const OWN_LOOPBACK = [...OWN_PROCESSES, "--net"] as const;
 
 const [unshare, ...itsArguments] = OWN_LOOPBACK;

@@ -54,6 +54,9 @@ it("runs a cluster from its start to its deletion, with a JSON result of each st
   expect(await json(`local stop --cluster back`)).toMatchObject({ wasRunning: false });
 
   const pid = (await raftctl.ready()).pid;
+  expect(await json("local get it")).toMatchObject({
+    processes: [{ podName: "it-0", pid, clientAddress: endpoint }],
+  });
   expect(await json(`local delete it --data -y ${PATIENT}`)).toMatchObject({ dataKept: false });
   expect(await readdir(join(raftctl.root, "default"))).toEqual(["back"]);
   expect(() => process.kill(pid, 0)).toThrow(/ESRCH/);

@@ -1,6 +1,7 @@
 import type { ConditionType, RaftCluster } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { clusterFolder } from "../../../operator/local-host/local-host.ts";
+import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { hintLine } from "../shell/context.ts";
@@ -54,6 +55,7 @@ export async function localGet(context: CommandContext): Promise<ExitCode> {
       runBy: cluster.runBy,
       unsupervisedPids: cluster.unsupervisedPids,
       clientEndpoints: clientUrls(cluster),
+      processes: processesOf(cluster),
       problem,
     }));
     terminal.out(JSON.stringify(name === undefined ? found : found[0]));
@@ -112,6 +114,19 @@ function row(cluster: LocalCluster): readonly string[] {
     status?.phase ?? "Pending",
     `process ${runBy}`,
   ];
+}
+
+function processesOf({ key, state }: LocalCluster): readonly object[] {
+  return state.pods
+    .toSorted((left, right) => left.ordinal - right.ordinal)
+    .map(({ ordinal, process }) => {
+      const port = state.ports[ordinal]?.client;
+      return {
+        podName: `${key.name}-${ordinal}`,
+        pid: process !== null && isRunning(process) ? process.pid : null,
+        clientAddress: port === undefined ? null : `127.0.0.1:${port}`,
+      };
+    });
 }
 
 function isUnsupervised({ unsupervisedPids }: LocalCluster): boolean {

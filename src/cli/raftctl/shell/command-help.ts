@@ -73,7 +73,7 @@ function programHelp({ invocation, commands }: Program, width: number): readonly
     [
       invocation === "kubectl raft"
         ? "Commands use the Kubernetes cluster of kubectl. Choose a RaftCluster with --cluster and -n."
-        : "Commands use the local cluster that is running. Choose another one with --cluster, or one in Kubernetes with --kubernetes.",
+        : "Commands use the local cluster that is running. If there are several, choose one with --cluster. For Kubernetes, add --kubernetes.",
       `As in etcdctl, you can leave out kv before ${aliases}.`,
       `${invocation} COMMAND --help shows a command's examples and options.`,
       `${invocation} --version shows the version.`,

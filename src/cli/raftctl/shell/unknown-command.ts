@@ -35,6 +35,10 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   up: "local up",
 };
 
+const ONLY_IN_ETCDCTL: ReadonlySet<string> = new Set(
+  "alarm auth elect lease lock move-leader role txn".split(" "),
+);
+
 /**
  * Returns the message for an unknown command, which suggests the command that was most likely
  * meant.
@@ -55,6 +59,9 @@ export function unknownCommand(
     const advice = meant === null ? `choose from ${names}` : `did you mean ${meant}?`;
     const typed = JSON.stringify(`${first} ${second}`);
     return seeHelp(`unknown command ${typed}: ${advice}`, `${invocation} ${first}`);
+  }
+  if (ONLY_IN_ETCDCTL.has(first)) {
+    return `unknown command ${JSON.stringify(first)}: use etcdctl for that; for a local cluster, first run eval "$(${invocation} local env)"`;
   }
   const meant = meantBy(commands, first, second);
   const advice = meant === null ? "" : `: did you mean ${meant}?`;

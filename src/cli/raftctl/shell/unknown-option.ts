@@ -24,6 +24,9 @@ export function unknownOption(
   if (typed === "--consistency" && options.includes("serializable")) {
     return `unknown option ${typed}: reads are linearizable unless --serializable is given`;
   }
+  if (/^--(ttl|lease)$/.test(typed) && name === "kv put") {
+    return `unknown option ${typed}: for a key that expires, use etcdctl lease grant and etcdctl put --lease`;
+  }
   if (/^--endpoints?$/.test(typed) && options.includes("admin-endpoint")) {
     return `${name} uses the admin port of the members, so it has no option ${typed}: give --admin-endpoint and --admin-token-file`;
   }

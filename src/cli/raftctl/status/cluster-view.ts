@@ -137,7 +137,7 @@ export function viewOfAnswers(
     name,
     source: "nodes",
     members: [...asked, ...notAsked],
-    doing: resource === null ? "" : doingOf(resource),
+    doing: resource === null ? "" : doingOf(resource, [...asked, ...notAsked]),
     closedAs: known.book?.closedAs,
   };
 }
@@ -199,7 +199,7 @@ export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterVie
     name: metadata.name,
     source: "resource",
     members: [...members, ...joiningOf(resource)],
-    doing: outdatedSince(resource, nowMs) ?? doingOf(resource),
+    doing: outdatedSince(resource, nowMs) ?? doingOf(resource, members),
     closedAs: closedAs(resource) ?? undefined,
   };
 }
@@ -262,6 +262,7 @@ export function headline({ name, members, doing, closedAs: closed }: ClusterView
   const count = `${ready} of ${voters.length} voter${voters.length === 1 ? "" : "s"} ready`;
   const parts = [
     `${name}: ${count}, ${led}`,
+    leader === undefined && 2 * ready <= voters.length ? "writes fail without a majority" : "",
     closed === undefined ? "" : CLOSED_TEXTS[closed],
     doing,
   ];
@@ -405,7 +406,7 @@ function lagOf(leader: AssignedNodeStatus | null, nodeId: number, applied: numbe
   return behind(leader.commitIndex, Math.max(matchIndex, applied));
 }
 
-function doingOf({ status }: RaftCluster): string {
+function doingOf({ status }: RaftCluster, members: readonly MemberView[]): string {
   const blocked = status?.conditions?.find(({ type }) => type === "ScaleBlocked");
   if (blocked?.status === "True") {
     return blocked.message;
@@ -416,7 +417,10 @@ function doingOf({ status }: RaftCluster): string {
     return `${operation.type} node ${operation.nodeID}${phase === "" ? "" : `: ${phase}`}`;
   }
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
-  if (ready?.status !== "True") {
+  // The members' own answers are newer than what the operator has last written.
+  const isOutdated =
+    ready?.reason === "MembersNotReady" && members.length > 0 && members.every((one) => one.ready);
+  if (ready?.status !== "True" && !isOutdated) {
     return ready?.message ?? "the operator has not checked it yet";
   }
   const rotated = status?.conditions?.find(({ type }) => type === "CredentialsRotated");

@@ -63,7 +63,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     },
     summary: "create a new local cluster from a backup",
     details:
-      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. No cluster may have the NAME yet, whose default is demo. Start the new cluster with local up. In Kubernetes, use spec.bootstrap.restore instead.",
+      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. NAME must not be in use, and the default is demo. Start the new cluster with local up. In Kubernetes, use spec.bootstrap.restore instead.",
     examples: {
       "Restore a snapshot as the cluster back": "raftctl snapshot restore demo.snapshot back",
       "Restore the state at a certain time":

@@ -10,7 +10,8 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
     arguments: { min: 1, kinds: ["text", "text"] },
     options: CLIENT,
     summary: "store a value",
-    details: "Without VALUE, the value is read from standard input.",
+    details:
+      "Without VALUE, the value is read from standard input. For keys that expire, use a lease with etcdctl, which works with every cluster.",
     examples: {
       "Store a text": "raftctl kv put greeting hello",
       "Store a file, as a user of another cluster":

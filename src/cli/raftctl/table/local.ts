@@ -28,7 +28,7 @@ export const LOCAL_COMMANDS: readonly CommandRow[] = forTask("Run a cluster on t
     timeoutSeconds: 120,
     summary: "start a new cluster, or one that was stopped",
     details:
-      "Each member is a process. The default NAME is demo. Without --detach, the cluster runs until Ctrl-C, which keeps its data.",
+      "The default NAME is demo. Without --detach, the cluster runs until Ctrl-C, which keeps its data. Each member is a process, which is restarted if it dies. The client ports begin at 2379, or at $RAFTCTL_CLIENT_PORT, where 0 picks free ports.",
     examples: {
       "Start three members in the background": "raftctl local up --detach",
       "Start a second cluster, with one member": "raftctl local up small --replicas 1 --detach",
@@ -44,7 +44,11 @@ export const LOCAL_COMMANDS: readonly CommandRow[] = forTask("Run a cluster on t
     options: [...JSON_OUTPUT, ...LOCAL],
     explains: { namespace },
     summary: "list the local clusters and their endpoints",
-    examples: { "List all clusters, including stopped ones": "raftctl local get" },
+    details: "The JSON also has the process id and the client address of each member.",
+    examples: {
+      "List all clusters, including stopped ones": "raftctl local get",
+      "Find the process of a member, to try out its failure": "raftctl local get demo --json",
+    },
     synonyms: "describe info inspect list ls ps show status view",
     run: async (context) => (await import("../local/local-get.ts")).localGet(context),
   },
@@ -95,6 +99,8 @@ export const LOCAL_COMMANDS: readonly CommandRow[] = forTask("Run a cluster on t
     explains: { timeout: "how long to wait until all members have stopped", namespace },
     timeoutSeconds: 120,
     summary: "stop a cluster and keep its data",
+    details:
+      "All members stop. To take down a single member, pause its process with kill -STOP, and resume it with kill -CONT. local get shows the process ids in its JSON.",
     examples: { "Stop the cluster demo": "raftctl local stop demo" },
     synonyms: "close down end exit halt kill pause quit shutdown suspend terminate",
     run: async (context) => (await import("../local/local-stop.ts")).localStop(context),

@@ -34,7 +34,10 @@ describe("what was meant is named", () => {
     ["gte a", 'unknown command "gte": did you mean get? See raftctl --help'],
     ["apply -f x", 'unknown command "apply": did you mean local up -f FILE? See raftctl --help'],
     ["endpoint health", 'unknown command "endpoint": did you mean status? See raftctl --help'],
-    ["txn", 'unknown command "txn"; see raftctl --help'],
+    [
+      "lease grant 10",
+      'unknown command "lease": use etcdctl for that; for a local cluster, first run eval "$(raftctl local env)"',
+    ],
     ["--bogus", "unknown option --bogus; see raftctl --help"],
     ["-v", "unknown option -v: did you mean --version? See raftctl --help"],
     ["--hlep", "unknown option --hlep: did you mean --help? See raftctl --help"],

@@ -157,6 +157,14 @@ describe("one picture of what the nodes say", () => {
     expect(headline(viewOfAnswers("demo", [answer(1, null)], null))).toBe("demo: no voter known");
   });
 
+  it("says that writes fail if no majority is left", () => {
+    const seen = viewOfAnswers("demo", [assigned(1), answer(2, null), answer(3, null)], null);
+
+    expect(headline(seen)).toBe(
+      "demo: 1 of 3 voters ready, no leader known; writes fail without a majority",
+    );
+  });
+
   it("counts all voters by the newest configuration that a survivor has", () => {
     const outdated = assigned(3, { configurationIndex: 2, members: [book(3)] });
 
