@@ -15,6 +15,8 @@ import type { PortSet } from "./ports.ts";
 import type { ProcessIdentity } from "./process-identity.ts";
 import { errorCode } from "../../utils/thrown.ts";
 
+export const STATE_FILE = "state.json";
+
 /** The part of a node's command line that does not depend on where its files are. */
 export interface LocalTemplate {
   readonly args: readonly string[];
@@ -152,7 +154,7 @@ export class LocalStore {
 
   constructor(options: { readonly folder: string }) {
     this.#folder = options.folder;
-    this.#path = join(options.folder, "state.json");
+    this.#path = join(options.folder, STATE_FILE);
     this.#lock = new FileLock({
       folder: join(options.folder, "state.lock"),
       what: `changing ${this.#path}`,

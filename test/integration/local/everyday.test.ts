@@ -1,8 +1,8 @@
-import { readdir } from "node:fs/promises";
+import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RaftctlProcess } from "../../support/raftctl-process.ts";
+import { canMount, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const PATIENT = "--timeout=10m";
 
@@ -80,7 +80,7 @@ it("watches across the death of its member, and prints each change once", async 
   const { pid } = await raftctl.ready();
   process.kill(pid, "SIGKILL");
   await raftctl.ready(pid);
-  await json(`put app/b 2 ${PATIENT}`);
+  await json(`put app/b 2\nDELETE\tx ${PATIENT}`);
   await json(`del app/ --prefix ${PATIENT}`);
   watch.child.kill("SIGCONT");
   await printed("DELETE\tapp/before");
@@ -91,7 +91,7 @@ it("watches across the death of its member, and prints each change once", async 
   expect(await watch.finished).toMatchObject({
     code: 0,
     stdout:
-      "PUT\tapp/before\t0\nPUT\tapp/a\t1\nPUT\tapp/b\t2\nDELETE\tapp/a\nDELETE\tapp/b\nDELETE\tapp/before\n",
+      "PUT\tapp/before\t0\nPUT\tapp/a\t1\nPUT\tapp/b\t2\\x0aDELETE\\x09x\nDELETE\tapp/a\nDELETE\tapp/b\nDELETE\tapp/before\n",
     stderr: expect.stringMatching(/from revision 2\n.*trying again[^]*from revision 5\n/),
   });
   expect((await logs.finished).code).toBe(0);
@@ -101,4 +101,33 @@ it("watches across the death of its member, and prints each change once", async 
     code: 1,
     stderr: expect.stringContaining("from revision 2 on cannot be shown: the history is compacted"),
   });
+});
+
+it("watches on at a member that was added after the watch began", async () => {
+  const { raftctl, json } = await start();
+  await json(`local up it --replicas 1 -d ${PATIENT}`);
+  await json(`put a 1 ${PATIENT}`);
+  const watch = raftctl.start(["watch", "a", "--rev=2"]);
+  await eventually(async () => expect(watch.printed()).toBe("PUT\ta\t1\n"));
+  await json(`local scale --replicas 3 ${PATIENT}`);
+  const { pid, state } = await raftctl.ready();
+
+  process.kill(pid, "SIGSTOP");
+  await eventually(() => json(`put a 2 --endpoint=127.0.0.1:${state.ports["1"]?.client}`));
+
+  await eventually(async () => expect(watch.printed()).toContain("PUT\ta\t2\n"));
+});
+
+it.skipIf(!canMount)("deletes a stopped cluster from a full disk (needs root)", async () => {
+  const raftctl = await RaftctlProcess.create("  replicas: 1\n", { diskMib: 200 });
+  expect(await raftctl.run("local", "up", "-d", "-f", raftctl.manifest, PATIENT)).toMatchObject({
+    code: 0,
+  });
+  expect(await raftctl.run("local", "stop", PATIENT)).toMatchObject({ code: 0 });
+  await expect(
+    writeFile(join(raftctl.root, "filler"), Buffer.alloc(200 * 2 ** 20)),
+  ).rejects.toThrow(/ENOSPC/);
+
+  expect(await raftctl.run("local", "delete", "it", "--data", "-y")).toMatchObject({ code: 0 });
+  expect(await readdir(join(raftctl.root, "default"))).toEqual([]);
 });

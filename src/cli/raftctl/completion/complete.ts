@@ -41,12 +41,23 @@ async function listCandidates(context: Context, found: Candidates): Promise<read
     spec,
     arguments: [],
     flags: new Set([...options.keys()].filter((option) => !takesValue(option))),
-    values: new Map([...options].filter(([option]) => takesValue(option))),
+    values: new Map(
+      [...options]
+        .filter(([option]) => takesValue(option))
+        .map(([option, text]) => [option, expand(text, context.environment)]),
+    ),
   };
   // The shell puts a candidate into the command line as it is, so only plain names are offered.
   return (await clusterNames({ ...context, command }))
     .filter((name) => /^[a-z\d][a-z\d.-]*$/.test(name))
     .map((word) => ({ word }));
+}
+
+/** The shell passes words as they were typed, so a path may still have `~`, variables or quotes. */
+function expand(text: string, environment: Context["environment"]): string {
+  return text
+    .replace(/^~(?=\/|$)/, "$HOME")
+    .replaceAll(/\$\{?(\w+)\}?|["']/g, (_, name?: string) => environment[name ?? ""] ?? "");
 }
 
 async function clusterNames(context: CommandContext): Promise<readonly string[]> {

@@ -1,5 +1,6 @@
 import type { Change } from "../../../backup/archive/change-file.ts";
 import { SourceError } from "../../../backup/archive/change-source.ts";
+import { escapeUnprintable } from "../../../utils/printable-bytes.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { GrpcChangeWatch, WatchRefusedError } from "../connect/change-watch.ts";
 import { clientTarget } from "../connect/client-target.ts";
@@ -7,10 +8,10 @@ import { RANGE } from "../connect/etcd-methods.ts";
 import { KvClient, type KvClientOptions, prefixRange } from "../connect/kv-client.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { integerOption } from "../shell/command-line.ts";
+import { integerOption, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { pause } from "../shell/pause.ts";
-import { field, requireKey, shownBytes } from "./kv.ts";
+import { field, requireKey } from "./kv.ts";
 
 const RETRY_MS = 500;
 /**
@@ -32,9 +33,15 @@ export async function kvWatch(context: CommandContext): Promise<ExitCode> {
     ? prefixRange(Buffer.from(key))
     : { key: Buffer.from(key), rangeEnd: new Uint8Array() };
   const first = integerOption(command, "rev", { min: 1, max: REVISION_MAX, otherwise: 0 });
-  const { options } = await clientTarget(context);
+  const target = await clientTarget(context);
+  const name = target.cluster?.key.name;
+  // A local cluster is looked up again for each connection, because it may have been scaled.
+  const findMembers = async (): Promise<KvClientOptions> =>
+    name === undefined
+      ? target.options
+      : (await clientTarget({ ...context, command: withValue(command, "cluster", name) })).options;
   try {
-    await new KeyWatch(context, { options, range, first }).run();
+    await new KeyWatch(context, { findMembers, range, first }).run();
   } catch (error) {
     if (!signal.aborted) {
       throw error;
@@ -44,7 +51,7 @@ export async function kvWatch(context: CommandContext): Promise<ExitCode> {
 }
 
 interface Request {
-  readonly options: KvClientOptions;
+  readonly findMembers: () => Promise<KvClientOptions>;
   readonly range: ReturnType<typeof prefixRange>;
   /** The first revision to print, or 0 for the next one. */
   readonly first: number;
@@ -68,13 +75,15 @@ class KeyWatch {
   /** @throws CliError if the watch cannot begin, or cannot continue without missing a change. */
   async run(): Promise<void> {
     const { terminal, signal } = this.#context;
-    let { endpoints } = this.#request.options;
+    let last = "";
     while (!signal.aborted) {
       try {
-        using member = await new KvClient({ ...this.#request.options, endpoints }).open();
+        const options = await this.#request.findMembers();
         // After a failure, the other members are tried first.
-        const after = endpoints.indexOf(member.endpoint) + 1;
-        endpoints = [...endpoints.slice(after), ...endpoints.slice(0, after)];
+        const after = options.endpoints.indexOf(last) + 1;
+        const endpoints = [...options.endpoints.slice(after), ...options.endpoints.slice(0, after)];
+        using member = await new KvClient({ ...options, endpoints }).open();
+        last = member.endpoint;
         await this.#begin(member);
         await this.#follow(member);
       } catch (error) {
@@ -144,11 +153,8 @@ class KeyWatch {
       terminal.out(JSON.stringify({ type, ...field("key", key), ...value, modRevision: revision }));
       return;
     }
-    const columns = [key, ...(record === null ? [] : [record.value])].flatMap((bytes) => [
-      Buffer.from("\t"),
-      shownBytes(terminal, bytes),
-    ]);
-    terminal.outBytes(Buffer.concat([Buffer.from(type), ...columns, Buffer.from("\n")]));
+    const columns = [key, ...(record === null ? [] : [record.value])].map(asColumn);
+    terminal.out([type, ...columns].join("\t"));
   }
 
   #ended(why: string): CliError {
@@ -157,4 +163,10 @@ class KeyWatch {
       EXIT_CODE.failure,
     );
   }
+}
+
+/** Escapes tabs and line ends too, so that no key or value can pass for another change. */
+function asColumn(bytes: Uint8Array): string {
+  const text = escapeUnprintable(bytes) ?? Buffer.from(bytes).toString();
+  return text.replaceAll("\t", "\\x09").replaceAll("\n", "\\x0a");
 }

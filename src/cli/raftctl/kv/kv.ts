@@ -136,9 +136,9 @@ export function printRows(
   }
   let escaped = false;
   const shown = (bytes: Uint8Array): Uint8Array => {
-    const result = shownBytes(terminal, bytes);
-    escaped ||= result !== bytes;
-    return result;
+    const text = terminal.outputIsTerminal === true ? escapeUnprintable(bytes) : null;
+    escaped ||= text !== null;
+    return text === null ? bytes : Buffer.from(text);
   };
   const valueOnly = !flags.has("prefix") || flags.has("print-value-only");
   for (const { key, value } of rows) {
@@ -151,12 +151,6 @@ export function printRows(
       "bytes that are not text are shown as \\xNN: --raw prints a value unchanged, for a file or another program",
     );
   }
-}
-
-/** Returns the bytes themselves, or an escaped copy if they would garble the terminal. */
-export function shownBytes(terminal: Terminal, bytes: Uint8Array): Uint8Array {
-  const text = terminal.outputIsTerminal === true ? escapeUnprintable(bytes) : null;
-  return text === null ? bytes : Buffer.from(text);
 }
 
 /**

@@ -1,4 +1,5 @@
-import { rm } from "node:fs/promises";
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { AdminClient } from "../../../operator/facts/admin-client.ts";
@@ -6,14 +7,17 @@ import {
   clusterFolder,
   hasVolumes,
   localVolumes,
+  logFolder,
   runLock,
 } from "../../../operator/local-host/local-host.ts";
-import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import { LocalStore, STATE_FILE } from "../../../operator/local-host/local-store.ts";
+import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { LocalOperator } from "../../../operator/local-operator.ts";
 import { SILENT_LOGGER } from "../../../utils/logger.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import {
   isKept,
+  isUp,
   namespaceOf,
   readCluster,
   requireName,
@@ -79,29 +83,48 @@ async function deleteWithData(context: CommandContext, deletion: Deletion): Prom
   if (!(await confirm(context, `${key.name} and all files in ${folder} will be deleted.`))) {
     throw new CliError("nothing was deleted", EXIT_CODE.failure);
   }
-  await store.requestDeletion(Date.now(), signal);
-  await finishDeletion(context, deletion);
+  const before = await readCluster(root, key);
+  if (before !== null && isUp(before)) {
+    await store.requestDeletion(Date.now(), signal);
+    await finishDeletion(context, deletion);
+  }
+  // On a full disk, this frees the little space that taking the lock needs.
+  await rm(logFolder(folder), { recursive: true, force: true });
   const lock = runLock(folder);
   await lock.acquire({ waitMs: timeoutMs, signal });
   try {
-    if ((await readCluster(root, key)) !== null) {
+    const { resource, pods } = await store.read();
+    const isOther = resource !== null && resource.metadata.uid !== before?.resource.metadata.uid;
+    if (isOther || pods.some(({ process }) => process !== null && isRunning(process))) {
       throw new CliError(
-        `${key.name} was created again meanwhile, so its data is kept`,
+        `${key.name} was started again meanwhile, so its data is kept`,
         EXIT_CODE.failure,
       );
     }
-    // Each volume vanishes in one step, so an interrupted deletion leaves none that is incomplete.
-    const volumes = localVolumes(folder);
-    for (const volume of await volumes.list(key.name)) {
-      await volumes.delete(volume);
-    }
-    await rm(folder, { recursive: true, force: true });
+    await removeFolder(folder, key);
   } finally {
     await lock.release();
   }
   const result = { ...key, complete: true, dataKept: false };
   terminal.out(resultLine(context, `${key.name} deleted, with its data`, result));
   return EXIT_CODE.ok;
+}
+
+/** Removes a cluster's folder in an order that lets a second run finish an interrupted one. */
+async function removeFolder(folder: string, { name }: ClusterKey): Promise<void> {
+  // Each volume vanishes in one step, so none is left incomplete.
+  const volumes = localVolumes(folder);
+  for (const volume of await volumes.list(name)) {
+    await volumes.delete(volume);
+  }
+  // The state file shows that the folder is a cluster's, and the locks keep others out, so both go
+  // last. The folder itself may be a symbolic link, whose removal would leave the files.
+  const rank = (entry: string): number =>
+    entry.endsWith(".lock") ? 2 : Number(entry === STATE_FILE);
+  for (const entry of (await readdir(folder)).sort((left, right) => rank(left) - rank(right))) {
+    await rm(join(folder, entry), { recursive: true, force: true });
+  }
+  await rm(folder, { recursive: true, force: true });
 }
 
 /**

@@ -1,10 +1,11 @@
 import { basename, join } from "node:path";
-import { logFolder } from "../../../operator/local-host/local-host.ts";
+import { clusterFolder, logFolder } from "../../../operator/local-host/local-host.ts";
 import { logsIn } from "../../../operator/local-host/log-file.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import {
   findCluster,
   listClusters,
+  listKept,
   type LocalCluster,
   namespaceOf,
   rootFolder,
@@ -24,7 +25,7 @@ export async function localLogs(given: CommandContext): Promise<ExitCode> {
   const context = await withMemberAsName(given);
   const { command, terminal, signal } = context;
   let tail = integerOption(command, "tail", { min: 0, max: 1e9, otherwise: Infinity });
-  const cluster = await findCluster(context);
+  const cluster = await findPlace(context);
   const folder = logFolder(cluster.folder);
   const member = await chosenMember(context, cluster);
   const readers = new Map<string, LogReader>();
@@ -55,6 +56,18 @@ export async function localLogs(given: CommandContext): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
+/** Finds the cluster, or the folder that a deleted cluster has left with its volumes. */
+async function findPlace(context: CommandContext): Promise<Pick<LocalCluster, "key" | "folder">> {
+  const { command, environment } = context;
+  const [root, namespace] = [rootFolder(command, environment), namespaceOf(command)];
+  const name = (await listKept(root, namespace)).find(
+    (one) => one === command.values.get("cluster"),
+  );
+  return name === undefined
+    ? await findCluster(context)
+    : { key: { namespace, name }, folder: clusterFolder(root, { namespace, name }) };
+}
+
 /** Accepts the name of a member in the place of a cluster's name, as `kubectl logs` does. */
 async function withMemberAsName(context: CommandContext): Promise<CommandContext> {
   const { command, environment } = context;
@@ -73,7 +86,7 @@ async function withMemberAsName(context: CommandContext): Promise<CommandContext
 /** Returns the member that `--member` names. @throws CliError if it has no log. */
 async function chosenMember(
   { command }: CommandContext,
-  { key, folder }: LocalCluster,
+  { key, folder }: Pick<LocalCluster, "key" | "folder">,
 ): Promise<string | null> {
   const given = command.values.get("member");
   const sources = await sourcesIn(logFolder(folder));

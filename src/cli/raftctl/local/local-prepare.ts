@@ -127,7 +127,7 @@ export async function prepareCluster(
     await announceShrinking(context, {
       folder,
       name: key.name,
-      before: before.resource,
+      before: isKept ? (before.deleted ?? null) : before.resource,
       after: spec,
     });
     const after = await store

@@ -25,15 +25,25 @@ export class LogReader {
   readonly #source: string;
   #position = { inode: 0, offset: 0 };
   #time = "";
+  #hasRead = false;
 
   constructor(path: string, source: string) {
     this.#path = path;
     this.#source = source;
   }
 
-  /** Returns the complete lines that were added since the last call. */
+  /**
+   * Returns the complete lines that were added since the last call. The first call begins with the
+   * part that was moved to another file when the log was trimmed.
+   */
   async read(): Promise<readonly LogLine[]> {
-    const file = await open(this.#path).catch((error: unknown) => {
+    const earlier = this.#hasRead ? [] : await this.#readFile(`${this.#path}.1`);
+    this.#hasRead = true;
+    return [...earlier, ...(await this.#readFile(this.#path))];
+  }
+
+  async #readFile(path: string): Promise<readonly LogLine[]> {
+    const file = await open(path).catch((error: unknown) => {
       if (errorCode(error) === "ENOENT") {
         return null;
       }

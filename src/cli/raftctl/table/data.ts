@@ -58,7 +58,7 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
     explains: { json: JSON_LINES },
     summary: "print changes as they happen",
     details:
-      "Each line has PUT or DELETE, the key and the new value, separated by tabs. The command runs until Ctrl-C. If a member fails, it continues at another one and misses no change. The exit code is 1 if the changes that it needs have been compacted.",
+      "Each line has PUT or DELETE, the key and the new value, separated by tabs. Bytes that are not printable appear as \\xNN, so use --json in programs. The command runs until Ctrl-C. If a member fails, it continues at another one and misses no change. The exit code is 1 if the changes that it needs have been compacted.",
     examples: {
       "Follow the keys that begin with app/": "raftctl kv watch app/ --prefix",
       "Print the history of a key since revision 2, and then follow it":

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -294,6 +294,21 @@ describe("local delete --data", () => {
     expect(await readdir(join(root, "default"))).toEqual(["two"]);
   });
 
+  it("empties the target of a folder that is a symbolic link", async () => {
+    const [root, disk] = [await makeRoot(), await makeRoot()];
+    await mkdir(join(root, "default"));
+    await symlink(disk, join(root, "default/one"));
+    await addCluster(root, "one");
+
+    const ran = await raftctl(["local", "delete", "one", "--data", "-y"], "", root);
+
+    expect([ran.code, await readdir(disk), await readdir(join(root, "default"))]).toEqual([
+      0,
+      [],
+      [],
+    ]);
+  });
+
   it("leaves a folder alone that has never been a cluster", async () => {
     const root = await makeRoot();
     await mkdir(join(root, "default/photos/summer"), { recursive: true });
@@ -366,6 +381,7 @@ describe("completion", () => {
     ["get -- --pre", ":4"],
     ["status ", "one two :4"],
     ["status one ", ":4"],
+    ['status --dir "$RAFTCTL_DIR" o', "one :4"],
     ["status -n other ", ":4"],
     ["--cluster t", "two :4"],
     ["get a --cluster=o", "one :4"],

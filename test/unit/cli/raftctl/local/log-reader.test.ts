@@ -9,7 +9,8 @@ it("returns each complete line once, also after the log was emptied or replaced"
   const reader = new LogReader(path, "demo-0");
   const read = async (): Promise<readonly string[]> => (await reader.read()).map(({ msg }) => msg);
 
-  expect(await read()).toEqual([]);
+  await writeFile(`${path}.1`, "trimmed\n");
+  expect(await read()).toEqual(["trimmed"]);
   await writeFile(path, '{"msg":"first"}\n{"msg":"sec');
   expect(await read()).toEqual(["first"]);
   await appendFile(path, 'ond"}\n{"cut off\n');

@@ -232,8 +232,8 @@ describe("status", () => {
   });
 
   it.each([
-    [["demo", "--cluster", "demo"], /NAME cannot be combined with --cluster/],
-    [["--watch", "--interval", "0"], /--interval must be a whole number from 1/],
+    [["demo", "--cluster", "other"], /NAME cannot be combined with --cluster/],
+    [["--watch", "--interval", "0"], /--interval must be from 1 to 3600 seconds/],
   ])("with %j is refused", async (args, sentence) => {
     const given = await endpoints("127.0.0.1:1");
     const ran = await statusOf(args.includes("--watch") ? [...args, ...given] : args);
