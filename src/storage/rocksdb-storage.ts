@@ -119,6 +119,8 @@ export class RocksDbStorage implements Storage {
    * to free disk space.
    */
   #hasDeleted = false;
+  /** The store's size when the last snapshot began to arrive. It cannot replace more. */
+  #usedBytesBeforeStaging = 0;
   #reclaimedAtMs = -Infinity;
   #closing: Promise<void> | null = null;
 
@@ -336,9 +338,7 @@ export class RocksDbStorage implements Storage {
         await this.#deleteRanges(
           generationRanges(before.log.generation, before.log.generation + 1),
         );
-        // A new member has no space to free, and the padding of a flush can be hundreds of
-        // megabytes, which its first writes would have to wait for.
-        if (before.log.lastIndex > 0) {
+        if (before.log.lastIndex > 0 && this.#isFlushWorthIt(this.#usedBytesBeforeStaging)) {
           this.#flushInBackground();
         }
         await this.#values.installed(next.log);
@@ -379,6 +379,7 @@ export class RocksDbStorage implements Storage {
     this.#checkOpen();
     this.#latch.check();
     this.#generationHighest += 1;
+    this.#usedBytesBeforeStaging = this.#spaceWatch.space.usedBytes;
     const generation = this.#generationHighest;
     const values = this.#usesValueFiles(options) ? this.#values.stage(generation) : null;
     let isDiscarded = false;
@@ -474,10 +475,7 @@ export class RocksDbStorage implements Storage {
     if (now - this.#reclaimedAtMs < RECLAIM_PAUSE_MS) {
       return;
     }
-    const paddingBytes = COLUMN_NAMES.reduce(
-      (bytes, column) => bytes + this.#heldLogs.flushBytes(column),
-      0,
-    );
+    const paddingBytes = this.#paddingBytes();
     const { writeAheadLogBytes } = this.#spaceWatch;
     const facts = { space, paddingBytes, writeAheadLogBytes, hasDeleted: this.#hasDeleted };
     if (isReclaimWorthIt(facts)) {
@@ -713,7 +711,24 @@ export class RocksDbStorage implements Storage {
    */
   async #deleteGeneration(generation: number): Promise<void> {
     await this.#deleteRanges(generationRanges(generation, generation + 1));
-    await this.#flushAll();
+    if (this.#isFlushWorthIt(this.#spaceWatch.space.usedBytes)) {
+      await this.#flushAll();
+    }
+  }
+
+  /**
+   * Decides whether to force a flush after a deletion of at most `deletedBytes`. Its padding can be
+   * hundreds of megabytes, for which Raft's writes would have to wait, so a smaller deletion is
+   * left to `reclaim`.
+   */
+  #isFlushWorthIt(deletedBytes: number): boolean {
+    const isWorthIt = this.#spaceWatch.space.isShort || deletedBytes > this.#paddingBytes();
+    this.#hasDeleted ||= !isWorthIt;
+    return isWorthIt;
+  }
+
+  #paddingBytes(): number {
+    return COLUMN_NAMES.reduce((bytes, column) => bytes + this.#heldLogs.flushBytes(column), 0);
   }
 
   #checkOpen(): void {

@@ -154,8 +154,8 @@ it("what a snapshot replaces is off the disk soon, without a write after it, and
   await apply(storage, 1001);
 });
 
-it("a new member writes no padding for its first snapshot, which replaces nothing", async () => {
-  const { storage } = await openStore({ diskBytesMax: 256 * MIB });
+it("a snapshot that replaces less than the padding of a flush writes no padding", async () => {
+  const { storage } = await openStore({ diskBytesMax: 8192 * MIB });
   const padding = vi.spyOn(HeldLogs.prototype, "flushBatches");
   onTestFinished(() => padding.mockRestore());
   const install = async (index: number): Promise<void> => {
@@ -168,10 +168,10 @@ it("a new member writes no padding for its first snapshot, which replaces nothin
   };
 
   await install(1000);
-  expect(padding).not.toHaveBeenCalled();
-
   await install(2000);
-  expect(padding).toHaveBeenCalled();
+  await (await storage.stage()).discard();
+
+  expect(padding).not.toHaveBeenCalled();
 });
 
 it("what is deleted is off the disk soon, also if somebody has read since and nothing is written", async () => {
