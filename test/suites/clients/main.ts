@@ -1,7 +1,8 @@
 /**
- * `npm run clients -- [--only NAME] [--tls]`: client libraries of several languages at three real
- * members, each of which is killed meanwhile, and the manual's examples. Prints a table of their
- * calls. With --tls, the members require TLS; then they require a certificate of each client, too.
+ * `npm run clients -- [--only NAME] [--tls] [--short]`: client libraries of several languages at
+ * three real members, each of which is killed meanwhile, and the manual's examples. Prints a table
+ * of their calls. With --tls, the members require TLS; then they require a certificate of each
+ * client, too. --short leaves out the manual's examples, each of which installs its own packages.
  *
  * Exit codes: 0 all passed or were skipped, 1 a call failed, 64 wrong option.
  */
@@ -38,9 +39,13 @@ interface Choice {
 function readChoice(): Choice | string {
   try {
     const { values } = parseArgs({
-      options: { only: { type: "string" }, tls: { type: "boolean", default: false } },
+      options: {
+        only: { type: "string" },
+        tls: { type: "boolean", default: false },
+        short: { type: "boolean", default: false },
+      },
     });
-    const names = [...CLIENTS.map(({ name }) => name), MANUAL];
+    const names = [...CLIENTS.map(({ name }) => name), ...(values.short ? [] : [MANUAL])];
     const chosen = names.filter((name) => name === (values.only ?? name));
     return chosen.length > 0
       ? {

@@ -1,11 +1,12 @@
 /**
- * `npm run package-test -- [--npm VERSION]`: whether the package works for those who install it. In
- * folders outside the checkout it is packed in a fresh clone and installed from the archive, and
- * installed from git; each time its commands run, and once the programs that import it: the
- * library page's example, the samples, and those of an earlier release.
+ * `npm run package-test -- [--npm VERSION] [--short]`: whether the package works for those who
+ * install it. In folders outside the checkout it is packed in a fresh clone and installed from the
+ * archive, and installed from git; each time its commands run, and once the programs that import
+ * it: the library page's example, the samples, and those of an earlier release.
  *
- * `--npm` takes that version from the registry in place of the one on PATH. Exit codes: 0, 1 where
- * something does not work.
+ * `--npm` takes that version from the registry in place of the one on PATH. `--short` installs the
+ * package only once, from the archive into a project. Exit codes: 0, 1 where something does not
+ * work.
  */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +25,9 @@ import {
   tryWithoutApiServer,
 } from "./try-package.ts";
 
-const { values } = parseArgs({ options: { npm: { type: "string" } } });
+const { values } = parseArgs({
+  options: { npm: { type: "string" }, short: { type: "boolean", default: false } },
+});
 const root = mkdtempSync(join(tmpdir(), "raftcluster-package-"));
 const inRoot = (name: string): string => join(root, name);
 
@@ -90,15 +93,18 @@ async function main(): Promise<void> {
   const archive = packed.trimEnd().split("\n").at(-1) ?? "";
   const packedProject = await makeProject("packed", `../clone/${archive}`);
   await tryPrograms(packedProject);
-  await step("  kubectl raft, installed for the machine", () =>
-    tryKubectlPlugin(packedProject, `../clone/${archive}`),
-  );
   // Installs TypeScript, which the next steps need.
   await step("  the library page's example", () => tryLibraryExample(packedProject));
   await step("  the samples", () => trySamples(packedProject));
   await step("  a program in strict TypeScript", () => tryTypedProgram(packedProject));
   await step("  programs of an earlier release", () => tryReleasedPrograms(packedProject));
+  if (values.short) {
+    return;
+  }
 
+  await step("  kubectl raft, installed for the machine", () =>
+    tryKubectlPlugin(packedProject, `../clone/${archive}`),
+  );
   // Of its own: the first one is built by now.
   makeFreshClone(inRoot("repository"));
   await tryPrograms(await makeProject("from-git", `git+file://${inRoot("repository")}`));

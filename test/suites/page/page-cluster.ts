@@ -7,7 +7,7 @@ import {
 } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { addTenant, UserClient } from "../../support/user-client.ts";
 import { localEnvironment } from "../../support/local-environment.ts";
-import { commandOf } from "../../support/programs.ts";
+import { commandOf, programEnvironment } from "../../support/programs.ts";
 import { LivePage } from "./live-page.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -81,6 +81,6 @@ export class PageCluster {
   }
 
   #environment(): NodeJS.ProcessEnv {
-    return { ...process.env, ...localEnvironment(this.#folder) };
+    return programEnvironment(localEnvironment(this.#folder));
   }
 }

@@ -1,7 +1,7 @@
 /**
- * `npm run roll -- [--seed N] [--release COMMIT]...`: members of a released version and of this one
- * in one cluster, under writes, for each release or the given ones. Only the newest of these
- * releases goes through the whole scenario.
+ * `npm run roll -- [--seed N] [--short] [--release COMMIT]...`: members of a released version and
+ * of this one in one cluster, under writes, for each release or the given ones. Only the newest of
+ * these releases goes through the whole scenario, and with `--short` none does.
  *
  * Exit codes: 0 passed, 1 a member did not work beside the others, 64 wrong option.
  */
@@ -21,6 +21,7 @@ const PRESENT = fileURLToPath(new URL(`../../../${PROGRAM}`, import.meta.url));
 
 interface Options {
   readonly seed: number;
+  readonly isShort: boolean;
   readonly releases: readonly Release[];
 }
 
@@ -29,6 +30,7 @@ function readOptions(): Options | string {
     const { values } = parseArgs({
       options: {
         seed: { type: "string", default: String(1 + (Date.now() % 1_000_000)) },
+        short: { type: "boolean", default: false },
         release: { type: "string", multiple: true, default: [] },
       },
     });
@@ -46,7 +48,11 @@ function readOptions(): Options | string {
     const releases = RELEASES.filter(({ commit }) =>
       values.release.some((start) => commit.startsWith(start)),
     );
-    return { seed, releases: releases.length === 0 ? testedReleases() : releases };
+    return {
+      seed,
+      isShort: values.short,
+      releases: releases.length === 0 ? testedReleases() : releases,
+    };
   } catch (error) {
     // parseArgs says which option it does not know.
     return error instanceof Error ? error.message : String(error);
@@ -85,12 +91,12 @@ if (typeof options === "string") {
   console.error(`roll: ${options}`);
   process.exitCode = 64;
 } else {
-  const { seed, releases } = options;
+  const { seed, isShort, releases } = options;
   console.error(`roll: seed ${seed}`);
   try {
     for (const release of releases) {
       console.error(`roll: members of ${release.commit.slice(0, 7)} and of this version`);
-      await rollFrom(release, { seed, isShort: release !== releases.at(-1) });
+      await rollFrom(release, { seed, isShort: isShort || release !== releases.at(-1) });
     }
     console.error("roll: passed");
   } catch (error) {
