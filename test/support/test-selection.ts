@@ -1,4 +1,5 @@
 import type { TestProjectInlineConfiguration } from "vitest/config";
+import { sized } from "./test-size.ts";
 
 const IN_PROCESS = "test/{unit,property,golden,paper,compliance,simulation}/**/*.test.ts";
 const INTEGRATION = "test/integration/**/*.test.ts";
@@ -59,6 +60,20 @@ export const SLOW: readonly string[] = [
   "test/unit/state-machine/kv/snapshot-work.test.ts",
 ];
 
+/**
+ * The files that `npm run test:rest` only runs with `RAFT_FULL=1`. Each is a slow variant of other
+ * tests or suites, which check the same feature in every run.
+ */
+export const FULL_ONLY: readonly string[] = [
+  "test/integration/bad-input/proposal-flood.test.ts",
+  "test/integration/local/recovery-crashes.test.ts",
+  "test/integration/local/scaling-after-deletion.test.ts",
+  "test/integration/local/users.test.ts",
+  "test/integration/server/full-cluster.test.ts",
+  "test/integration/server/tls-reconnects.test.ts",
+  "test/integration/soak.test.ts",
+];
+
 /** Tests that replace a module (`vi.mock`), and so cannot share those of other tests. */
 export const REPLACING_MODULES: readonly string[] = [
   "test/integration/storage/staged-values.test.ts",
@@ -113,7 +128,10 @@ function selectTests(selection: string | undefined): Selection {
     case "quick":
       return { include: [IN_PROCESS, ...QUICK_INTEGRATION], exclude: [...SLOW] };
     case "rest":
-      return { include: [INTEGRATION, ...SLOW], exclude: [...QUICK_INTEGRATION] };
+      return {
+        include: [INTEGRATION, ...SLOW],
+        exclude: [...QUICK_INTEGRATION, ...sized({ short: FULL_ONLY, full: [] })],
+      };
     default:
       throw new Error(
         `RAFT_TESTS is ${JSON.stringify(selection)}: it must be quick, rest or unset`,

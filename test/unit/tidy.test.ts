@@ -1,7 +1,13 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { posix as path } from "node:path";
 import { describe, expect, it } from "vitest";
-import { isQuick, QUICK_INTEGRATION, REPLACING_MODULES, SLOW } from "../support/test-selection.ts";
+import {
+  FULL_ONLY,
+  isQuick,
+  QUICK_INTEGRATION,
+  REPLACING_MODULES,
+  SLOW,
+} from "../support/test-selection.ts";
 
 /**
  * For each module, what it may import from other modules. This table is the architecture
@@ -317,7 +323,8 @@ describe("the sources", () => {
     const modules = Object.keys(allowed).filter((name) => name !== "gen" && name !== "index.ts");
 
     expect(modules.filter((name) => !tested.includes(path.basename(name, ".ts")))).toEqual([]);
-    expect([...QUICK_INTEGRATION, ...SLOW].filter((file) => !tests.includes(file))).toEqual([]);
+    const listed = [...QUICK_INTEGRATION, ...SLOW, ...FULL_ONLY];
+    expect(listed.filter((file) => !tests.includes(file))).toEqual([]);
   });
 
   it("has no line of a comment beyond 100 columns", () => {
