@@ -92,6 +92,9 @@ const QUICK_NODE_OPTIONS = [
   "--min-semi-space-size=64",
   "--max-semi-space-size=64",
   "--single-threaded-gc",
+  // Node.js 20 would spend much time on optimizing code that few tests run. Later versions refuse
+  // this option.
+  ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=2000000"] : []),
 ];
 
 interface Selection {

@@ -568,7 +568,7 @@ describe("key-value machine", () => {
             }
           }
         }),
-        { numRuns: sized({ short: 10, full: 100 }) },
+        { numRuns: 100 },
       );
       // Otherwise it would say nothing at all.
       expect(ranges).toBeGreaterThan(100);

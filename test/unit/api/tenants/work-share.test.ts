@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { describe, expect, it } from "vitest";
 import { EXEMPT_STREAMS_MAX, RecentRenewals } from "../../../../src/api/tenants/recent-renewals.ts";
 import { UserWork, WorkShares } from "../../../../src/api/tenants/work-share.ts";
@@ -6,6 +7,8 @@ import { ManualClock } from "../../../support/manual-clock.ts";
 import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 
 const CALL = fakeContext({ deadlineMs: Infinity });
+// Hundreds of waiting calls share this context, whereas each real call has its own signal.
+setMaxListeners(0, CALL.signal);
 
 function setup({ hasSeveralUsers = true } = {}) {
   const clock = new ManualClock();
