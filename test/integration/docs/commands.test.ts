@@ -112,7 +112,7 @@ async function makeFolder(): Promise<string> {
   return folder;
 }
 
-describe.skipIf(!isPossible)(isPossible ? NAME : `${NAME}: needs unshare(1), and root`, () => {
+describe.skipIf(!isPossible)(`${NAME} (needs root on Linux)`, () => {
   it("README.md, in a fresh clone", async () => {
     const folder = await makeFolder();
     const clone = join(folder, "clone");

@@ -24,51 +24,48 @@ describe.skipIf(etcd === null || etcdctl === null).each([
     "Require",
     ETCDCTL_CALLS.filter(({ call }) => WITH_CERTIFICATE.test(call)),
   ],
-] as const)(
-  `etcd's own client by TLS, %s${etcdctl === null ? ": no etcdctl here" : ""}`,
-  (_, clientCertificates, calls) => {
-    let cluster: RaftCluster;
-    /** In plaintext: TLS must not change any answer. */
-    let beside: EtcdProcess;
-    let folder: string;
-    let person: Person;
-    let besidePerson: Person;
+] as const)("etcd's own client by TLS, %s (needs etcd)", (_, clientCertificates, calls) => {
+  let cluster: RaftCluster;
+  /** In plaintext: TLS must not change any answer. */
+  let beside: EtcdProcess;
+  let folder: string;
+  let person: Person;
+  let besidePerson: Person;
 
-    beforeAll(async () => {
-      folder = await createTempFolder("etcdctl-tls-");
-      const { environment, ...started } = await startTlsCluster({
-        folder,
-        clientCertificates,
-        args: [PATIENT_NODE],
-      });
-      cluster = started.cluster;
-      beside = await EtcdProcess.start(etcd?.path ?? "");
-      const endpoints = [...cluster.nodes.values()].map(
-        ({ addresses }) => `https://${addresses.client}`,
-      );
-      person = new Person(endpoints, { folder }, environment);
-      besidePerson = new Person([beside.endpoint], { folder });
+  beforeAll(async () => {
+    folder = await createTempFolder("etcdctl-tls-");
+    const { environment, ...started } = await startTlsCluster({
+      folder,
+      clientCertificates,
+      args: [PATIENT_NODE],
     });
+    cluster = started.cluster;
+    beside = await EtcdProcess.start(etcd?.path ?? "");
+    const endpoints = [...cluster.nodes.values()].map(
+      ({ addresses }) => `https://${addresses.client}`,
+    );
+    person = new Person(endpoints, { folder }, environment);
+    besidePerson = new Person([beside.endpoint], { folder });
+  });
 
-    afterAll(async () => {
-      person.leave();
-      besidePerson.leave();
-      await Promise.all([cluster.close(), beside.stop()]);
-      await rm(folder, { recursive: true });
-    });
+  afterAll(async () => {
+    person.leave();
+    besidePerson.leave();
+    await Promise.all([cluster.close(), beside.stop()]);
+    await rm(folder, { recursive: true });
+  });
 
-    it.each(calls.map((row) => [row.call, row] as const))("%s", async (_, row) => {
-      await compareCall(row, { cluster, person, besidePerson });
-    });
+  it.each(calls.map((row) => [row.call, row] as const))("%s", async (_, row) => {
+    await compareCall(row, { cluster, person, besidePerson });
+  });
 
-    it("finds the other members by the addresses that one of them lists", async () => {
-      // A follower knows the other one's address only once that has connected.
-      await expect
-        .poll(async () => {
-          const { end, text } = await person.type({ call: "endpoint health --cluster" });
-          return { end, text, healthy: text.match(/^https:\S+ is healthy/gm)?.length };
-        })
-        .toMatchObject({ end: 0, healthy: 3 });
-    });
-  },
-);
+  it("finds the other members by the addresses that one of them lists", async () => {
+    // A follower knows the other one's address only once that has connected.
+    await expect
+      .poll(async () => {
+        const { end, text } = await person.type({ call: "endpoint health --cluster" });
+        return { end, text, healthy: text.match(/^https:\S+ is healthy/gm)?.length };
+      })
+      .toMatchObject({ end: 0, healthy: 3 });
+  });
+});

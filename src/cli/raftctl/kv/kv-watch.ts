@@ -65,6 +65,7 @@ class KeyWatch {
   /** The cluster that is watched, with the highest revision that it is known to have reached. */
   #seen: { readonly clusterId: string; revision: number } | null = null;
   #isInterrupted = false;
+  #lastEndpoint = "";
 
   constructor(context: CommandContext, request: Request) {
     this.#context = context;
@@ -75,17 +76,9 @@ class KeyWatch {
   /** @throws CliError if the watch cannot begin, or cannot continue without missing a change. */
   async run(): Promise<void> {
     const { terminal, signal } = this.#context;
-    let last = "";
     while (!signal.aborted) {
       try {
-        const options = await this.#request.findMembers();
-        // After a failure, the other members are tried first.
-        const after = options.endpoints.indexOf(last) + 1;
-        const endpoints = [...options.endpoints.slice(after), ...options.endpoints.slice(0, after)];
-        using member = await new KvClient({ ...options, endpoints }).open();
-        last = member.endpoint;
-        await this.#begin(member);
-        await this.#follow(member);
+        await this.#watchAtNextMember();
       } catch (error) {
         signal.throwIfAborted();
         if (error instanceof WatchRefusedError) {
@@ -101,6 +94,16 @@ class KeyWatch {
       }
       await pause(RETRY_MS, signal);
     }
+  }
+
+  async #watchAtNextMember(): Promise<void> {
+    const options = await this.#request.findMembers();
+    const after = options.endpoints.indexOf(this.#lastEndpoint) + 1;
+    const endpoints = [...options.endpoints.slice(after), ...options.endpoints.slice(0, after)];
+    using member = await new KvClient({ ...options, endpoints }).open();
+    this.#lastEndpoint = member.endpoint;
+    await this.#begin(member);
+    await this.#follow(member);
   }
 
   #mayRetry(error: unknown): error is Error {
