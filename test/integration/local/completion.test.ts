@@ -1,7 +1,8 @@
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { findTool } from "../../../scripts/tools.mjs";
 import { plainDocument } from "../../../src/cli/raftctl/local/local-prepare.ts";
 import { mergeFile } from "../../../src/operator/local-host/apply-file.ts";
 import { LocalStore } from "../../../src/operator/local-host/local-store.ts";
@@ -9,7 +10,7 @@ import { eventually } from "../../support/eventually.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 
 const PROGRAM = join(import.meta.dirname, "../../../dist/cli/raftctl.js");
-const has = (program: string): boolean => spawnSync("which", [program]).status === 0;
+const has = (program: string): boolean => findTool(program) !== null;
 /** `script` from util-linux gives a shell a terminal, without which it completes nothing. */
 const hasScript = process.platform === "linux" && has("script");
 
@@ -67,10 +68,12 @@ describe.each([
   );
 });
 
-it.skipIf(!has("kubectl"))("kubectl completes the plugin's commands (needs kubectl)", async () => {
+const kubectl = findTool("kubectl");
+
+it.skipIf(kubectl === null)("kubectl completes the plugin's commands (needs kubectl)", async () => {
   const home = await createHome();
 
-  const printed = execFileSync("kubectl", ["__complete", "raft", "snapshot", "sa"], {
+  const printed = execFileSync(kubectl ?? "", ["__complete", "raft", "snapshot", "sa"], {
     ...home,
     encoding: "utf8",
     stdio: "pipe",
