@@ -26,7 +26,6 @@ import { makeFreshClone } from "../package/fresh-clone.ts";
 import { LocalRegistry } from "./local-registry.ts";
 import { provideNodeImage } from "./node-image.ts";
 import { tryInKubernetes } from "./try-in-kubernetes.ts";
-// @ts-expect-error: a script without types.
 import { clusterScript, findTool } from "../../../scripts/tools.mjs";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));

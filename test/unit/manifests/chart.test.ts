@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { repositoryPath } from "./repository.ts";
-// @ts-expect-error: a script without types.
 import { findTool } from "../../../scripts/tools.mjs";
 
 type Texts = Readonly<Record<string, string>>;

@@ -8,7 +8,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { listen } from "../../../src/utils/listen.ts";
 import { repositoryPath } from "./repository.ts";
-// @ts-expect-error: a script without types.
 import { findTool } from "../../../scripts/tools.mjs";
 
 interface Installed {

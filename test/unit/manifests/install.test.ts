@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import * as kinds from "../../../src/operator/kube-runtime/kube-kinds.ts";
 import { repositoryPath } from "./repository.ts";
-// @ts-expect-error: a script without types.
 import { findTool } from "../../../scripts/tools.mjs";
 
 interface Rule {
