@@ -33,6 +33,11 @@ it("a local cluster that lost two of three volumes goes on with the third", asyn
       stderr: expect.stringContaining("with --from: it-1"),
     });
   });
+  const listed = await done(raftctl, "recover", "--cluster", "it", "--json");
+  expect(JSON.parse(listed.stdout)).toMatchObject({
+    survivors: [{ podName: "it-1", revision: expect.any(Number) }],
+    recovered: false,
+  });
   const recovered = await done(raftctl, "recover", "it", "--from", "it-1", "--yes");
 
   expect(recovered.stdout).toContain("it is available again");

@@ -183,11 +183,13 @@ async function kubernetesReader(
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
     const view =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
+    const silent = [...answers].filter(([, { kind }]) => kind === "away").map(([pod]) => pod);
+    const away = isReached && silent.length > 0 ? `no answer from ${silent.join(", ")}` : "";
     if (command.flags.has("watch") || !hasIntegrityProblem(view)) {
-      return { view, away: "", disk: null };
+      return { view, away, disk: null };
     }
     const named = { ...context, command: withValue(command, "cluster", name) };
-    return { view: await withAdminDetails(named, view, deadlineMs), away: "", disk: null };
+    return { view: await withAdminDetails(named, view, deadlineMs), away, disk: null };
   };
 }
 

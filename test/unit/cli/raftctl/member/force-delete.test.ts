@@ -62,6 +62,23 @@ it("leaves the finalizers of others, and says whose it waits for", async () => {
   expect(server.get("raftclusters", "demo")?.metadata.finalizers).toEqual(["example.com/backup"]);
 });
 
+it("takes --cluster, and prints what it has released as JSON", async () => {
+  const server = await startServer();
+  for (const name of ["demo", "other"]) {
+    create(server, name, "example.com/backup");
+    server.remove("raftclusters", name);
+  }
+
+  const [, text] = await forceDelete("--cluster", "demo", "-o", "json");
+
+  expect(JSON.parse(text.split("\n").at(-1) ?? "")).toEqual({
+    namespace: "default",
+    clusters: [{ name: "demo", finalizers: ["example.com/backup"] }],
+    users: [],
+    mirrors: [],
+  });
+});
+
 it("refuses a cluster that nobody has asked to be deleted, and one that is not there", async () => {
   const server = await startServer();
   create(server, "demo");

@@ -395,6 +395,26 @@ describe("status of a cluster in Kubernetes", () => {
     expect(JSON.parse(out[0] ?? "")).toMatchObject({ members: [{ appliedIndex: 7, volume }] });
   });
 
+  it("exits with 69 if a member does not answer, as for a local cluster", async () => {
+    const server = await cluster();
+    const members = [0, 1].map((at) => ({
+      nodeID: `${at + 1}`,
+      podName: `demo-${at}`,
+      address: "a",
+      role: "Voter",
+      ready: true,
+    }));
+    server.change("raftclusters", "demo", { status: { members } }, "status");
+    server.proxy = (pod) =>
+      pod.includes("demo-1")
+        ? { status: 503, body: "no route" }
+        : { status: 200, body: "raft_has_leader 1\n" };
+
+    const ran = await statusOf(["--kubernetes"]);
+
+    expect([ran.code, ran.notes]).toEqual([69, "no answer from demo-1\n"]);
+  });
+
   it("is watched on when there is a second one", async () => {
     const server = await cluster();
     const stop = new AbortController();
