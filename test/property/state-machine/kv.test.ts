@@ -7,7 +7,7 @@ import {
   encodeKvCommand,
   encodeKvResult,
 } from "../../../src/state-machine/kv/commands/command.ts";
-import { KV_COMMAND_FORMAT } from "../../../src/state-machine/kv/commands/command-format.ts";
+import { KV_FORMAT_CHECKPOINTS } from "../../../src/state-machine/kv/commands/command-format.ts";
 import {
   BEING_REMOVED,
   COUNTED_TOO_LONG_AGO,
@@ -715,12 +715,12 @@ describe("codecs", () => {
         }
         expect(["decoded", "UNDECODABLE", "NEWER_FORMAT"]).toContain(code);
         expect(code === "NEWER_FORMAT").toBe(
-          bytes[0] === 0x6b && bytes[1] === 0x76 && (bytes[2] ?? 0) > KV_COMMAND_FORMAT,
+          bytes[0] === 0x6b && bytes[1] === 0x76 && (bytes[2] ?? 0) > KV_FORMAT_CHECKPOINTS,
         );
       }),
       {
         // Random bytes seldom hit the last known format and the first unknown one.
-        examples: [KV_COMMAND_FORMAT, KV_COMMAND_FORMAT + 1].map((format) => [
+        examples: [KV_FORMAT_CHECKPOINTS, KV_FORMAT_CHECKPOINTS + 1].map((format) => [
           { type: "compact", revision: 0 },
           2,
           Uint8Array.of(format),

@@ -60,7 +60,7 @@ export const KV_FORMAT_CHECKPOINTS = 12;
  * (`formatVersionOf`). No released version reads only format 1, so format 2 needs no such
  * agreement.
  */
-export const KV_COMMAND_FORMAT: number = KV_FORMAT_CHECKPOINTS;
+const KV_COMMAND_FORMAT: number = KV_FORMAT_CHECKPOINTS;
 
 /**
  * Maps a command's encoding format to the cluster-wide format version that all members must support
