@@ -720,11 +720,13 @@ describe("codecs", () => {
       }),
       {
         // Random bytes seldom hit the last known format and the first unknown one.
-        examples: [KV_FORMAT_CHECKPOINTS, KV_FORMAT_CHECKPOINTS + 1].map((format) => [
-          { type: "compact", revision: 0 },
-          2,
-          Uint8Array.of(format),
-        ]),
+        examples: [KV_FORMAT_CHECKPOINTS, KV_FORMAT_CHECKPOINTS + 1].map(
+          (format): [KvCommand, number, Uint8Array<ArrayBuffer>] => [
+            { type: "compact", revision: 0 },
+            2,
+            Uint8Array.of(format),
+          ],
+        ),
       },
     );
   });
