@@ -39,9 +39,9 @@ import {
 
 const STOP_GRACE_MS = 15_000;
 const CLIENT_PORT_DEFAULT = 2379;
-/** Lower ports need root. */
+/** Only root may listen on a port below this one. */
 const CLIENT_PORT_MIN = 1024;
-/** This leaves room for the ports of further members. */
+/** The highest first port leaves room for the ports of further members. */
 const CLIENT_PORT_MAX = 65_000;
 
 interface ClusterLocation {

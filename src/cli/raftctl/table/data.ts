@@ -74,7 +74,7 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
     options: CLIENT,
     summary: "free the space of overwritten and deleted values",
     details:
-      "The history before REVISION can no longer be read or watched afterwards. The default is the latest revision.",
+      "Afterwards, the history before REVISION cannot be read or watched. The default is the latest revision.",
     examples: { "Keep only the current values": "raftctl kv compact" },
     synonyms: "clean compaction defrag prune",
     run: async (context) => (await import("../kv/kv.ts")).kvCompact(context),
