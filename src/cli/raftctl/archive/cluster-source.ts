@@ -23,11 +23,11 @@ import { clientTarget } from "../connect/client-target.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
-import { LEASES } from "../connect/etcd-methods.ts";
+import { LEASES } from "../../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { askHash, saveBackup } from "../snapshot/save-backup.ts";
 import { clusterOfSnapshot } from "../snapshot/snapshot-cluster.ts";
-import { OBSERVE, packLeaseIds } from "../connect/space-methods.ts";
+import { OBSERVE, packLeaseIds } from "../../../etcd-client/space-methods.ts";
 
 /** The timeout for listing all leases. It is long enough for millions of leases. */
 const LEASES_MAX_MS = 30_000;

@@ -12,8 +12,16 @@ import { AUTH_NOT_ENABLED } from "../../../state-machine/kv/auth/auth-texts.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { callFailed, isOtherMachine, mayAskAnother } from "./call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { connectionProblem } from "./connection-problem.ts";
-import { ALARM, AUTHENTICATE, COMPACT, DELETE, PUT, RANGE, TXN } from "./etcd-methods.ts";
+import { connectionProblem } from "../../../etcd-client/connection-problem.ts";
+import {
+  ALARM,
+  AUTHENTICATE,
+  COMPACT,
+  DELETE,
+  PUT,
+  RANGE,
+  TXN,
+} from "../../../etcd-client/etcd-methods.ts";
 import type { Login } from "./login.ts";
 import { PinnedConnection } from "./pinned-connection.ts";
 import { onAbort } from "../../../utils/on-abort.ts";

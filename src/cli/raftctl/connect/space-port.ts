@@ -4,7 +4,7 @@ import type { SpaceCommand } from "../../../model/spaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import { unless } from "./call-failure.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
-import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "./space-methods.ts";
+import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "../../../etcd-client/space-methods.ts";
 
 type Connection = Pick<PinnedConnection, "call">;
 

@@ -4,7 +4,7 @@ import { escapeUnprintable } from "../../../utils/printable-bytes.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { GrpcChangeWatch, WatchRefusedError } from "../connect/change-watch.ts";
 import { clientTarget } from "../connect/client-target.ts";
-import { RANGE } from "../connect/etcd-methods.ts";
+import { RANGE } from "../../../etcd-client/etcd-methods.ts";
 import { KvClient, type KvClientOptions, prefixRange } from "../connect/kv-client.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { CliError } from "../shell/cli-error.ts";

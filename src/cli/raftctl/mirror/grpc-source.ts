@@ -5,7 +5,7 @@ import type { Source, SourceControl } from "../../../mirror/ports.ts";
 import { MirrorProblem } from "../../../mirror/problems.ts";
 import { type CopiedLease, WHOLE_SPACE } from "../../../model/spaces.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
-import { AUTH_STATUS, RANGE, STATUS, TIME_TO_LIVE } from "../connect/etcd-methods.ts";
+import { AUTH_STATUS, RANGE, STATUS, TIME_TO_LIVE } from "../../../etcd-client/etcd-methods.ts";
 import { etcdAlarms } from "./etcd-alarms.ts";
 import { GrpcStore } from "./grpc-store.ts";
 import { GrpcSourceWatch } from "./grpc-watch.ts";

@@ -7,9 +7,9 @@ import type { KeyValue } from "../../../model/key-value.ts";
 import type { CopiedChange, SpaceCommand, SpaceFacts } from "../../../model/spaces.ts";
 import { MIB } from "../../../utils/byte-units.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
-import { LEASES, RANGE } from "../connect/etcd-methods.ts";
+import { LEASES, RANGE } from "../../../etcd-client/etcd-methods.ts";
 import { prefixRange } from "../connect/kv-client.ts";
-import { DESCRIBE_SPACE, OBSERVE, packLeaseIds } from "../connect/space-methods.ts";
+import { DESCRIBE_SPACE, OBSERVE, packLeaseIds } from "../../../etcd-client/space-methods.ts";
 import { applyToSpace } from "../connect/space-port.ts";
 import { type MemberLink, unlessCode } from "./member-link.ts";
 

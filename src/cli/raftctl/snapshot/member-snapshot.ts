@@ -3,7 +3,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { type LongRead, readFromAnyMember, UnusableDataError } from "../connect/any-member.ts";
 import { isClosedSpace, isOtherMachine } from "../connect/call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { RANGE, SNAPSHOT } from "../connect/etcd-methods.ts";
+import { RANGE, SNAPSHOT } from "../../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 
 export interface SnapshotRequest

@@ -10,7 +10,7 @@ import {
 } from "../../../snapshot-files/snapshot-stream.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { HASH_KV } from "../connect/etcd-methods.ts";
+import { HASH_KV } from "../../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";

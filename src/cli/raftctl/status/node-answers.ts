@@ -8,7 +8,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { ClientAccess, NodeAnswer } from "./cluster-view.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
-import { connectionProblem } from "../connect/connection-problem.ts";
+import { connectionProblem } from "../../../etcd-client/connection-problem.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";

@@ -30,7 +30,7 @@ import {
   STATUS,
   TIME_TO_LIVE,
   TXN,
-} from "../connect/etcd-methods.ts";
+} from "../../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 

@@ -9,7 +9,7 @@ import {
   WHOLE_SPACE,
 } from "../../../model/spaces.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { DESCRIBE_SPACE } from "../connect/space-methods.ts";
+import { DESCRIBE_SPACE } from "../../../etcd-client/space-methods.ts";
 import { applyToSpace } from "../connect/space-port.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";

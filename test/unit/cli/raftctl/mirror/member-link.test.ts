@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished } from "vitest";
-import { PUT } from "../../../../../src/cli/raftctl/connect/etcd-methods.ts";
+import { PUT } from "../../../../../src/etcd-client/etcd-methods.ts";
 import { MemberLink } from "../../../../../src/cli/raftctl/mirror/member-link.ts";
 import { serve } from "../fake-kv-server.ts";
 

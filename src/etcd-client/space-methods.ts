@@ -1,6 +1,6 @@
-import { raft } from "../../../gen/proto.js";
-import { type ClientMethod, clientMethod } from "../../../grpc/unary-client.ts";
-import type { Int64 } from "../../../utils/bytes.ts";
+import { raft } from "../gen/proto.js";
+import { type ClientMethod, clientMethod } from "../grpc/unary-client.ts";
+import type { Int64 } from "../utils/bytes.ts";
 
 export const DESCRIBE_SPACE: ClientMethod<
   raft.v1.DescribeSpaceRequest.$Properties,

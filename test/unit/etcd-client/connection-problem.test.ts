@@ -4,9 +4,9 @@ import type { AddressInfo, Server } from "node:net";
 import { createServer as createTcpServer } from "node:net";
 import { createSecureContext } from "node:tls";
 import { describe, expect, it } from "vitest";
-import { connectionProblem } from "../../../../../src/cli/raftctl/connect/connection-problem.ts";
-import type { ChannelSecurity } from "../../../../../src/grpc/unary-client.ts";
-import { TestCa } from "../../../../support/test-certificates.ts";
+import { connectionProblem } from "../../../src/etcd-client/connection-problem.ts";
+import type { ChannelSecurity } from "../../../src/grpc/unary-client.ts";
+import { TestCa } from "../../support/test-certificates.ts";
 
 const own = await TestCa.create("own");
 const other = await TestCa.create("other");

@@ -1,6 +1,6 @@
 /** The methods of etcd's gRPC API that raftctl calls. */
-import { etcdserverpb as pb } from "../../../gen/proto.js";
-import { type ClientMethod, clientMethod } from "../../../grpc/unary-client.ts";
+import { etcdserverpb as pb } from "../gen/proto.js";
+import { type ClientMethod, clientMethod } from "../grpc/unary-client.ts";
 
 const KV = "etcdserverpb.KV";
 const LEASE = "etcdserverpb.Lease";

@@ -1,9 +1,9 @@
 import { connect, type Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
-import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
-import { expectOneOf } from "../../../tls/certificate-hosts.ts";
-import { opensslReason } from "../../../tls/openssl-reason.ts";
-import { errorCode } from "../../../utils/thrown.ts";
+import type { ChannelSecurity } from "../grpc/unary-client.ts";
+import { expectOneOf } from "../tls/certificate-hosts.ts";
+import { opensslReason } from "../tls/openssl-reason.ts";
+import { errorCode } from "../utils/thrown.ts";
 
 const TRY_MAX_MS = 1000;
 /**
