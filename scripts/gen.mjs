@@ -1,11 +1,13 @@
-// Generates src/gen from src/proto: static protobufjs code and its types. With `--check` it fails if a committed file is out of date.
+// Generates src/gen from src/proto: static protobufjs code, its types and the table of gRPC
+// methods. With `--check` it fails if a committed file is out of date.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { settleFiles } from "./generated-files.mjs";
+import { methodTable } from "./method-table.mjs";
+import { root } from "./tools.mjs";
 
-const root = fileURLToPath(new URL("..", import.meta.url));
 const protoRoot = join(root, "src/proto");
 const files = readdirSync(protoRoot, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".proto"))
@@ -30,6 +32,9 @@ run("pbjs", [
   "--no-verify",
   "--no-delimited",
   "--no-convert",
+  "--no-create",
+  "--no-service",
+  "--no-typeurl",
   "-p",
   protoRoot,
   "-o",
@@ -38,6 +43,7 @@ run("pbjs", [
 ]);
 const json = join(scratch, "descriptor.json");
 run("pbjs", ["-t", "json", "-p", protoRoot, "-o", json, ...files]);
+const descriptor = readFileSync(json, "utf8");
 writeFileSync(js, withLargeIds(readFileSync(js, "utf8")));
 const dts = join(scratch, "proto.d.ts");
 run("pbts", ["-o", dts, js]);
@@ -82,7 +88,7 @@ function withLargeIds(text) {
       visit(inner);
     }
   };
-  visit(JSON.parse(readFileSync(json, "utf8")));
+  visit(JSON.parse(descriptor));
   const names = messages.join("|");
   let changes = 0;
   const replaced = [
@@ -120,27 +126,13 @@ function withLargeIds(text) {
   return replaced;
 }
 
-const outputs = {
-  "proto.js": withoutLong,
-  "proto.d.ts": readFileSync(dts, "utf8").replace(/^import Long = require\("long"\);\n/m, ""),
-  "descriptor.json": readFileSync(json, "utf8"),
-};
-let stale = 0;
-for (const [name, text] of Object.entries(outputs)) {
-  const target = join(root, "src/gen", name);
-  if (process.argv.includes("--check")) {
-    let current = "";
-    try {
-      current = readFileSync(target, "utf8");
-    } catch (error) {
-      if (error.code !== "ENOENT") throw error;
-    }
-    if (current !== text) {
-      console.error(`src/gen/${name} is not what src/proto generates: run npm run gen`);
-      stale += 1;
-    }
-  } else {
-    writeFileSync(target, text);
-  }
-}
-process.exitCode = stale > 0 ? 1 : 0;
+const types = readFileSync(dts, "utf8").replace(/^import Long = require\("long"\);\n/m, "");
+settleFiles(
+  {
+    "src/gen/proto.js": withoutLong,
+    "src/gen/proto.d.ts": types,
+    "src/gen/descriptor.json": descriptor,
+    "src/gen/methods.ts": methodTable(JSON.parse(descriptor)),
+  },
+  "src/proto",
+);

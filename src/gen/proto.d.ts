@@ -51,14 +51,6 @@ export namespace eraftpb {
         context: Uint8Array;
 
         /**
-         * Creates a new Entry instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns Entry instance
-         */
-        static create(properties: eraftpb.Entry.$Shape): eraftpb.Entry & eraftpb.Entry.$Shape;
-        static create(properties?: eraftpb.Entry.$Properties): eraftpb.Entry;
-
-        /**
          * Encodes the specified Entry message. Does not implicitly {@link eraftpb.Entry.verify|verify} messages.
          * @param message Entry message or plain object to encode
          * @param [writer] Writer to encode to
@@ -75,13 +67,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.Entry & eraftpb.Entry.$Shape;
-
-        /**
-         * Gets the type url for Entry
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace Entry {
@@ -141,14 +126,6 @@ export namespace eraftpb {
         term: number;
 
         /**
-         * Creates a new SnapshotMetadata instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns SnapshotMetadata instance
-         */
-        static create(properties: eraftpb.SnapshotMetadata.$Shape): eraftpb.SnapshotMetadata & eraftpb.SnapshotMetadata.$Shape;
-        static create(properties?: eraftpb.SnapshotMetadata.$Properties): eraftpb.SnapshotMetadata;
-
-        /**
          * Encodes the specified SnapshotMetadata message. Does not implicitly {@link eraftpb.SnapshotMetadata.verify|verify} messages.
          * @param message SnapshotMetadata message or plain object to encode
          * @param [writer] Writer to encode to
@@ -165,13 +142,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.SnapshotMetadata & eraftpb.SnapshotMetadata.$Shape;
-
-        /**
-         * Gets the type url for SnapshotMetadata
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace SnapshotMetadata {
@@ -222,14 +192,6 @@ export namespace eraftpb {
         metadata?: (eraftpb.SnapshotMetadata.$Properties|null);
 
         /**
-         * Creates a new Snapshot instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns Snapshot instance
-         */
-        static create(properties: eraftpb.Snapshot.$Shape): eraftpb.Snapshot & eraftpb.Snapshot.$Shape;
-        static create(properties?: eraftpb.Snapshot.$Properties): eraftpb.Snapshot;
-
-        /**
          * Encodes the specified Snapshot message. Does not implicitly {@link eraftpb.Snapshot.verify|verify} messages.
          * @param message Snapshot message or plain object to encode
          * @param [writer] Writer to encode to
@@ -246,13 +208,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.Snapshot & eraftpb.Snapshot.$Shape;
-
-        /**
-         * Gets the type url for Snapshot
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace Snapshot {
@@ -403,14 +358,6 @@ export namespace eraftpb {
         isQuiet: boolean;
 
         /**
-         * Creates a new Message instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns Message instance
-         */
-        static create(properties: eraftpb.Message.$Shape): eraftpb.Message & eraftpb.Message.$Shape;
-        static create(properties?: eraftpb.Message.$Properties): eraftpb.Message;
-
-        /**
          * Encodes the specified Message message. Does not implicitly {@link eraftpb.Message.verify|verify} messages.
          * @param message Message message or plain object to encode
          * @param [writer] Writer to encode to
@@ -427,13 +374,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.Message & eraftpb.Message.$Shape;
-
-        /**
-         * Gets the type url for Message
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace Message {
@@ -526,14 +466,6 @@ export namespace eraftpb {
         commit: number;
 
         /**
-         * Creates a new HardState instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns HardState instance
-         */
-        static create(properties: eraftpb.HardState.$Shape): eraftpb.HardState & eraftpb.HardState.$Shape;
-        static create(properties?: eraftpb.HardState.$Properties): eraftpb.HardState;
-
-        /**
          * Encodes the specified HardState message. Does not implicitly {@link eraftpb.HardState.verify|verify} messages.
          * @param message HardState message or plain object to encode
          * @param [writer] Writer to encode to
@@ -550,13 +482,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.HardState & eraftpb.HardState.$Shape;
-
-        /**
-         * Gets the type url for HardState
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace HardState {
@@ -616,14 +541,6 @@ export namespace eraftpb {
         autoLeave: boolean;
 
         /**
-         * Creates a new ConfState instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ConfState instance
-         */
-        static create(properties: eraftpb.ConfState.$Shape): eraftpb.ConfState & eraftpb.ConfState.$Shape;
-        static create(properties?: eraftpb.ConfState.$Properties): eraftpb.ConfState;
-
-        /**
          * Encodes the specified ConfState message. Does not implicitly {@link eraftpb.ConfState.verify|verify} messages.
          * @param message ConfState message or plain object to encode
          * @param [writer] Writer to encode to
@@ -640,13 +557,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.ConfState & eraftpb.ConfState.$Shape;
-
-        /**
-         * Gets the type url for ConfState
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ConfState {
@@ -722,14 +632,6 @@ export namespace eraftpb {
         context: Uint8Array;
 
         /**
-         * Creates a new ConfChange instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ConfChange instance
-         */
-        static create(properties: eraftpb.ConfChange.$Shape): eraftpb.ConfChange & eraftpb.ConfChange.$Shape;
-        static create(properties?: eraftpb.ConfChange.$Properties): eraftpb.ConfChange;
-
-        /**
          * Encodes the specified ConfChange message. Does not implicitly {@link eraftpb.ConfChange.verify|verify} messages.
          * @param message ConfChange message or plain object to encode
          * @param [writer] Writer to encode to
@@ -746,13 +648,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.ConfChange & eraftpb.ConfChange.$Shape;
-
-        /**
-         * Gets the type url for ConfChange
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ConfChange {
@@ -806,14 +701,6 @@ export namespace eraftpb {
         nodeId: number;
 
         /**
-         * Creates a new ConfChangeSingle instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ConfChangeSingle instance
-         */
-        static create(properties: eraftpb.ConfChangeSingle.$Shape): eraftpb.ConfChangeSingle & eraftpb.ConfChangeSingle.$Shape;
-        static create(properties?: eraftpb.ConfChangeSingle.$Properties): eraftpb.ConfChangeSingle;
-
-        /**
          * Encodes the specified ConfChangeSingle message. Does not implicitly {@link eraftpb.ConfChangeSingle.verify|verify} messages.
          * @param message ConfChangeSingle message or plain object to encode
          * @param [writer] Writer to encode to
@@ -830,13 +717,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.ConfChangeSingle & eraftpb.ConfChangeSingle.$Shape;
-
-        /**
-         * Gets the type url for ConfChangeSingle
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ConfChangeSingle {
@@ -900,14 +780,6 @@ export namespace eraftpb {
         context: Uint8Array;
 
         /**
-         * Creates a new ConfChangeV2 instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ConfChangeV2 instance
-         */
-        static create(properties: eraftpb.ConfChangeV2.$Shape): eraftpb.ConfChangeV2 & eraftpb.ConfChangeV2.$Shape;
-        static create(properties?: eraftpb.ConfChangeV2.$Properties): eraftpb.ConfChangeV2;
-
-        /**
          * Encodes the specified ConfChangeV2 message. Does not implicitly {@link eraftpb.ConfChangeV2.verify|verify} messages.
          * @param message ConfChangeV2 message or plain object to encode
          * @param [writer] Writer to encode to
@@ -924,13 +796,6 @@ export namespace eraftpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): eraftpb.ConfChangeV2 & eraftpb.ConfChangeV2.$Shape;
-
-        /**
-         * Gets the type url for ConfChangeV2
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ConfChangeV2 {
@@ -959,404 +824,6 @@ export namespace eraftpb {
 /** Namespace etcdserverpb. */
 export namespace etcdserverpb {
 
-    /** Represents an Auth */
-    class Auth extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new Auth service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new Auth service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Auth;
-
-        /** Calls AuthEnable. */
-        authEnable: etcdserverpb.Auth.AuthEnable;
-
-        /** Calls AuthDisable. */
-        authDisable: etcdserverpb.Auth.AuthDisable;
-
-        /** Calls AuthStatus. */
-        authStatus: etcdserverpb.Auth.AuthStatus;
-
-        /** Calls Authenticate. */
-        authenticate: etcdserverpb.Auth.Authenticate;
-
-        /** Calls UserAdd. */
-        userAdd: etcdserverpb.Auth.UserAdd;
-
-        /** Calls UserGet. */
-        userGet: etcdserverpb.Auth.UserGet;
-
-        /** Calls UserList. */
-        userList: etcdserverpb.Auth.UserList;
-
-        /** Calls UserDelete. */
-        userDelete: etcdserverpb.Auth.UserDelete;
-
-        /** Calls UserChangePassword. */
-        userChangePassword: etcdserverpb.Auth.UserChangePassword;
-
-        /** Calls UserGrantRole. */
-        userGrantRole: etcdserverpb.Auth.UserGrantRole;
-
-        /** Calls UserRevokeRole. */
-        userRevokeRole: etcdserverpb.Auth.UserRevokeRole;
-
-        /** Calls RoleAdd. */
-        roleAdd: etcdserverpb.Auth.RoleAdd;
-
-        /** Calls RoleGet. */
-        roleGet: etcdserverpb.Auth.RoleGet;
-
-        /** Calls RoleList. */
-        roleList: etcdserverpb.Auth.RoleList;
-
-        /** Calls RoleDelete. */
-        roleDelete: etcdserverpb.Auth.RoleDelete;
-
-        /** Calls RoleGrantPermission. */
-        roleGrantPermission: etcdserverpb.Auth.RoleGrantPermission;
-
-        /** Calls RoleRevokePermission. */
-        roleRevokePermission: etcdserverpb.Auth.RoleRevokePermission;
-    }
-
-    namespace Auth {
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authEnable}.
-         * @param error Error, if any
-         * @param [response] AuthEnableResponse
-         */
-        type AuthEnableCallback = (error: (Error|null), response?: etcdserverpb.AuthEnableResponse) => void;
-
-        /** Calls AuthEnable. */
-        type AuthEnable = {
-          (request: etcdserverpb.IAuthEnableRequest, callback: etcdserverpb.Auth.AuthEnableCallback): void;
-          (request: etcdserverpb.IAuthEnableRequest): Promise<etcdserverpb.AuthEnableResponse>;
-          readonly name: "AuthEnable";
-          readonly path: "/etcdserverpb.Auth/AuthEnable";
-          readonly requestType: "AuthEnableRequest";
-          readonly responseType: "AuthEnableResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authDisable}.
-         * @param error Error, if any
-         * @param [response] AuthDisableResponse
-         */
-        type AuthDisableCallback = (error: (Error|null), response?: etcdserverpb.AuthDisableResponse) => void;
-
-        /** Calls AuthDisable. */
-        type AuthDisable = {
-          (request: etcdserverpb.IAuthDisableRequest, callback: etcdserverpb.Auth.AuthDisableCallback): void;
-          (request: etcdserverpb.IAuthDisableRequest): Promise<etcdserverpb.AuthDisableResponse>;
-          readonly name: "AuthDisable";
-          readonly path: "/etcdserverpb.Auth/AuthDisable";
-          readonly requestType: "AuthDisableRequest";
-          readonly responseType: "AuthDisableResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authStatus}.
-         * @param error Error, if any
-         * @param [response] AuthStatusResponse
-         */
-        type AuthStatusCallback = (error: (Error|null), response?: etcdserverpb.AuthStatusResponse) => void;
-
-        /** Calls AuthStatus. */
-        type AuthStatus = {
-          (request: etcdserverpb.IAuthStatusRequest, callback: etcdserverpb.Auth.AuthStatusCallback): void;
-          (request: etcdserverpb.IAuthStatusRequest): Promise<etcdserverpb.AuthStatusResponse>;
-          readonly name: "AuthStatus";
-          readonly path: "/etcdserverpb.Auth/AuthStatus";
-          readonly requestType: "AuthStatusRequest";
-          readonly responseType: "AuthStatusResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authenticate}.
-         * @param error Error, if any
-         * @param [response] AuthenticateResponse
-         */
-        type AuthenticateCallback = (error: (Error|null), response?: etcdserverpb.AuthenticateResponse) => void;
-
-        /** Calls Authenticate. */
-        type Authenticate = {
-          (request: etcdserverpb.IAuthenticateRequest, callback: etcdserverpb.Auth.AuthenticateCallback): void;
-          (request: etcdserverpb.IAuthenticateRequest): Promise<etcdserverpb.AuthenticateResponse>;
-          readonly name: "Authenticate";
-          readonly path: "/etcdserverpb.Auth/Authenticate";
-          readonly requestType: "AuthenticateRequest";
-          readonly responseType: "AuthenticateResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userAdd}.
-         * @param error Error, if any
-         * @param [response] AuthUserAddResponse
-         */
-        type UserAddCallback = (error: (Error|null), response?: etcdserverpb.AuthUserAddResponse) => void;
-
-        /** Calls UserAdd. */
-        type UserAdd = {
-          (request: etcdserverpb.IAuthUserAddRequest, callback: etcdserverpb.Auth.UserAddCallback): void;
-          (request: etcdserverpb.IAuthUserAddRequest): Promise<etcdserverpb.AuthUserAddResponse>;
-          readonly name: "UserAdd";
-          readonly path: "/etcdserverpb.Auth/UserAdd";
-          readonly requestType: "AuthUserAddRequest";
-          readonly responseType: "AuthUserAddResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userGet}.
-         * @param error Error, if any
-         * @param [response] AuthUserGetResponse
-         */
-        type UserGetCallback = (error: (Error|null), response?: etcdserverpb.AuthUserGetResponse) => void;
-
-        /** Calls UserGet. */
-        type UserGet = {
-          (request: etcdserverpb.IAuthUserGetRequest, callback: etcdserverpb.Auth.UserGetCallback): void;
-          (request: etcdserverpb.IAuthUserGetRequest): Promise<etcdserverpb.AuthUserGetResponse>;
-          readonly name: "UserGet";
-          readonly path: "/etcdserverpb.Auth/UserGet";
-          readonly requestType: "AuthUserGetRequest";
-          readonly responseType: "AuthUserGetResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userList}.
-         * @param error Error, if any
-         * @param [response] AuthUserListResponse
-         */
-        type UserListCallback = (error: (Error|null), response?: etcdserverpb.AuthUserListResponse) => void;
-
-        /** Calls UserList. */
-        type UserList = {
-          (request: etcdserverpb.IAuthUserListRequest, callback: etcdserverpb.Auth.UserListCallback): void;
-          (request: etcdserverpb.IAuthUserListRequest): Promise<etcdserverpb.AuthUserListResponse>;
-          readonly name: "UserList";
-          readonly path: "/etcdserverpb.Auth/UserList";
-          readonly requestType: "AuthUserListRequest";
-          readonly responseType: "AuthUserListResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userDelete}.
-         * @param error Error, if any
-         * @param [response] AuthUserDeleteResponse
-         */
-        type UserDeleteCallback = (error: (Error|null), response?: etcdserverpb.AuthUserDeleteResponse) => void;
-
-        /** Calls UserDelete. */
-        type UserDelete = {
-          (request: etcdserverpb.IAuthUserDeleteRequest, callback: etcdserverpb.Auth.UserDeleteCallback): void;
-          (request: etcdserverpb.IAuthUserDeleteRequest): Promise<etcdserverpb.AuthUserDeleteResponse>;
-          readonly name: "UserDelete";
-          readonly path: "/etcdserverpb.Auth/UserDelete";
-          readonly requestType: "AuthUserDeleteRequest";
-          readonly responseType: "AuthUserDeleteResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userChangePassword}.
-         * @param error Error, if any
-         * @param [response] AuthUserChangePasswordResponse
-         */
-        type UserChangePasswordCallback = (error: (Error|null), response?: etcdserverpb.AuthUserChangePasswordResponse) => void;
-
-        /** Calls UserChangePassword. */
-        type UserChangePassword = {
-          (request: etcdserverpb.IAuthUserChangePasswordRequest, callback: etcdserverpb.Auth.UserChangePasswordCallback): void;
-          (request: etcdserverpb.IAuthUserChangePasswordRequest): Promise<etcdserverpb.AuthUserChangePasswordResponse>;
-          readonly name: "UserChangePassword";
-          readonly path: "/etcdserverpb.Auth/UserChangePassword";
-          readonly requestType: "AuthUserChangePasswordRequest";
-          readonly responseType: "AuthUserChangePasswordResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userGrantRole}.
-         * @param error Error, if any
-         * @param [response] AuthUserGrantRoleResponse
-         */
-        type UserGrantRoleCallback = (error: (Error|null), response?: etcdserverpb.AuthUserGrantRoleResponse) => void;
-
-        /** Calls UserGrantRole. */
-        type UserGrantRole = {
-          (request: etcdserverpb.IAuthUserGrantRoleRequest, callback: etcdserverpb.Auth.UserGrantRoleCallback): void;
-          (request: etcdserverpb.IAuthUserGrantRoleRequest): Promise<etcdserverpb.AuthUserGrantRoleResponse>;
-          readonly name: "UserGrantRole";
-          readonly path: "/etcdserverpb.Auth/UserGrantRole";
-          readonly requestType: "AuthUserGrantRoleRequest";
-          readonly responseType: "AuthUserGrantRoleResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userRevokeRole}.
-         * @param error Error, if any
-         * @param [response] AuthUserRevokeRoleResponse
-         */
-        type UserRevokeRoleCallback = (error: (Error|null), response?: etcdserverpb.AuthUserRevokeRoleResponse) => void;
-
-        /** Calls UserRevokeRole. */
-        type UserRevokeRole = {
-          (request: etcdserverpb.IAuthUserRevokeRoleRequest, callback: etcdserverpb.Auth.UserRevokeRoleCallback): void;
-          (request: etcdserverpb.IAuthUserRevokeRoleRequest): Promise<etcdserverpb.AuthUserRevokeRoleResponse>;
-          readonly name: "UserRevokeRole";
-          readonly path: "/etcdserverpb.Auth/UserRevokeRole";
-          readonly requestType: "AuthUserRevokeRoleRequest";
-          readonly responseType: "AuthUserRevokeRoleResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleAdd}.
-         * @param error Error, if any
-         * @param [response] AuthRoleAddResponse
-         */
-        type RoleAddCallback = (error: (Error|null), response?: etcdserverpb.AuthRoleAddResponse) => void;
-
-        /** Calls RoleAdd. */
-        type RoleAdd = {
-          (request: etcdserverpb.IAuthRoleAddRequest, callback: etcdserverpb.Auth.RoleAddCallback): void;
-          (request: etcdserverpb.IAuthRoleAddRequest): Promise<etcdserverpb.AuthRoleAddResponse>;
-          readonly name: "RoleAdd";
-          readonly path: "/etcdserverpb.Auth/RoleAdd";
-          readonly requestType: "AuthRoleAddRequest";
-          readonly responseType: "AuthRoleAddResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleGet}.
-         * @param error Error, if any
-         * @param [response] AuthRoleGetResponse
-         */
-        type RoleGetCallback = (error: (Error|null), response?: etcdserverpb.AuthRoleGetResponse) => void;
-
-        /** Calls RoleGet. */
-        type RoleGet = {
-          (request: etcdserverpb.IAuthRoleGetRequest, callback: etcdserverpb.Auth.RoleGetCallback): void;
-          (request: etcdserverpb.IAuthRoleGetRequest): Promise<etcdserverpb.AuthRoleGetResponse>;
-          readonly name: "RoleGet";
-          readonly path: "/etcdserverpb.Auth/RoleGet";
-          readonly requestType: "AuthRoleGetRequest";
-          readonly responseType: "AuthRoleGetResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleList}.
-         * @param error Error, if any
-         * @param [response] AuthRoleListResponse
-         */
-        type RoleListCallback = (error: (Error|null), response?: etcdserverpb.AuthRoleListResponse) => void;
-
-        /** Calls RoleList. */
-        type RoleList = {
-          (request: etcdserverpb.IAuthRoleListRequest, callback: etcdserverpb.Auth.RoleListCallback): void;
-          (request: etcdserverpb.IAuthRoleListRequest): Promise<etcdserverpb.AuthRoleListResponse>;
-          readonly name: "RoleList";
-          readonly path: "/etcdserverpb.Auth/RoleList";
-          readonly requestType: "AuthRoleListRequest";
-          readonly responseType: "AuthRoleListResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleDelete}.
-         * @param error Error, if any
-         * @param [response] AuthRoleDeleteResponse
-         */
-        type RoleDeleteCallback = (error: (Error|null), response?: etcdserverpb.AuthRoleDeleteResponse) => void;
-
-        /** Calls RoleDelete. */
-        type RoleDelete = {
-          (request: etcdserverpb.IAuthRoleDeleteRequest, callback: etcdserverpb.Auth.RoleDeleteCallback): void;
-          (request: etcdserverpb.IAuthRoleDeleteRequest): Promise<etcdserverpb.AuthRoleDeleteResponse>;
-          readonly name: "RoleDelete";
-          readonly path: "/etcdserverpb.Auth/RoleDelete";
-          readonly requestType: "AuthRoleDeleteRequest";
-          readonly responseType: "AuthRoleDeleteResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleGrantPermission}.
-         * @param error Error, if any
-         * @param [response] AuthRoleGrantPermissionResponse
-         */
-        type RoleGrantPermissionCallback = (error: (Error|null), response?: etcdserverpb.AuthRoleGrantPermissionResponse) => void;
-
-        /** Calls RoleGrantPermission. */
-        type RoleGrantPermission = {
-          (request: etcdserverpb.IAuthRoleGrantPermissionRequest, callback: etcdserverpb.Auth.RoleGrantPermissionCallback): void;
-          (request: etcdserverpb.IAuthRoleGrantPermissionRequest): Promise<etcdserverpb.AuthRoleGrantPermissionResponse>;
-          readonly name: "RoleGrantPermission";
-          readonly path: "/etcdserverpb.Auth/RoleGrantPermission";
-          readonly requestType: "AuthRoleGrantPermissionRequest";
-          readonly responseType: "AuthRoleGrantPermissionResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleRevokePermission}.
-         * @param error Error, if any
-         * @param [response] AuthRoleRevokePermissionResponse
-         */
-        type RoleRevokePermissionCallback = (error: (Error|null), response?: etcdserverpb.AuthRoleRevokePermissionResponse) => void;
-
-        /** Calls RoleRevokePermission. */
-        type RoleRevokePermission = {
-          (request: etcdserverpb.IAuthRoleRevokePermissionRequest, callback: etcdserverpb.Auth.RoleRevokePermissionCallback): void;
-          (request: etcdserverpb.IAuthRoleRevokePermissionRequest): Promise<etcdserverpb.AuthRoleRevokePermissionResponse>;
-          readonly name: "RoleRevokePermission";
-          readonly path: "/etcdserverpb.Auth/RoleRevokePermission";
-          readonly requestType: "AuthRoleRevokePermissionRequest";
-          readonly responseType: "AuthRoleRevokePermissionResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-    }
-
     /**
      * Properties of an AuthEnableRequest.
      * @deprecated Use etcdserverpb.AuthEnableRequest.$Properties instead.
@@ -1377,14 +844,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new AuthEnableRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthEnableRequest instance
-         */
-        static create(properties: etcdserverpb.AuthEnableRequest.$Shape): etcdserverpb.AuthEnableRequest & etcdserverpb.AuthEnableRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthEnableRequest.$Properties): etcdserverpb.AuthEnableRequest;
-
-        /**
          * Encodes the specified AuthEnableRequest message. Does not implicitly {@link etcdserverpb.AuthEnableRequest.verify|verify} messages.
          * @param message AuthEnableRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1401,13 +860,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthEnableRequest & etcdserverpb.AuthEnableRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthEnableRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthEnableRequest {
@@ -1446,14 +898,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthEnableResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthEnableResponse instance
-         */
-        static create(properties: etcdserverpb.AuthEnableResponse.$Shape): etcdserverpb.AuthEnableResponse & etcdserverpb.AuthEnableResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthEnableResponse.$Properties): etcdserverpb.AuthEnableResponse;
-
-        /**
          * Encodes the specified AuthEnableResponse message. Does not implicitly {@link etcdserverpb.AuthEnableResponse.verify|verify} messages.
          * @param message AuthEnableResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1470,13 +914,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthEnableResponse & etcdserverpb.AuthEnableResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthEnableResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthEnableResponse {
@@ -1515,14 +952,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new AuthDisableRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthDisableRequest instance
-         */
-        static create(properties: etcdserverpb.AuthDisableRequest.$Shape): etcdserverpb.AuthDisableRequest & etcdserverpb.AuthDisableRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthDisableRequest.$Properties): etcdserverpb.AuthDisableRequest;
-
-        /**
          * Encodes the specified AuthDisableRequest message. Does not implicitly {@link etcdserverpb.AuthDisableRequest.verify|verify} messages.
          * @param message AuthDisableRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1539,13 +968,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthDisableRequest & etcdserverpb.AuthDisableRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthDisableRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthDisableRequest {
@@ -1584,14 +1006,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthDisableResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthDisableResponse instance
-         */
-        static create(properties: etcdserverpb.AuthDisableResponse.$Shape): etcdserverpb.AuthDisableResponse & etcdserverpb.AuthDisableResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthDisableResponse.$Properties): etcdserverpb.AuthDisableResponse;
-
-        /**
          * Encodes the specified AuthDisableResponse message. Does not implicitly {@link etcdserverpb.AuthDisableResponse.verify|verify} messages.
          * @param message AuthDisableResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1608,13 +1022,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthDisableResponse & etcdserverpb.AuthDisableResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthDisableResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthDisableResponse {
@@ -1653,14 +1060,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new AuthStatusRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthStatusRequest instance
-         */
-        static create(properties: etcdserverpb.AuthStatusRequest.$Shape): etcdserverpb.AuthStatusRequest & etcdserverpb.AuthStatusRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthStatusRequest.$Properties): etcdserverpb.AuthStatusRequest;
-
-        /**
          * Encodes the specified AuthStatusRequest message. Does not implicitly {@link etcdserverpb.AuthStatusRequest.verify|verify} messages.
          * @param message AuthStatusRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1677,13 +1076,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthStatusRequest & etcdserverpb.AuthStatusRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthStatusRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthStatusRequest {
@@ -1728,14 +1120,6 @@ export namespace etcdserverpb {
         authRevision: number;
 
         /**
-         * Creates a new AuthStatusResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthStatusResponse instance
-         */
-        static create(properties: etcdserverpb.AuthStatusResponse.$Shape): etcdserverpb.AuthStatusResponse & etcdserverpb.AuthStatusResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthStatusResponse.$Properties): etcdserverpb.AuthStatusResponse;
-
-        /**
          * Encodes the specified AuthStatusResponse message. Does not implicitly {@link etcdserverpb.AuthStatusResponse.verify|verify} messages.
          * @param message AuthStatusResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1752,13 +1136,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthStatusResponse & etcdserverpb.AuthStatusResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthStatusResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthStatusResponse {
@@ -1809,14 +1186,6 @@ export namespace etcdserverpb {
         password: string;
 
         /**
-         * Creates a new AuthenticateRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthenticateRequest instance
-         */
-        static create(properties: etcdserverpb.AuthenticateRequest.$Shape): etcdserverpb.AuthenticateRequest & etcdserverpb.AuthenticateRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthenticateRequest.$Properties): etcdserverpb.AuthenticateRequest;
-
-        /**
          * Encodes the specified AuthenticateRequest message. Does not implicitly {@link etcdserverpb.AuthenticateRequest.verify|verify} messages.
          * @param message AuthenticateRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1833,13 +1202,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthenticateRequest & etcdserverpb.AuthenticateRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthenticateRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthenticateRequest {
@@ -1887,14 +1249,6 @@ export namespace etcdserverpb {
         token: string;
 
         /**
-         * Creates a new AuthenticateResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthenticateResponse instance
-         */
-        static create(properties: etcdserverpb.AuthenticateResponse.$Shape): etcdserverpb.AuthenticateResponse & etcdserverpb.AuthenticateResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthenticateResponse.$Properties): etcdserverpb.AuthenticateResponse;
-
-        /**
          * Encodes the specified AuthenticateResponse message. Does not implicitly {@link etcdserverpb.AuthenticateResponse.verify|verify} messages.
          * @param message AuthenticateResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1911,13 +1265,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthenticateResponse & etcdserverpb.AuthenticateResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthenticateResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthenticateResponse {
@@ -1971,14 +1318,6 @@ export namespace etcdserverpb {
         hashedPassword: string;
 
         /**
-         * Creates a new AuthUserAddRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserAddRequest instance
-         */
-        static create(properties: etcdserverpb.AuthUserAddRequest.$Shape): etcdserverpb.AuthUserAddRequest & etcdserverpb.AuthUserAddRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthUserAddRequest.$Properties): etcdserverpb.AuthUserAddRequest;
-
-        /**
          * Encodes the specified AuthUserAddRequest message. Does not implicitly {@link etcdserverpb.AuthUserAddRequest.verify|verify} messages.
          * @param message AuthUserAddRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -1995,13 +1334,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserAddRequest & etcdserverpb.AuthUserAddRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthUserAddRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserAddRequest {
@@ -2052,14 +1384,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthUserAddResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserAddResponse instance
-         */
-        static create(properties: etcdserverpb.AuthUserAddResponse.$Shape): etcdserverpb.AuthUserAddResponse & etcdserverpb.AuthUserAddResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthUserAddResponse.$Properties): etcdserverpb.AuthUserAddResponse;
-
-        /**
          * Encodes the specified AuthUserAddResponse message. Does not implicitly {@link etcdserverpb.AuthUserAddResponse.verify|verify} messages.
          * @param message AuthUserAddResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2076,13 +1400,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserAddResponse & etcdserverpb.AuthUserAddResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthUserAddResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserAddResponse {
@@ -2124,14 +1441,6 @@ export namespace etcdserverpb {
         name: string;
 
         /**
-         * Creates a new AuthUserGetRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserGetRequest instance
-         */
-        static create(properties: etcdserverpb.AuthUserGetRequest.$Shape): etcdserverpb.AuthUserGetRequest & etcdserverpb.AuthUserGetRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthUserGetRequest.$Properties): etcdserverpb.AuthUserGetRequest;
-
-        /**
          * Encodes the specified AuthUserGetRequest message. Does not implicitly {@link etcdserverpb.AuthUserGetRequest.verify|verify} messages.
          * @param message AuthUserGetRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2148,13 +1457,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserGetRequest & etcdserverpb.AuthUserGetRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthUserGetRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserGetRequest {
@@ -2199,14 +1501,6 @@ export namespace etcdserverpb {
         roles: string[];
 
         /**
-         * Creates a new AuthUserGetResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserGetResponse instance
-         */
-        static create(properties: etcdserverpb.AuthUserGetResponse.$Shape): etcdserverpb.AuthUserGetResponse & etcdserverpb.AuthUserGetResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthUserGetResponse.$Properties): etcdserverpb.AuthUserGetResponse;
-
-        /**
          * Encodes the specified AuthUserGetResponse message. Does not implicitly {@link etcdserverpb.AuthUserGetResponse.verify|verify} messages.
          * @param message AuthUserGetResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2223,13 +1517,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserGetResponse & etcdserverpb.AuthUserGetResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthUserGetResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserGetResponse {
@@ -2271,14 +1558,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new AuthUserListRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserListRequest instance
-         */
-        static create(properties: etcdserverpb.AuthUserListRequest.$Shape): etcdserverpb.AuthUserListRequest & etcdserverpb.AuthUserListRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthUserListRequest.$Properties): etcdserverpb.AuthUserListRequest;
-
-        /**
          * Encodes the specified AuthUserListRequest message. Does not implicitly {@link etcdserverpb.AuthUserListRequest.verify|verify} messages.
          * @param message AuthUserListRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2295,13 +1574,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserListRequest & etcdserverpb.AuthUserListRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthUserListRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserListRequest {
@@ -2343,14 +1615,6 @@ export namespace etcdserverpb {
         users: string[];
 
         /**
-         * Creates a new AuthUserListResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserListResponse instance
-         */
-        static create(properties: etcdserverpb.AuthUserListResponse.$Shape): etcdserverpb.AuthUserListResponse & etcdserverpb.AuthUserListResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthUserListResponse.$Properties): etcdserverpb.AuthUserListResponse;
-
-        /**
          * Encodes the specified AuthUserListResponse message. Does not implicitly {@link etcdserverpb.AuthUserListResponse.verify|verify} messages.
          * @param message AuthUserListResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2367,13 +1631,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserListResponse & etcdserverpb.AuthUserListResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthUserListResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserListResponse {
@@ -2418,14 +1675,6 @@ export namespace etcdserverpb {
         name: string;
 
         /**
-         * Creates a new AuthUserDeleteRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserDeleteRequest instance
-         */
-        static create(properties: etcdserverpb.AuthUserDeleteRequest.$Shape): etcdserverpb.AuthUserDeleteRequest & etcdserverpb.AuthUserDeleteRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthUserDeleteRequest.$Properties): etcdserverpb.AuthUserDeleteRequest;
-
-        /**
          * Encodes the specified AuthUserDeleteRequest message. Does not implicitly {@link etcdserverpb.AuthUserDeleteRequest.verify|verify} messages.
          * @param message AuthUserDeleteRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2442,13 +1691,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserDeleteRequest & etcdserverpb.AuthUserDeleteRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthUserDeleteRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserDeleteRequest {
@@ -2490,14 +1732,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthUserDeleteResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserDeleteResponse instance
-         */
-        static create(properties: etcdserverpb.AuthUserDeleteResponse.$Shape): etcdserverpb.AuthUserDeleteResponse & etcdserverpb.AuthUserDeleteResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthUserDeleteResponse.$Properties): etcdserverpb.AuthUserDeleteResponse;
-
-        /**
          * Encodes the specified AuthUserDeleteResponse message. Does not implicitly {@link etcdserverpb.AuthUserDeleteResponse.verify|verify} messages.
          * @param message AuthUserDeleteResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2514,13 +1748,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserDeleteResponse & etcdserverpb.AuthUserDeleteResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthUserDeleteResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserDeleteResponse {
@@ -2568,14 +1795,6 @@ export namespace etcdserverpb {
         hashedPassword: string;
 
         /**
-         * Creates a new AuthUserChangePasswordRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserChangePasswordRequest instance
-         */
-        static create(properties: etcdserverpb.AuthUserChangePasswordRequest.$Shape): etcdserverpb.AuthUserChangePasswordRequest & etcdserverpb.AuthUserChangePasswordRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthUserChangePasswordRequest.$Properties): etcdserverpb.AuthUserChangePasswordRequest;
-
-        /**
          * Encodes the specified AuthUserChangePasswordRequest message. Does not implicitly {@link etcdserverpb.AuthUserChangePasswordRequest.verify|verify} messages.
          * @param message AuthUserChangePasswordRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2592,13 +1811,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserChangePasswordRequest & etcdserverpb.AuthUserChangePasswordRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthUserChangePasswordRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserChangePasswordRequest {
@@ -2646,14 +1858,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthUserChangePasswordResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserChangePasswordResponse instance
-         */
-        static create(properties: etcdserverpb.AuthUserChangePasswordResponse.$Shape): etcdserverpb.AuthUserChangePasswordResponse & etcdserverpb.AuthUserChangePasswordResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthUserChangePasswordResponse.$Properties): etcdserverpb.AuthUserChangePasswordResponse;
-
-        /**
          * Encodes the specified AuthUserChangePasswordResponse message. Does not implicitly {@link etcdserverpb.AuthUserChangePasswordResponse.verify|verify} messages.
          * @param message AuthUserChangePasswordResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2670,13 +1874,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserChangePasswordResponse & etcdserverpb.AuthUserChangePasswordResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthUserChangePasswordResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserChangePasswordResponse {
@@ -2721,14 +1918,6 @@ export namespace etcdserverpb {
         role: string;
 
         /**
-         * Creates a new AuthUserGrantRoleRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserGrantRoleRequest instance
-         */
-        static create(properties: etcdserverpb.AuthUserGrantRoleRequest.$Shape): etcdserverpb.AuthUserGrantRoleRequest & etcdserverpb.AuthUserGrantRoleRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthUserGrantRoleRequest.$Properties): etcdserverpb.AuthUserGrantRoleRequest;
-
-        /**
          * Encodes the specified AuthUserGrantRoleRequest message. Does not implicitly {@link etcdserverpb.AuthUserGrantRoleRequest.verify|verify} messages.
          * @param message AuthUserGrantRoleRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2745,13 +1934,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserGrantRoleRequest & etcdserverpb.AuthUserGrantRoleRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthUserGrantRoleRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserGrantRoleRequest {
@@ -2796,14 +1978,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthUserGrantRoleResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserGrantRoleResponse instance
-         */
-        static create(properties: etcdserverpb.AuthUserGrantRoleResponse.$Shape): etcdserverpb.AuthUserGrantRoleResponse & etcdserverpb.AuthUserGrantRoleResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthUserGrantRoleResponse.$Properties): etcdserverpb.AuthUserGrantRoleResponse;
-
-        /**
          * Encodes the specified AuthUserGrantRoleResponse message. Does not implicitly {@link etcdserverpb.AuthUserGrantRoleResponse.verify|verify} messages.
          * @param message AuthUserGrantRoleResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2820,13 +1994,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserGrantRoleResponse & etcdserverpb.AuthUserGrantRoleResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthUserGrantRoleResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserGrantRoleResponse {
@@ -2871,14 +2038,6 @@ export namespace etcdserverpb {
         role: string;
 
         /**
-         * Creates a new AuthUserRevokeRoleRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserRevokeRoleRequest instance
-         */
-        static create(properties: etcdserverpb.AuthUserRevokeRoleRequest.$Shape): etcdserverpb.AuthUserRevokeRoleRequest & etcdserverpb.AuthUserRevokeRoleRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthUserRevokeRoleRequest.$Properties): etcdserverpb.AuthUserRevokeRoleRequest;
-
-        /**
          * Encodes the specified AuthUserRevokeRoleRequest message. Does not implicitly {@link etcdserverpb.AuthUserRevokeRoleRequest.verify|verify} messages.
          * @param message AuthUserRevokeRoleRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2895,13 +2054,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserRevokeRoleRequest & etcdserverpb.AuthUserRevokeRoleRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthUserRevokeRoleRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserRevokeRoleRequest {
@@ -2946,14 +2098,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthUserRevokeRoleResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthUserRevokeRoleResponse instance
-         */
-        static create(properties: etcdserverpb.AuthUserRevokeRoleResponse.$Shape): etcdserverpb.AuthUserRevokeRoleResponse & etcdserverpb.AuthUserRevokeRoleResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthUserRevokeRoleResponse.$Properties): etcdserverpb.AuthUserRevokeRoleResponse;
-
-        /**
          * Encodes the specified AuthUserRevokeRoleResponse message. Does not implicitly {@link etcdserverpb.AuthUserRevokeRoleResponse.verify|verify} messages.
          * @param message AuthUserRevokeRoleResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -2970,13 +2114,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthUserRevokeRoleResponse & etcdserverpb.AuthUserRevokeRoleResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthUserRevokeRoleResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthUserRevokeRoleResponse {
@@ -3018,14 +2155,6 @@ export namespace etcdserverpb {
         name: string;
 
         /**
-         * Creates a new AuthRoleAddRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleAddRequest instance
-         */
-        static create(properties: etcdserverpb.AuthRoleAddRequest.$Shape): etcdserverpb.AuthRoleAddRequest & etcdserverpb.AuthRoleAddRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleAddRequest.$Properties): etcdserverpb.AuthRoleAddRequest;
-
-        /**
          * Encodes the specified AuthRoleAddRequest message. Does not implicitly {@link etcdserverpb.AuthRoleAddRequest.verify|verify} messages.
          * @param message AuthRoleAddRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3042,13 +2171,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleAddRequest & etcdserverpb.AuthRoleAddRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleAddRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleAddRequest {
@@ -3090,14 +2212,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthRoleAddResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleAddResponse instance
-         */
-        static create(properties: etcdserverpb.AuthRoleAddResponse.$Shape): etcdserverpb.AuthRoleAddResponse & etcdserverpb.AuthRoleAddResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleAddResponse.$Properties): etcdserverpb.AuthRoleAddResponse;
-
-        /**
          * Encodes the specified AuthRoleAddResponse message. Does not implicitly {@link etcdserverpb.AuthRoleAddResponse.verify|verify} messages.
          * @param message AuthRoleAddResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3114,13 +2228,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleAddResponse & etcdserverpb.AuthRoleAddResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleAddResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleAddResponse {
@@ -3162,14 +2269,6 @@ export namespace etcdserverpb {
         role: string;
 
         /**
-         * Creates a new AuthRoleGetRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleGetRequest instance
-         */
-        static create(properties: etcdserverpb.AuthRoleGetRequest.$Shape): etcdserverpb.AuthRoleGetRequest & etcdserverpb.AuthRoleGetRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleGetRequest.$Properties): etcdserverpb.AuthRoleGetRequest;
-
-        /**
          * Encodes the specified AuthRoleGetRequest message. Does not implicitly {@link etcdserverpb.AuthRoleGetRequest.verify|verify} messages.
          * @param message AuthRoleGetRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3186,13 +2285,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleGetRequest & etcdserverpb.AuthRoleGetRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleGetRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleGetRequest {
@@ -3237,14 +2329,6 @@ export namespace etcdserverpb {
         perm: authpb.Permission.$Properties[];
 
         /**
-         * Creates a new AuthRoleGetResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleGetResponse instance
-         */
-        static create(properties: etcdserverpb.AuthRoleGetResponse.$Shape): etcdserverpb.AuthRoleGetResponse & etcdserverpb.AuthRoleGetResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleGetResponse.$Properties): etcdserverpb.AuthRoleGetResponse;
-
-        /**
          * Encodes the specified AuthRoleGetResponse message. Does not implicitly {@link etcdserverpb.AuthRoleGetResponse.verify|verify} messages.
          * @param message AuthRoleGetResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3261,13 +2345,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleGetResponse & etcdserverpb.AuthRoleGetResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleGetResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleGetResponse {
@@ -3309,14 +2386,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new AuthRoleListRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleListRequest instance
-         */
-        static create(properties: etcdserverpb.AuthRoleListRequest.$Shape): etcdserverpb.AuthRoleListRequest & etcdserverpb.AuthRoleListRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleListRequest.$Properties): etcdserverpb.AuthRoleListRequest;
-
-        /**
          * Encodes the specified AuthRoleListRequest message. Does not implicitly {@link etcdserverpb.AuthRoleListRequest.verify|verify} messages.
          * @param message AuthRoleListRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3333,13 +2402,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleListRequest & etcdserverpb.AuthRoleListRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleListRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleListRequest {
@@ -3381,14 +2443,6 @@ export namespace etcdserverpb {
         roles: string[];
 
         /**
-         * Creates a new AuthRoleListResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleListResponse instance
-         */
-        static create(properties: etcdserverpb.AuthRoleListResponse.$Shape): etcdserverpb.AuthRoleListResponse & etcdserverpb.AuthRoleListResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleListResponse.$Properties): etcdserverpb.AuthRoleListResponse;
-
-        /**
          * Encodes the specified AuthRoleListResponse message. Does not implicitly {@link etcdserverpb.AuthRoleListResponse.verify|verify} messages.
          * @param message AuthRoleListResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3405,13 +2459,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleListResponse & etcdserverpb.AuthRoleListResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleListResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleListResponse {
@@ -3456,14 +2503,6 @@ export namespace etcdserverpb {
         role: string;
 
         /**
-         * Creates a new AuthRoleDeleteRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleDeleteRequest instance
-         */
-        static create(properties: etcdserverpb.AuthRoleDeleteRequest.$Shape): etcdserverpb.AuthRoleDeleteRequest & etcdserverpb.AuthRoleDeleteRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleDeleteRequest.$Properties): etcdserverpb.AuthRoleDeleteRequest;
-
-        /**
          * Encodes the specified AuthRoleDeleteRequest message. Does not implicitly {@link etcdserverpb.AuthRoleDeleteRequest.verify|verify} messages.
          * @param message AuthRoleDeleteRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3480,13 +2519,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleDeleteRequest & etcdserverpb.AuthRoleDeleteRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleDeleteRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleDeleteRequest {
@@ -3528,14 +2560,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthRoleDeleteResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleDeleteResponse instance
-         */
-        static create(properties: etcdserverpb.AuthRoleDeleteResponse.$Shape): etcdserverpb.AuthRoleDeleteResponse & etcdserverpb.AuthRoleDeleteResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleDeleteResponse.$Properties): etcdserverpb.AuthRoleDeleteResponse;
-
-        /**
          * Encodes the specified AuthRoleDeleteResponse message. Does not implicitly {@link etcdserverpb.AuthRoleDeleteResponse.verify|verify} messages.
          * @param message AuthRoleDeleteResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3552,13 +2576,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleDeleteResponse & etcdserverpb.AuthRoleDeleteResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleDeleteResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleDeleteResponse {
@@ -3603,14 +2620,6 @@ export namespace etcdserverpb {
         perm?: (authpb.Permission.$Properties|null);
 
         /**
-         * Creates a new AuthRoleGrantPermissionRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleGrantPermissionRequest instance
-         */
-        static create(properties: etcdserverpb.AuthRoleGrantPermissionRequest.$Shape): etcdserverpb.AuthRoleGrantPermissionRequest & etcdserverpb.AuthRoleGrantPermissionRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleGrantPermissionRequest.$Properties): etcdserverpb.AuthRoleGrantPermissionRequest;
-
-        /**
          * Encodes the specified AuthRoleGrantPermissionRequest message. Does not implicitly {@link etcdserverpb.AuthRoleGrantPermissionRequest.verify|verify} messages.
          * @param message AuthRoleGrantPermissionRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3627,13 +2636,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleGrantPermissionRequest & etcdserverpb.AuthRoleGrantPermissionRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleGrantPermissionRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleGrantPermissionRequest {
@@ -3678,14 +2680,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthRoleGrantPermissionResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleGrantPermissionResponse instance
-         */
-        static create(properties: etcdserverpb.AuthRoleGrantPermissionResponse.$Shape): etcdserverpb.AuthRoleGrantPermissionResponse & etcdserverpb.AuthRoleGrantPermissionResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleGrantPermissionResponse.$Properties): etcdserverpb.AuthRoleGrantPermissionResponse;
-
-        /**
          * Encodes the specified AuthRoleGrantPermissionResponse message. Does not implicitly {@link etcdserverpb.AuthRoleGrantPermissionResponse.verify|verify} messages.
          * @param message AuthRoleGrantPermissionResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3702,13 +2696,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleGrantPermissionResponse & etcdserverpb.AuthRoleGrantPermissionResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleGrantPermissionResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleGrantPermissionResponse {
@@ -3756,14 +2743,6 @@ export namespace etcdserverpb {
         rangeEnd: Uint8Array;
 
         /**
-         * Creates a new AuthRoleRevokePermissionRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleRevokePermissionRequest instance
-         */
-        static create(properties: etcdserverpb.AuthRoleRevokePermissionRequest.$Shape): etcdserverpb.AuthRoleRevokePermissionRequest & etcdserverpb.AuthRoleRevokePermissionRequest.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleRevokePermissionRequest.$Properties): etcdserverpb.AuthRoleRevokePermissionRequest;
-
-        /**
          * Encodes the specified AuthRoleRevokePermissionRequest message. Does not implicitly {@link etcdserverpb.AuthRoleRevokePermissionRequest.verify|verify} messages.
          * @param message AuthRoleRevokePermissionRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3780,13 +2759,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleRevokePermissionRequest & etcdserverpb.AuthRoleRevokePermissionRequest.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleRevokePermissionRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleRevokePermissionRequest {
@@ -3834,14 +2806,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new AuthRoleRevokePermissionResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AuthRoleRevokePermissionResponse instance
-         */
-        static create(properties: etcdserverpb.AuthRoleRevokePermissionResponse.$Shape): etcdserverpb.AuthRoleRevokePermissionResponse & etcdserverpb.AuthRoleRevokePermissionResponse.$Shape;
-        static create(properties?: etcdserverpb.AuthRoleRevokePermissionResponse.$Properties): etcdserverpb.AuthRoleRevokePermissionResponse;
-
-        /**
          * Encodes the specified AuthRoleRevokePermissionResponse message. Does not implicitly {@link etcdserverpb.AuthRoleRevokePermissionResponse.verify|verify} messages.
          * @param message AuthRoleRevokePermissionResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -3858,13 +2822,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRoleRevokePermissionResponse & etcdserverpb.AuthRoleRevokePermissionResponse.$Shape;
-
-        /**
-         * Gets the type url for AuthRoleRevokePermissionResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AuthRoleRevokePermissionResponse {
@@ -3881,342 +2838,6 @@ export namespace etcdserverpb {
 
         /** Shape of an AuthRoleRevokePermissionResponse. */
         type $Shape = etcdserverpb.AuthRoleRevokePermissionResponse.$Properties;
-    }
-
-    /** Represents a KV */
-    class KV extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new KV service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new KV service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): KV;
-
-        /** Calls Range. */
-        range: etcdserverpb.KV.Range;
-
-        /** Calls RangeStream. */
-        rangeStream: etcdserverpb.KV.RangeStream;
-
-        /** Calls Put. */
-        put: etcdserverpb.KV.Put;
-
-        /** Calls DeleteRange. */
-        deleteRange: etcdserverpb.KV.DeleteRange;
-
-        /** Calls Txn. */
-        txn: etcdserverpb.KV.Txn;
-
-        /** Calls Compact. */
-        compact: etcdserverpb.KV.Compact;
-    }
-
-    namespace KV {
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#range}.
-         * @param error Error, if any
-         * @param [response] RangeResponse
-         */
-        type RangeCallback = (error: (Error|null), response?: etcdserverpb.RangeResponse) => void;
-
-        /** Calls Range. */
-        type Range = {
-          (request: etcdserverpb.IRangeRequest, callback: etcdserverpb.KV.RangeCallback): void;
-          (request: etcdserverpb.IRangeRequest): Promise<etcdserverpb.RangeResponse>;
-          readonly name: "Range";
-          readonly path: "/etcdserverpb.KV/Range";
-          readonly requestType: "RangeRequest";
-          readonly responseType: "RangeResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#rangeStream}.
-         * @param error Error, if any
-         * @param [response] RangeStreamResponse
-         */
-        type RangeStreamCallback = (error: (Error|null), response?: etcdserverpb.RangeStreamResponse) => void;
-
-        /** Calls RangeStream. */
-        type RangeStream = {
-          (request: etcdserverpb.IRangeRequest, callback: etcdserverpb.KV.RangeStreamCallback): void;
-          (request: etcdserverpb.IRangeRequest): Promise<etcdserverpb.RangeStreamResponse>;
-          readonly name: "RangeStream";
-          readonly path: "/etcdserverpb.KV/RangeStream";
-          readonly requestType: "RangeRequest";
-          readonly responseType: "RangeStreamResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: true;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#put}.
-         * @param error Error, if any
-         * @param [response] PutResponse
-         */
-        type PutCallback = (error: (Error|null), response?: etcdserverpb.PutResponse) => void;
-
-        /** Calls Put. */
-        type Put = {
-          (request: etcdserverpb.IPutRequest, callback: etcdserverpb.KV.PutCallback): void;
-          (request: etcdserverpb.IPutRequest): Promise<etcdserverpb.PutResponse>;
-          readonly name: "Put";
-          readonly path: "/etcdserverpb.KV/Put";
-          readonly requestType: "PutRequest";
-          readonly responseType: "PutResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#deleteRange}.
-         * @param error Error, if any
-         * @param [response] DeleteRangeResponse
-         */
-        type DeleteRangeCallback = (error: (Error|null), response?: etcdserverpb.DeleteRangeResponse) => void;
-
-        /** Calls DeleteRange. */
-        type DeleteRange = {
-          (request: etcdserverpb.IDeleteRangeRequest, callback: etcdserverpb.KV.DeleteRangeCallback): void;
-          (request: etcdserverpb.IDeleteRangeRequest): Promise<etcdserverpb.DeleteRangeResponse>;
-          readonly name: "DeleteRange";
-          readonly path: "/etcdserverpb.KV/DeleteRange";
-          readonly requestType: "DeleteRangeRequest";
-          readonly responseType: "DeleteRangeResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#txn}.
-         * @param error Error, if any
-         * @param [response] TxnResponse
-         */
-        type TxnCallback = (error: (Error|null), response?: etcdserverpb.TxnResponse) => void;
-
-        /** Calls Txn. */
-        type Txn = {
-          (request: etcdserverpb.ITxnRequest, callback: etcdserverpb.KV.TxnCallback): void;
-          (request: etcdserverpb.ITxnRequest): Promise<etcdserverpb.TxnResponse>;
-          readonly name: "Txn";
-          readonly path: "/etcdserverpb.KV/Txn";
-          readonly requestType: "TxnRequest";
-          readonly responseType: "TxnResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#compact}.
-         * @param error Error, if any
-         * @param [response] CompactionResponse
-         */
-        type CompactCallback = (error: (Error|null), response?: etcdserverpb.CompactionResponse) => void;
-
-        /** Calls Compact. */
-        type Compact = {
-          (request: etcdserverpb.ICompactionRequest, callback: etcdserverpb.KV.CompactCallback): void;
-          (request: etcdserverpb.ICompactionRequest): Promise<etcdserverpb.CompactionResponse>;
-          readonly name: "Compact";
-          readonly path: "/etcdserverpb.KV/Compact";
-          readonly requestType: "CompactionRequest";
-          readonly responseType: "CompactionResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-    }
-
-    /** Represents a Lease */
-    class Lease extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new Lease service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new Lease service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Lease;
-
-        /** Calls LeaseGrant. */
-        leaseGrant: etcdserverpb.Lease.LeaseGrant;
-
-        /** Calls LeaseRevoke. */
-        leaseRevoke: etcdserverpb.Lease.LeaseRevoke;
-
-        /** Calls LeaseKeepAlive. */
-        leaseKeepAlive: etcdserverpb.Lease.LeaseKeepAlive;
-
-        /** Calls LeaseTimeToLive. */
-        leaseTimeToLive: etcdserverpb.Lease.LeaseTimeToLive;
-
-        /** Calls LeaseLeases. */
-        leaseLeases: etcdserverpb.Lease.LeaseLeases;
-    }
-
-    namespace Lease {
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseGrant}.
-         * @param error Error, if any
-         * @param [response] LeaseGrantResponse
-         */
-        type LeaseGrantCallback = (error: (Error|null), response?: etcdserverpb.LeaseGrantResponse) => void;
-
-        /** Calls LeaseGrant. */
-        type LeaseGrant = {
-          (request: etcdserverpb.ILeaseGrantRequest, callback: etcdserverpb.Lease.LeaseGrantCallback): void;
-          (request: etcdserverpb.ILeaseGrantRequest): Promise<etcdserverpb.LeaseGrantResponse>;
-          readonly name: "LeaseGrant";
-          readonly path: "/etcdserverpb.Lease/LeaseGrant";
-          readonly requestType: "LeaseGrantRequest";
-          readonly responseType: "LeaseGrantResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseRevoke}.
-         * @param error Error, if any
-         * @param [response] LeaseRevokeResponse
-         */
-        type LeaseRevokeCallback = (error: (Error|null), response?: etcdserverpb.LeaseRevokeResponse) => void;
-
-        /** Calls LeaseRevoke. */
-        type LeaseRevoke = {
-          (request: etcdserverpb.ILeaseRevokeRequest, callback: etcdserverpb.Lease.LeaseRevokeCallback): void;
-          (request: etcdserverpb.ILeaseRevokeRequest): Promise<etcdserverpb.LeaseRevokeResponse>;
-          readonly name: "LeaseRevoke";
-          readonly path: "/etcdserverpb.Lease/LeaseRevoke";
-          readonly requestType: "LeaseRevokeRequest";
-          readonly responseType: "LeaseRevokeResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseKeepAlive}.
-         * @param error Error, if any
-         * @param [response] LeaseKeepAliveResponse
-         */
-        type LeaseKeepAliveCallback = (error: (Error|null), response?: etcdserverpb.LeaseKeepAliveResponse) => void;
-
-        /** Calls LeaseKeepAlive. */
-        type LeaseKeepAlive = {
-          (request: etcdserverpb.ILeaseKeepAliveRequest, callback: etcdserverpb.Lease.LeaseKeepAliveCallback): void;
-          (request: etcdserverpb.ILeaseKeepAliveRequest): Promise<etcdserverpb.LeaseKeepAliveResponse>;
-          readonly name: "LeaseKeepAlive";
-          readonly path: "/etcdserverpb.Lease/LeaseKeepAlive";
-          readonly requestType: "LeaseKeepAliveRequest";
-          readonly responseType: "LeaseKeepAliveResponse";
-          readonly requestStream: true;
-          readonly responseStream: true;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseTimeToLive}.
-         * @param error Error, if any
-         * @param [response] LeaseTimeToLiveResponse
-         */
-        type LeaseTimeToLiveCallback = (error: (Error|null), response?: etcdserverpb.LeaseTimeToLiveResponse) => void;
-
-        /** Calls LeaseTimeToLive. */
-        type LeaseTimeToLive = {
-          (request: etcdserverpb.ILeaseTimeToLiveRequest, callback: etcdserverpb.Lease.LeaseTimeToLiveCallback): void;
-          (request: etcdserverpb.ILeaseTimeToLiveRequest): Promise<etcdserverpb.LeaseTimeToLiveResponse>;
-          readonly name: "LeaseTimeToLive";
-          readonly path: "/etcdserverpb.Lease/LeaseTimeToLive";
-          readonly requestType: "LeaseTimeToLiveRequest";
-          readonly responseType: "LeaseTimeToLiveResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseLeases}.
-         * @param error Error, if any
-         * @param [response] LeaseLeasesResponse
-         */
-        type LeaseLeasesCallback = (error: (Error|null), response?: etcdserverpb.LeaseLeasesResponse) => void;
-
-        /** Calls LeaseLeases. */
-        type LeaseLeases = {
-          (request: etcdserverpb.ILeaseLeasesRequest, callback: etcdserverpb.Lease.LeaseLeasesCallback): void;
-          (request: etcdserverpb.ILeaseLeasesRequest): Promise<etcdserverpb.LeaseLeasesResponse>;
-          readonly name: "LeaseLeases";
-          readonly path: "/etcdserverpb.Lease/LeaseLeases";
-          readonly requestType: "LeaseLeasesRequest";
-          readonly responseType: "LeaseLeasesResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-    }
-
-    /** Represents a Watch */
-    class Watch extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new Watch service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new Watch service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Watch;
-
-        /** Calls Watch. */
-        watch: etcdserverpb.Watch.Watch;
-    }
-
-    namespace Watch {
-
-        /**
-         * Callback as used by {@link etcdserverpb.Watch#watch}.
-         * @param error Error, if any
-         * @param [response] WatchResponse
-         */
-        type WatchCallback = (error: (Error|null), response?: etcdserverpb.WatchResponse) => void;
-
-        /** Calls Watch. */
-        type Watch = {
-          (request: etcdserverpb.IWatchRequest, callback: etcdserverpb.Watch.WatchCallback): void;
-          (request: etcdserverpb.IWatchRequest): Promise<etcdserverpb.WatchResponse>;
-          readonly name: "Watch";
-          readonly path: "/etcdserverpb.Watch/Watch";
-          readonly requestType: "WatchRequest";
-          readonly responseType: "WatchResponse";
-          readonly requestStream: true;
-          readonly responseStream: true;
-        };
     }
 
     /**
@@ -4251,14 +2872,6 @@ export namespace etcdserverpb {
         raftTerm: number;
 
         /**
-         * Creates a new ResponseHeader instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ResponseHeader instance
-         */
-        static create(properties: etcdserverpb.ResponseHeader.$Shape): etcdserverpb.ResponseHeader & etcdserverpb.ResponseHeader.$Shape;
-        static create(properties?: etcdserverpb.ResponseHeader.$Properties): etcdserverpb.ResponseHeader;
-
-        /**
          * Encodes the specified ResponseHeader message. Does not implicitly {@link etcdserverpb.ResponseHeader.verify|verify} messages.
          * @param message ResponseHeader message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4275,13 +2888,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseHeader & etcdserverpb.ResponseHeader.$Shape;
-
-        /**
-         * Gets the type url for ResponseHeader
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ResponseHeader {
@@ -4368,14 +2974,6 @@ export namespace etcdserverpb {
         maxCreateRevision: number;
 
         /**
-         * Creates a new RangeRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns RangeRequest instance
-         */
-        static create(properties: etcdserverpb.RangeRequest.$Shape): etcdserverpb.RangeRequest & etcdserverpb.RangeRequest.$Shape;
-        static create(properties?: etcdserverpb.RangeRequest.$Properties): etcdserverpb.RangeRequest;
-
-        /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcdserverpb.RangeRequest.verify|verify} messages.
          * @param message RangeRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4392,13 +2990,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeRequest & etcdserverpb.RangeRequest.$Shape;
-
-        /**
-         * Gets the type url for RangeRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace RangeRequest {
@@ -4517,14 +3108,6 @@ export namespace etcdserverpb {
         count: number;
 
         /**
-         * Creates a new RangeResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns RangeResponse instance
-         */
-        static create(properties: etcdserverpb.RangeResponse.$Shape): etcdserverpb.RangeResponse & etcdserverpb.RangeResponse.$Shape;
-        static create(properties?: etcdserverpb.RangeResponse.$Properties): etcdserverpb.RangeResponse;
-
-        /**
          * Encodes the specified RangeResponse message. Does not implicitly {@link etcdserverpb.RangeResponse.verify|verify} messages.
          * @param message RangeResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4541,13 +3124,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeResponse & etcdserverpb.RangeResponse.$Shape;
-
-        /**
-         * Gets the type url for RangeResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace RangeResponse {
@@ -4598,14 +3174,6 @@ export namespace etcdserverpb {
         rangeResponse?: (etcdserverpb.RangeResponse.$Properties|null);
 
         /**
-         * Creates a new RangeStreamResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns RangeStreamResponse instance
-         */
-        static create(properties: etcdserverpb.RangeStreamResponse.$Shape): etcdserverpb.RangeStreamResponse & etcdserverpb.RangeStreamResponse.$Shape;
-        static create(properties?: etcdserverpb.RangeStreamResponse.$Properties): etcdserverpb.RangeStreamResponse;
-
-        /**
          * Encodes the specified RangeStreamResponse message. Does not implicitly {@link etcdserverpb.RangeStreamResponse.verify|verify} messages.
          * @param message RangeStreamResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4622,13 +3190,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeStreamResponse & etcdserverpb.RangeStreamResponse.$Shape;
-
-        /**
-         * Gets the type url for RangeStreamResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace RangeStreamResponse {
@@ -4685,14 +3246,6 @@ export namespace etcdserverpb {
         ignoreLease: boolean;
 
         /**
-         * Creates a new PutRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns PutRequest instance
-         */
-        static create(properties: etcdserverpb.PutRequest.$Shape): etcdserverpb.PutRequest & etcdserverpb.PutRequest.$Shape;
-        static create(properties?: etcdserverpb.PutRequest.$Properties): etcdserverpb.PutRequest;
-
-        /**
          * Encodes the specified PutRequest message. Does not implicitly {@link etcdserverpb.PutRequest.verify|verify} messages.
          * @param message PutRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4709,13 +3262,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutRequest & etcdserverpb.PutRequest.$Shape;
-
-        /**
-         * Gets the type url for PutRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace PutRequest {
@@ -4775,14 +3321,6 @@ export namespace etcdserverpb {
         prevKv?: (mvccpb.KeyValue.$Properties|null);
 
         /**
-         * Creates a new PutResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns PutResponse instance
-         */
-        static create(properties: etcdserverpb.PutResponse.$Shape): etcdserverpb.PutResponse & etcdserverpb.PutResponse.$Shape;
-        static create(properties?: etcdserverpb.PutResponse.$Properties): etcdserverpb.PutResponse;
-
-        /**
          * Encodes the specified PutResponse message. Does not implicitly {@link etcdserverpb.PutResponse.verify|verify} messages.
          * @param message PutResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4799,13 +3337,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutResponse & etcdserverpb.PutResponse.$Shape;
-
-        /**
-         * Gets the type url for PutResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace PutResponse {
@@ -4856,14 +3387,6 @@ export namespace etcdserverpb {
         prevKv: boolean;
 
         /**
-         * Creates a new DeleteRangeRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns DeleteRangeRequest instance
-         */
-        static create(properties: etcdserverpb.DeleteRangeRequest.$Shape): etcdserverpb.DeleteRangeRequest & etcdserverpb.DeleteRangeRequest.$Shape;
-        static create(properties?: etcdserverpb.DeleteRangeRequest.$Properties): etcdserverpb.DeleteRangeRequest;
-
-        /**
          * Encodes the specified DeleteRangeRequest message. Does not implicitly {@link etcdserverpb.DeleteRangeRequest.verify|verify} messages.
          * @param message DeleteRangeRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4880,13 +3403,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeRequest & etcdserverpb.DeleteRangeRequest.$Shape;
-
-        /**
-         * Gets the type url for DeleteRangeRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace DeleteRangeRequest {
@@ -4940,14 +3456,6 @@ export namespace etcdserverpb {
         prevKvs: mvccpb.KeyValue.$Properties[];
 
         /**
-         * Creates a new DeleteRangeResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns DeleteRangeResponse instance
-         */
-        static create(properties: etcdserverpb.DeleteRangeResponse.$Shape): etcdserverpb.DeleteRangeResponse & etcdserverpb.DeleteRangeResponse.$Shape;
-        static create(properties?: etcdserverpb.DeleteRangeResponse.$Properties): etcdserverpb.DeleteRangeResponse;
-
-        /**
          * Encodes the specified DeleteRangeResponse message. Does not implicitly {@link etcdserverpb.DeleteRangeResponse.verify|verify} messages.
          * @param message DeleteRangeResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -4964,13 +3472,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeResponse & etcdserverpb.DeleteRangeResponse.$Shape;
-
-        /**
-         * Gets the type url for DeleteRangeResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace DeleteRangeResponse {
@@ -5030,14 +3531,6 @@ export namespace etcdserverpb {
         request?: ("requestRange"|"requestPut"|"requestDeleteRange"|"requestTxn");
 
         /**
-         * Creates a new RequestOp instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns RequestOp instance
-         */
-        static create(properties: etcdserverpb.RequestOp.$Shape): etcdserverpb.RequestOp & etcdserverpb.RequestOp.$Shape;
-        static create(properties?: etcdserverpb.RequestOp.$Properties): etcdserverpb.RequestOp;
-
-        /**
          * Encodes the specified RequestOp message. Does not implicitly {@link etcdserverpb.RequestOp.verify|verify} messages.
          * @param message RequestOp message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5054,13 +3547,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RequestOp & etcdserverpb.RequestOp.$Shape;
-
-        /**
-         * Gets the type url for RequestOp
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace RequestOp {
@@ -5134,14 +3620,6 @@ export namespace etcdserverpb {
         response?: ("responseRange"|"responsePut"|"responseDeleteRange"|"responseTxn");
 
         /**
-         * Creates a new ResponseOp instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ResponseOp instance
-         */
-        static create(properties: etcdserverpb.ResponseOp.$Shape): etcdserverpb.ResponseOp & etcdserverpb.ResponseOp.$Shape;
-        static create(properties?: etcdserverpb.ResponseOp.$Properties): etcdserverpb.ResponseOp;
-
-        /**
          * Encodes the specified ResponseOp message. Does not implicitly {@link etcdserverpb.ResponseOp.verify|verify} messages.
          * @param message ResponseOp message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5158,13 +3636,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseOp & etcdserverpb.ResponseOp.$Shape;
-
-        /**
-         * Gets the type url for ResponseOp
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ResponseOp {
@@ -5253,14 +3724,6 @@ export namespace etcdserverpb {
         targetUnion?: ("version"|"createRevision"|"modRevision"|"value"|"lease");
 
         /**
-         * Creates a new Compare instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns Compare instance
-         */
-        static create(properties: etcdserverpb.Compare.$Shape): etcdserverpb.Compare & etcdserverpb.Compare.$Shape;
-        static create(properties?: etcdserverpb.Compare.$Properties): etcdserverpb.Compare;
-
-        /**
          * Encodes the specified Compare message. Does not implicitly {@link etcdserverpb.Compare.verify|verify} messages.
          * @param message Compare message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5277,13 +3740,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Compare & etcdserverpb.Compare.$Shape;
-
-        /**
-         * Gets the type url for Compare
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace Compare {
@@ -5406,14 +3862,6 @@ export namespace etcdserverpb {
         failure: etcdserverpb.RequestOp.$Properties[];
 
         /**
-         * Creates a new TxnRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns TxnRequest instance
-         */
-        static create(properties: etcdserverpb.TxnRequest.$Shape): etcdserverpb.TxnRequest & etcdserverpb.TxnRequest.$Shape;
-        static create(properties?: etcdserverpb.TxnRequest.$Properties): etcdserverpb.TxnRequest;
-
-        /**
          * Encodes the specified TxnRequest message. Does not implicitly {@link etcdserverpb.TxnRequest.verify|verify} messages.
          * @param message TxnRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5430,13 +3878,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnRequest & etcdserverpb.TxnRequest.$Shape;
-
-        /**
-         * Gets the type url for TxnRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace TxnRequest {
@@ -5495,14 +3936,6 @@ export namespace etcdserverpb {
         responses: etcdserverpb.ResponseOp.$Properties[];
 
         /**
-         * Creates a new TxnResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns TxnResponse instance
-         */
-        static create(properties: etcdserverpb.TxnResponse.$Shape): etcdserverpb.TxnResponse & etcdserverpb.TxnResponse.$Shape;
-        static create(properties?: etcdserverpb.TxnResponse.$Properties): etcdserverpb.TxnResponse;
-
-        /**
          * Encodes the specified TxnResponse message. Does not implicitly {@link etcdserverpb.TxnResponse.verify|verify} messages.
          * @param message TxnResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5519,13 +3952,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnResponse & etcdserverpb.TxnResponse.$Shape;
-
-        /**
-         * Gets the type url for TxnResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace TxnResponse {
@@ -5581,14 +4007,6 @@ export namespace etcdserverpb {
         physical: boolean;
 
         /**
-         * Creates a new CompactionRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns CompactionRequest instance
-         */
-        static create(properties: etcdserverpb.CompactionRequest.$Shape): etcdserverpb.CompactionRequest & etcdserverpb.CompactionRequest.$Shape;
-        static create(properties?: etcdserverpb.CompactionRequest.$Properties): etcdserverpb.CompactionRequest;
-
-        /**
          * Encodes the specified CompactionRequest message. Does not implicitly {@link etcdserverpb.CompactionRequest.verify|verify} messages.
          * @param message CompactionRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5605,13 +4023,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionRequest & etcdserverpb.CompactionRequest.$Shape;
-
-        /**
-         * Gets the type url for CompactionRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace CompactionRequest {
@@ -5656,14 +4067,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new CompactionResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns CompactionResponse instance
-         */
-        static create(properties: etcdserverpb.CompactionResponse.$Shape): etcdserverpb.CompactionResponse & etcdserverpb.CompactionResponse.$Shape;
-        static create(properties?: etcdserverpb.CompactionResponse.$Properties): etcdserverpb.CompactionResponse;
-
-        /**
          * Encodes the specified CompactionResponse message. Does not implicitly {@link etcdserverpb.CompactionResponse.verify|verify} messages.
          * @param message CompactionResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5680,13 +4083,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionResponse & etcdserverpb.CompactionResponse.$Shape;
-
-        /**
-         * Gets the type url for CompactionResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace CompactionResponse {
@@ -5731,14 +4127,6 @@ export namespace etcdserverpb {
         ID: (number|bigint);
 
         /**
-         * Creates a new LeaseGrantRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseGrantRequest instance
-         */
-        static create(properties: etcdserverpb.LeaseGrantRequest.$Shape): etcdserverpb.LeaseGrantRequest & etcdserverpb.LeaseGrantRequest.$Shape;
-        static create(properties?: etcdserverpb.LeaseGrantRequest.$Properties): etcdserverpb.LeaseGrantRequest;
-
-        /**
          * Encodes the specified LeaseGrantRequest message. Does not implicitly {@link etcdserverpb.LeaseGrantRequest.verify|verify} messages.
          * @param message LeaseGrantRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5755,13 +4143,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantRequest & etcdserverpb.LeaseGrantRequest.$Shape;
-
-        /**
-         * Gets the type url for LeaseGrantRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseGrantRequest {
@@ -5815,14 +4196,6 @@ export namespace etcdserverpb {
         error: string;
 
         /**
-         * Creates a new LeaseGrantResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseGrantResponse instance
-         */
-        static create(properties: etcdserverpb.LeaseGrantResponse.$Shape): etcdserverpb.LeaseGrantResponse & etcdserverpb.LeaseGrantResponse.$Shape;
-        static create(properties?: etcdserverpb.LeaseGrantResponse.$Properties): etcdserverpb.LeaseGrantResponse;
-
-        /**
          * Encodes the specified LeaseGrantResponse message. Does not implicitly {@link etcdserverpb.LeaseGrantResponse.verify|verify} messages.
          * @param message LeaseGrantResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5839,13 +4212,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantResponse & etcdserverpb.LeaseGrantResponse.$Shape;
-
-        /**
-         * Gets the type url for LeaseGrantResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseGrantResponse {
@@ -5896,14 +4262,6 @@ export namespace etcdserverpb {
         ID: (number|bigint);
 
         /**
-         * Creates a new LeaseRevokeRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseRevokeRequest instance
-         */
-        static create(properties: etcdserverpb.LeaseRevokeRequest.$Shape): etcdserverpb.LeaseRevokeRequest & etcdserverpb.LeaseRevokeRequest.$Shape;
-        static create(properties?: etcdserverpb.LeaseRevokeRequest.$Properties): etcdserverpb.LeaseRevokeRequest;
-
-        /**
          * Encodes the specified LeaseRevokeRequest message. Does not implicitly {@link etcdserverpb.LeaseRevokeRequest.verify|verify} messages.
          * @param message LeaseRevokeRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5920,13 +4278,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeRequest & etcdserverpb.LeaseRevokeRequest.$Shape;
-
-        /**
-         * Gets the type url for LeaseRevokeRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseRevokeRequest {
@@ -5968,14 +4319,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new LeaseRevokeResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseRevokeResponse instance
-         */
-        static create(properties: etcdserverpb.LeaseRevokeResponse.$Shape): etcdserverpb.LeaseRevokeResponse & etcdserverpb.LeaseRevokeResponse.$Shape;
-        static create(properties?: etcdserverpb.LeaseRevokeResponse.$Properties): etcdserverpb.LeaseRevokeResponse;
-
-        /**
          * Encodes the specified LeaseRevokeResponse message. Does not implicitly {@link etcdserverpb.LeaseRevokeResponse.verify|verify} messages.
          * @param message LeaseRevokeResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -5992,13 +4335,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeResponse & etcdserverpb.LeaseRevokeResponse.$Shape;
-
-        /**
-         * Gets the type url for LeaseRevokeResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseRevokeResponse {
@@ -6040,14 +4376,6 @@ export namespace etcdserverpb {
         ID: (number|bigint);
 
         /**
-         * Creates a new LeaseKeepAliveRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseKeepAliveRequest instance
-         */
-        static create(properties: etcdserverpb.LeaseKeepAliveRequest.$Shape): etcdserverpb.LeaseKeepAliveRequest & etcdserverpb.LeaseKeepAliveRequest.$Shape;
-        static create(properties?: etcdserverpb.LeaseKeepAliveRequest.$Properties): etcdserverpb.LeaseKeepAliveRequest;
-
-        /**
          * Encodes the specified LeaseKeepAliveRequest message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveRequest.verify|verify} messages.
          * @param message LeaseKeepAliveRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6064,13 +4392,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveRequest & etcdserverpb.LeaseKeepAliveRequest.$Shape;
-
-        /**
-         * Gets the type url for LeaseKeepAliveRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseKeepAliveRequest {
@@ -6118,14 +4439,6 @@ export namespace etcdserverpb {
         TTL: number;
 
         /**
-         * Creates a new LeaseKeepAliveResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseKeepAliveResponse instance
-         */
-        static create(properties: etcdserverpb.LeaseKeepAliveResponse.$Shape): etcdserverpb.LeaseKeepAliveResponse & etcdserverpb.LeaseKeepAliveResponse.$Shape;
-        static create(properties?: etcdserverpb.LeaseKeepAliveResponse.$Properties): etcdserverpb.LeaseKeepAliveResponse;
-
-        /**
          * Encodes the specified LeaseKeepAliveResponse message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveResponse.verify|verify} messages.
          * @param message LeaseKeepAliveResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6142,13 +4455,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveResponse & etcdserverpb.LeaseKeepAliveResponse.$Shape;
-
-        /**
-         * Gets the type url for LeaseKeepAliveResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseKeepAliveResponse {
@@ -6199,14 +4505,6 @@ export namespace etcdserverpb {
         keys: boolean;
 
         /**
-         * Creates a new LeaseTimeToLiveRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseTimeToLiveRequest instance
-         */
-        static create(properties: etcdserverpb.LeaseTimeToLiveRequest.$Shape): etcdserverpb.LeaseTimeToLiveRequest & etcdserverpb.LeaseTimeToLiveRequest.$Shape;
-        static create(properties?: etcdserverpb.LeaseTimeToLiveRequest.$Properties): etcdserverpb.LeaseTimeToLiveRequest;
-
-        /**
          * Encodes the specified LeaseTimeToLiveRequest message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveRequest.verify|verify} messages.
          * @param message LeaseTimeToLiveRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6223,13 +4521,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveRequest & etcdserverpb.LeaseTimeToLiveRequest.$Shape;
-
-        /**
-         * Gets the type url for LeaseTimeToLiveRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseTimeToLiveRequest {
@@ -6286,14 +4577,6 @@ export namespace etcdserverpb {
         keys: Uint8Array[];
 
         /**
-         * Creates a new LeaseTimeToLiveResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseTimeToLiveResponse instance
-         */
-        static create(properties: etcdserverpb.LeaseTimeToLiveResponse.$Shape): etcdserverpb.LeaseTimeToLiveResponse & etcdserverpb.LeaseTimeToLiveResponse.$Shape;
-        static create(properties?: etcdserverpb.LeaseTimeToLiveResponse.$Properties): etcdserverpb.LeaseTimeToLiveResponse;
-
-        /**
          * Encodes the specified LeaseTimeToLiveResponse message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveResponse.verify|verify} messages.
          * @param message LeaseTimeToLiveResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6310,13 +4593,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveResponse & etcdserverpb.LeaseTimeToLiveResponse.$Shape;
-
-        /**
-         * Gets the type url for LeaseTimeToLiveResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseTimeToLiveResponse {
@@ -6367,14 +4643,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new LeaseLeasesRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseLeasesRequest instance
-         */
-        static create(properties: etcdserverpb.LeaseLeasesRequest.$Shape): etcdserverpb.LeaseLeasesRequest & etcdserverpb.LeaseLeasesRequest.$Shape;
-        static create(properties?: etcdserverpb.LeaseLeasesRequest.$Properties): etcdserverpb.LeaseLeasesRequest;
-
-        /**
          * Encodes the specified LeaseLeasesRequest message. Does not implicitly {@link etcdserverpb.LeaseLeasesRequest.verify|verify} messages.
          * @param message LeaseLeasesRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6391,13 +4659,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesRequest & etcdserverpb.LeaseLeasesRequest.$Shape;
-
-        /**
-         * Gets the type url for LeaseLeasesRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseLeasesRequest {
@@ -6436,14 +4697,6 @@ export namespace etcdserverpb {
         ID: (number|bigint);
 
         /**
-         * Creates a new LeaseStatus instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseStatus instance
-         */
-        static create(properties: etcdserverpb.LeaseStatus.$Shape): etcdserverpb.LeaseStatus & etcdserverpb.LeaseStatus.$Shape;
-        static create(properties?: etcdserverpb.LeaseStatus.$Properties): etcdserverpb.LeaseStatus;
-
-        /**
          * Encodes the specified LeaseStatus message. Does not implicitly {@link etcdserverpb.LeaseStatus.verify|verify} messages.
          * @param message LeaseStatus message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6460,13 +4713,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseStatus & etcdserverpb.LeaseStatus.$Shape;
-
-        /**
-         * Gets the type url for LeaseStatus
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseStatus {
@@ -6511,14 +4757,6 @@ export namespace etcdserverpb {
         leases: etcdserverpb.LeaseStatus.$Properties[];
 
         /**
-         * Creates a new LeaseLeasesResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaseLeasesResponse instance
-         */
-        static create(properties: etcdserverpb.LeaseLeasesResponse.$Shape): etcdserverpb.LeaseLeasesResponse & etcdserverpb.LeaseLeasesResponse.$Shape;
-        static create(properties?: etcdserverpb.LeaseLeasesResponse.$Properties): etcdserverpb.LeaseLeasesResponse;
-
-        /**
          * Encodes the specified LeaseLeasesResponse message. Does not implicitly {@link etcdserverpb.LeaseLeasesResponse.verify|verify} messages.
          * @param message LeaseLeasesResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6535,13 +4773,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesResponse & etcdserverpb.LeaseLeasesResponse.$Shape;
-
-        /**
-         * Gets the type url for LeaseLeasesResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaseLeasesResponse {
@@ -6595,14 +4826,6 @@ export namespace etcdserverpb {
         requestUnion?: ("createRequest"|"cancelRequest"|"progressRequest");
 
         /**
-         * Creates a new WatchRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns WatchRequest instance
-         */
-        static create(properties: etcdserverpb.WatchRequest.$Shape): etcdserverpb.WatchRequest & etcdserverpb.WatchRequest.$Shape;
-        static create(properties?: etcdserverpb.WatchRequest.$Properties): etcdserverpb.WatchRequest;
-
-        /**
          * Encodes the specified WatchRequest message. Does not implicitly {@link etcdserverpb.WatchRequest.verify|verify} messages.
          * @param message WatchRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6619,13 +4842,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchRequest & etcdserverpb.WatchRequest.$Shape;
-
-        /**
-         * Gets the type url for WatchRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace WatchRequest {
@@ -6704,14 +4920,6 @@ export namespace etcdserverpb {
         fragment: boolean;
 
         /**
-         * Creates a new WatchCreateRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns WatchCreateRequest instance
-         */
-        static create(properties: etcdserverpb.WatchCreateRequest.$Shape): etcdserverpb.WatchCreateRequest & etcdserverpb.WatchCreateRequest.$Shape;
-        static create(properties?: etcdserverpb.WatchCreateRequest.$Properties): etcdserverpb.WatchCreateRequest;
-
-        /**
          * Encodes the specified WatchCreateRequest message. Does not implicitly {@link etcdserverpb.WatchCreateRequest.verify|verify} messages.
          * @param message WatchCreateRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6728,13 +4936,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCreateRequest & etcdserverpb.WatchCreateRequest.$Shape;
-
-        /**
-         * Gets the type url for WatchCreateRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace WatchCreateRequest {
@@ -6807,14 +5008,6 @@ export namespace etcdserverpb {
         watchId: number;
 
         /**
-         * Creates a new WatchCancelRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns WatchCancelRequest instance
-         */
-        static create(properties: etcdserverpb.WatchCancelRequest.$Shape): etcdserverpb.WatchCancelRequest & etcdserverpb.WatchCancelRequest.$Shape;
-        static create(properties?: etcdserverpb.WatchCancelRequest.$Properties): etcdserverpb.WatchCancelRequest;
-
-        /**
          * Encodes the specified WatchCancelRequest message. Does not implicitly {@link etcdserverpb.WatchCancelRequest.verify|verify} messages.
          * @param message WatchCancelRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6831,13 +5024,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCancelRequest & etcdserverpb.WatchCancelRequest.$Shape;
-
-        /**
-         * Gets the type url for WatchCancelRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace WatchCancelRequest {
@@ -6876,14 +5062,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new WatchProgressRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns WatchProgressRequest instance
-         */
-        static create(properties: etcdserverpb.WatchProgressRequest.$Shape): etcdserverpb.WatchProgressRequest & etcdserverpb.WatchProgressRequest.$Shape;
-        static create(properties?: etcdserverpb.WatchProgressRequest.$Properties): etcdserverpb.WatchProgressRequest;
-
-        /**
          * Encodes the specified WatchProgressRequest message. Does not implicitly {@link etcdserverpb.WatchProgressRequest.verify|verify} messages.
          * @param message WatchProgressRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6900,13 +5078,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchProgressRequest & etcdserverpb.WatchProgressRequest.$Shape;
-
-        /**
-         * Gets the type url for WatchProgressRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace WatchProgressRequest {
@@ -6966,14 +5137,6 @@ export namespace etcdserverpb {
         events: mvccpb.Event.$Properties[];
 
         /**
-         * Creates a new WatchResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns WatchResponse instance
-         */
-        static create(properties: etcdserverpb.WatchResponse.$Shape): etcdserverpb.WatchResponse & etcdserverpb.WatchResponse.$Shape;
-        static create(properties?: etcdserverpb.WatchResponse.$Properties): etcdserverpb.WatchResponse;
-
-        /**
          * Encodes the specified WatchResponse message. Does not implicitly {@link etcdserverpb.WatchResponse.verify|verify} messages.
          * @param message WatchResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -6990,13 +5153,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchResponse & etcdserverpb.WatchResponse.$Shape;
-
-        /**
-         * Gets the type url for WatchResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace WatchResponse {
@@ -7036,140 +5192,6 @@ export namespace etcdserverpb {
         type $Shape = etcdserverpb.WatchResponse.$Properties;
     }
 
-    /** Represents a Cluster */
-    class Cluster extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new Cluster service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new Cluster service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Cluster;
-
-        /** Calls MemberAdd. */
-        memberAdd: etcdserverpb.Cluster.MemberAdd;
-
-        /** Calls MemberRemove. */
-        memberRemove: etcdserverpb.Cluster.MemberRemove;
-
-        /** Calls MemberUpdate. */
-        memberUpdate: etcdserverpb.Cluster.MemberUpdate;
-
-        /** Calls MemberPromote. */
-        memberPromote: etcdserverpb.Cluster.MemberPromote;
-
-        /** Calls MemberList. */
-        memberList: etcdserverpb.Cluster.MemberList;
-    }
-
-    namespace Cluster {
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberAdd}.
-         * @param error Error, if any
-         * @param [response] MemberAddResponse
-         */
-        type MemberAddCallback = (error: (Error|null), response?: etcdserverpb.MemberAddResponse) => void;
-
-        /** Calls MemberAdd. */
-        type MemberAdd = {
-          (request: etcdserverpb.IMemberAddRequest, callback: etcdserverpb.Cluster.MemberAddCallback): void;
-          (request: etcdserverpb.IMemberAddRequest): Promise<etcdserverpb.MemberAddResponse>;
-          readonly name: "MemberAdd";
-          readonly path: "/etcdserverpb.Cluster/MemberAdd";
-          readonly requestType: "MemberAddRequest";
-          readonly responseType: "MemberAddResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberRemove}.
-         * @param error Error, if any
-         * @param [response] MemberRemoveResponse
-         */
-        type MemberRemoveCallback = (error: (Error|null), response?: etcdserverpb.MemberRemoveResponse) => void;
-
-        /** Calls MemberRemove. */
-        type MemberRemove = {
-          (request: etcdserverpb.IMemberRemoveRequest, callback: etcdserverpb.Cluster.MemberRemoveCallback): void;
-          (request: etcdserverpb.IMemberRemoveRequest): Promise<etcdserverpb.MemberRemoveResponse>;
-          readonly name: "MemberRemove";
-          readonly path: "/etcdserverpb.Cluster/MemberRemove";
-          readonly requestType: "MemberRemoveRequest";
-          readonly responseType: "MemberRemoveResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberUpdate}.
-         * @param error Error, if any
-         * @param [response] MemberUpdateResponse
-         */
-        type MemberUpdateCallback = (error: (Error|null), response?: etcdserverpb.MemberUpdateResponse) => void;
-
-        /** Calls MemberUpdate. */
-        type MemberUpdate = {
-          (request: etcdserverpb.IMemberUpdateRequest, callback: etcdserverpb.Cluster.MemberUpdateCallback): void;
-          (request: etcdserverpb.IMemberUpdateRequest): Promise<etcdserverpb.MemberUpdateResponse>;
-          readonly name: "MemberUpdate";
-          readonly path: "/etcdserverpb.Cluster/MemberUpdate";
-          readonly requestType: "MemberUpdateRequest";
-          readonly responseType: "MemberUpdateResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberPromote}.
-         * @param error Error, if any
-         * @param [response] MemberPromoteResponse
-         */
-        type MemberPromoteCallback = (error: (Error|null), response?: etcdserverpb.MemberPromoteResponse) => void;
-
-        /** Calls MemberPromote. */
-        type MemberPromote = {
-          (request: etcdserverpb.IMemberPromoteRequest, callback: etcdserverpb.Cluster.MemberPromoteCallback): void;
-          (request: etcdserverpb.IMemberPromoteRequest): Promise<etcdserverpb.MemberPromoteResponse>;
-          readonly name: "MemberPromote";
-          readonly path: "/etcdserverpb.Cluster/MemberPromote";
-          readonly requestType: "MemberPromoteRequest";
-          readonly responseType: "MemberPromoteResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberList}.
-         * @param error Error, if any
-         * @param [response] MemberListResponse
-         */
-        type MemberListCallback = (error: (Error|null), response?: etcdserverpb.MemberListResponse) => void;
-
-        /** Calls MemberList. */
-        type MemberList = {
-          (request: etcdserverpb.IMemberListRequest, callback: etcdserverpb.Cluster.MemberListCallback): void;
-          (request: etcdserverpb.IMemberListRequest): Promise<etcdserverpb.MemberListResponse>;
-          readonly name: "MemberList";
-          readonly path: "/etcdserverpb.Cluster/MemberList";
-          readonly requestType: "MemberListRequest";
-          readonly responseType: "MemberListResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-    }
-
     /**
      * Properties of a Member.
      * @deprecated Use etcdserverpb.Member.$Properties instead.
@@ -7205,14 +5227,6 @@ export namespace etcdserverpb {
         isLearner: boolean;
 
         /**
-         * Creates a new Member instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns Member instance
-         */
-        static create(properties: etcdserverpb.Member.$Shape): etcdserverpb.Member & etcdserverpb.Member.$Shape;
-        static create(properties?: etcdserverpb.Member.$Properties): etcdserverpb.Member;
-
-        /**
          * Encodes the specified Member message. Does not implicitly {@link etcdserverpb.Member.verify|verify} messages.
          * @param message Member message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7229,13 +5243,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Member & etcdserverpb.Member.$Shape;
-
-        /**
-         * Gets the type url for Member
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace Member {
@@ -7292,14 +5299,6 @@ export namespace etcdserverpb {
         isLearner: boolean;
 
         /**
-         * Creates a new MemberAddRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberAddRequest instance
-         */
-        static create(properties: etcdserverpb.MemberAddRequest.$Shape): etcdserverpb.MemberAddRequest & etcdserverpb.MemberAddRequest.$Shape;
-        static create(properties?: etcdserverpb.MemberAddRequest.$Properties): etcdserverpb.MemberAddRequest;
-
-        /**
          * Encodes the specified MemberAddRequest message. Does not implicitly {@link etcdserverpb.MemberAddRequest.verify|verify} messages.
          * @param message MemberAddRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7316,13 +5315,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddRequest & etcdserverpb.MemberAddRequest.$Shape;
-
-        /**
-         * Gets the type url for MemberAddRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberAddRequest {
@@ -7373,14 +5365,6 @@ export namespace etcdserverpb {
         members: etcdserverpb.Member.$Properties[];
 
         /**
-         * Creates a new MemberAddResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberAddResponse instance
-         */
-        static create(properties: etcdserverpb.MemberAddResponse.$Shape): etcdserverpb.MemberAddResponse & etcdserverpb.MemberAddResponse.$Shape;
-        static create(properties?: etcdserverpb.MemberAddResponse.$Properties): etcdserverpb.MemberAddResponse;
-
-        /**
          * Encodes the specified MemberAddResponse message. Does not implicitly {@link etcdserverpb.MemberAddResponse.verify|verify} messages.
          * @param message MemberAddResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7397,13 +5381,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddResponse & etcdserverpb.MemberAddResponse.$Shape;
-
-        /**
-         * Gets the type url for MemberAddResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberAddResponse {
@@ -7451,14 +5428,6 @@ export namespace etcdserverpb {
         ID: number;
 
         /**
-         * Creates a new MemberRemoveRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberRemoveRequest instance
-         */
-        static create(properties: etcdserverpb.MemberRemoveRequest.$Shape): etcdserverpb.MemberRemoveRequest & etcdserverpb.MemberRemoveRequest.$Shape;
-        static create(properties?: etcdserverpb.MemberRemoveRequest.$Properties): etcdserverpb.MemberRemoveRequest;
-
-        /**
          * Encodes the specified MemberRemoveRequest message. Does not implicitly {@link etcdserverpb.MemberRemoveRequest.verify|verify} messages.
          * @param message MemberRemoveRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7475,13 +5444,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveRequest & etcdserverpb.MemberRemoveRequest.$Shape;
-
-        /**
-         * Gets the type url for MemberRemoveRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberRemoveRequest {
@@ -7526,14 +5488,6 @@ export namespace etcdserverpb {
         members: etcdserverpb.Member.$Properties[];
 
         /**
-         * Creates a new MemberRemoveResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberRemoveResponse instance
-         */
-        static create(properties: etcdserverpb.MemberRemoveResponse.$Shape): etcdserverpb.MemberRemoveResponse & etcdserverpb.MemberRemoveResponse.$Shape;
-        static create(properties?: etcdserverpb.MemberRemoveResponse.$Properties): etcdserverpb.MemberRemoveResponse;
-
-        /**
          * Encodes the specified MemberRemoveResponse message. Does not implicitly {@link etcdserverpb.MemberRemoveResponse.verify|verify} messages.
          * @param message MemberRemoveResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7550,13 +5504,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveResponse & etcdserverpb.MemberRemoveResponse.$Shape;
-
-        /**
-         * Gets the type url for MemberRemoveResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberRemoveResponse {
@@ -7604,14 +5551,6 @@ export namespace etcdserverpb {
         peerURLs: string[];
 
         /**
-         * Creates a new MemberUpdateRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberUpdateRequest instance
-         */
-        static create(properties: etcdserverpb.MemberUpdateRequest.$Shape): etcdserverpb.MemberUpdateRequest & etcdserverpb.MemberUpdateRequest.$Shape;
-        static create(properties?: etcdserverpb.MemberUpdateRequest.$Properties): etcdserverpb.MemberUpdateRequest;
-
-        /**
          * Encodes the specified MemberUpdateRequest message. Does not implicitly {@link etcdserverpb.MemberUpdateRequest.verify|verify} messages.
          * @param message MemberUpdateRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7628,13 +5567,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateRequest & etcdserverpb.MemberUpdateRequest.$Shape;
-
-        /**
-         * Gets the type url for MemberUpdateRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberUpdateRequest {
@@ -7682,14 +5614,6 @@ export namespace etcdserverpb {
         members: etcdserverpb.Member.$Properties[];
 
         /**
-         * Creates a new MemberUpdateResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberUpdateResponse instance
-         */
-        static create(properties: etcdserverpb.MemberUpdateResponse.$Shape): etcdserverpb.MemberUpdateResponse & etcdserverpb.MemberUpdateResponse.$Shape;
-        static create(properties?: etcdserverpb.MemberUpdateResponse.$Properties): etcdserverpb.MemberUpdateResponse;
-
-        /**
          * Encodes the specified MemberUpdateResponse message. Does not implicitly {@link etcdserverpb.MemberUpdateResponse.verify|verify} messages.
          * @param message MemberUpdateResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7706,13 +5630,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateResponse & etcdserverpb.MemberUpdateResponse.$Shape;
-
-        /**
-         * Gets the type url for MemberUpdateResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberUpdateResponse {
@@ -7757,14 +5674,6 @@ export namespace etcdserverpb {
         linearizable: boolean;
 
         /**
-         * Creates a new MemberListRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberListRequest instance
-         */
-        static create(properties: etcdserverpb.MemberListRequest.$Shape): etcdserverpb.MemberListRequest & etcdserverpb.MemberListRequest.$Shape;
-        static create(properties?: etcdserverpb.MemberListRequest.$Properties): etcdserverpb.MemberListRequest;
-
-        /**
          * Encodes the specified MemberListRequest message. Does not implicitly {@link etcdserverpb.MemberListRequest.verify|verify} messages.
          * @param message MemberListRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7781,13 +5690,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListRequest & etcdserverpb.MemberListRequest.$Shape;
-
-        /**
-         * Gets the type url for MemberListRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberListRequest {
@@ -7832,14 +5734,6 @@ export namespace etcdserverpb {
         members: etcdserverpb.Member.$Properties[];
 
         /**
-         * Creates a new MemberListResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberListResponse instance
-         */
-        static create(properties: etcdserverpb.MemberListResponse.$Shape): etcdserverpb.MemberListResponse & etcdserverpb.MemberListResponse.$Shape;
-        static create(properties?: etcdserverpb.MemberListResponse.$Properties): etcdserverpb.MemberListResponse;
-
-        /**
          * Encodes the specified MemberListResponse message. Does not implicitly {@link etcdserverpb.MemberListResponse.verify|verify} messages.
          * @param message MemberListResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7856,13 +5750,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListResponse & etcdserverpb.MemberListResponse.$Shape;
-
-        /**
-         * Gets the type url for MemberListResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberListResponse {
@@ -7907,14 +5794,6 @@ export namespace etcdserverpb {
         ID: number;
 
         /**
-         * Creates a new MemberPromoteRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberPromoteRequest instance
-         */
-        static create(properties: etcdserverpb.MemberPromoteRequest.$Shape): etcdserverpb.MemberPromoteRequest & etcdserverpb.MemberPromoteRequest.$Shape;
-        static create(properties?: etcdserverpb.MemberPromoteRequest.$Properties): etcdserverpb.MemberPromoteRequest;
-
-        /**
          * Encodes the specified MemberPromoteRequest message. Does not implicitly {@link etcdserverpb.MemberPromoteRequest.verify|verify} messages.
          * @param message MemberPromoteRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -7931,13 +5810,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteRequest & etcdserverpb.MemberPromoteRequest.$Shape;
-
-        /**
-         * Gets the type url for MemberPromoteRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberPromoteRequest {
@@ -7982,14 +5854,6 @@ export namespace etcdserverpb {
         members: etcdserverpb.Member.$Properties[];
 
         /**
-         * Creates a new MemberPromoteResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MemberPromoteResponse instance
-         */
-        static create(properties: etcdserverpb.MemberPromoteResponse.$Shape): etcdserverpb.MemberPromoteResponse & etcdserverpb.MemberPromoteResponse.$Shape;
-        static create(properties?: etcdserverpb.MemberPromoteResponse.$Properties): etcdserverpb.MemberPromoteResponse;
-
-        /**
          * Encodes the specified MemberPromoteResponse message. Does not implicitly {@link etcdserverpb.MemberPromoteResponse.verify|verify} messages.
          * @param message MemberPromoteResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8006,13 +5870,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteResponse & etcdserverpb.MemberPromoteResponse.$Shape;
-
-        /**
-         * Gets the type url for MemberPromoteResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MemberPromoteResponse {
@@ -8032,206 +5889,6 @@ export namespace etcdserverpb {
 
         /** Shape of a MemberPromoteResponse. */
         type $Shape = etcdserverpb.MemberPromoteResponse.$Properties;
-    }
-
-    /** Represents a Maintenance */
-    class Maintenance extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new Maintenance service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new Maintenance service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Maintenance;
-
-        /** Calls Alarm. */
-        alarm: etcdserverpb.Maintenance.Alarm;
-
-        /** Calls Status. */
-        status: etcdserverpb.Maintenance.Status;
-
-        /** Calls Defragment. */
-        defragment: etcdserverpb.Maintenance.Defragment;
-
-        /** Calls Hash. */
-        hash: etcdserverpb.Maintenance.Hash;
-
-        /** Calls HashKV. */
-        hashKV: etcdserverpb.Maintenance.HashKV;
-
-        /** Calls Snapshot. */
-        snapshot: etcdserverpb.Maintenance.Snapshot;
-
-        /** Calls MoveLeader. */
-        moveLeader: etcdserverpb.Maintenance.MoveLeader;
-
-        /** Calls Downgrade. */
-        downgrade: etcdserverpb.Maintenance.Downgrade;
-    }
-
-    namespace Maintenance {
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#alarm}.
-         * @param error Error, if any
-         * @param [response] AlarmResponse
-         */
-        type AlarmCallback = (error: (Error|null), response?: etcdserverpb.AlarmResponse) => void;
-
-        /** Calls Alarm. */
-        type Alarm = {
-          (request: etcdserverpb.IAlarmRequest, callback: etcdserverpb.Maintenance.AlarmCallback): void;
-          (request: etcdserverpb.IAlarmRequest): Promise<etcdserverpb.AlarmResponse>;
-          readonly name: "Alarm";
-          readonly path: "/etcdserverpb.Maintenance/Alarm";
-          readonly requestType: "AlarmRequest";
-          readonly responseType: "AlarmResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#status}.
-         * @param error Error, if any
-         * @param [response] StatusResponse
-         */
-        type StatusCallback = (error: (Error|null), response?: etcdserverpb.StatusResponse) => void;
-
-        /** Calls Status. */
-        type Status = {
-          (request: etcdserverpb.IStatusRequest, callback: etcdserverpb.Maintenance.StatusCallback): void;
-          (request: etcdserverpb.IStatusRequest): Promise<etcdserverpb.StatusResponse>;
-          readonly name: "Status";
-          readonly path: "/etcdserverpb.Maintenance/Status";
-          readonly requestType: "StatusRequest";
-          readonly responseType: "StatusResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#defragment}.
-         * @param error Error, if any
-         * @param [response] DefragmentResponse
-         */
-        type DefragmentCallback = (error: (Error|null), response?: etcdserverpb.DefragmentResponse) => void;
-
-        /** Calls Defragment. */
-        type Defragment = {
-          (request: etcdserverpb.IDefragmentRequest, callback: etcdserverpb.Maintenance.DefragmentCallback): void;
-          (request: etcdserverpb.IDefragmentRequest): Promise<etcdserverpb.DefragmentResponse>;
-          readonly name: "Defragment";
-          readonly path: "/etcdserverpb.Maintenance/Defragment";
-          readonly requestType: "DefragmentRequest";
-          readonly responseType: "DefragmentResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#hash}.
-         * @param error Error, if any
-         * @param [response] HashResponse
-         */
-        type HashCallback = (error: (Error|null), response?: etcdserverpb.HashResponse) => void;
-
-        /** Calls Hash. */
-        type Hash = {
-          (request: etcdserverpb.IHashRequest, callback: etcdserverpb.Maintenance.HashCallback): void;
-          (request: etcdserverpb.IHashRequest): Promise<etcdserverpb.HashResponse>;
-          readonly name: "Hash";
-          readonly path: "/etcdserverpb.Maintenance/Hash";
-          readonly requestType: "HashRequest";
-          readonly responseType: "HashResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#hashKV}.
-         * @param error Error, if any
-         * @param [response] HashKVResponse
-         */
-        type HashKVCallback = (error: (Error|null), response?: etcdserverpb.HashKVResponse) => void;
-
-        /** Calls HashKV. */
-        type HashKV = {
-          (request: etcdserverpb.IHashKVRequest, callback: etcdserverpb.Maintenance.HashKVCallback): void;
-          (request: etcdserverpb.IHashKVRequest): Promise<etcdserverpb.HashKVResponse>;
-          readonly name: "HashKV";
-          readonly path: "/etcdserverpb.Maintenance/HashKV";
-          readonly requestType: "HashKVRequest";
-          readonly responseType: "HashKVResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#snapshot}.
-         * @param error Error, if any
-         * @param [response] SnapshotResponse
-         */
-        type SnapshotCallback = (error: (Error|null), response?: etcdserverpb.SnapshotResponse) => void;
-
-        /** Calls Snapshot. */
-        type Snapshot = {
-          (request: etcdserverpb.ISnapshotRequest, callback: etcdserverpb.Maintenance.SnapshotCallback): void;
-          (request: etcdserverpb.ISnapshotRequest): Promise<etcdserverpb.SnapshotResponse>;
-          readonly name: "Snapshot";
-          readonly path: "/etcdserverpb.Maintenance/Snapshot";
-          readonly requestType: "SnapshotRequest";
-          readonly responseType: "SnapshotResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: true;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#moveLeader}.
-         * @param error Error, if any
-         * @param [response] MoveLeaderResponse
-         */
-        type MoveLeaderCallback = (error: (Error|null), response?: etcdserverpb.MoveLeaderResponse) => void;
-
-        /** Calls MoveLeader. */
-        type MoveLeader = {
-          (request: etcdserverpb.IMoveLeaderRequest, callback: etcdserverpb.Maintenance.MoveLeaderCallback): void;
-          (request: etcdserverpb.IMoveLeaderRequest): Promise<etcdserverpb.MoveLeaderResponse>;
-          readonly name: "MoveLeader";
-          readonly path: "/etcdserverpb.Maintenance/MoveLeader";
-          readonly requestType: "MoveLeaderRequest";
-          readonly responseType: "MoveLeaderResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#downgrade}.
-         * @param error Error, if any
-         * @param [response] DowngradeResponse
-         */
-        type DowngradeCallback = (error: (Error|null), response?: etcdserverpb.DowngradeResponse) => void;
-
-        /** Calls Downgrade. */
-        type Downgrade = {
-          (request: etcdserverpb.IDowngradeRequest, callback: etcdserverpb.Maintenance.DowngradeCallback): void;
-          (request: etcdserverpb.IDowngradeRequest): Promise<etcdserverpb.DowngradeResponse>;
-          readonly name: "Downgrade";
-          readonly path: "/etcdserverpb.Maintenance/Downgrade";
-          readonly requestType: "DowngradeRequest";
-          readonly responseType: "DowngradeResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
     }
 
     /** AlarmType enum. */
@@ -8276,14 +5933,6 @@ export namespace etcdserverpb {
         alarm: etcdserverpb.AlarmType;
 
         /**
-         * Creates a new AlarmRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AlarmRequest instance
-         */
-        static create(properties: etcdserverpb.AlarmRequest.$Shape): etcdserverpb.AlarmRequest & etcdserverpb.AlarmRequest.$Shape;
-        static create(properties?: etcdserverpb.AlarmRequest.$Properties): etcdserverpb.AlarmRequest;
-
-        /**
          * Encodes the specified AlarmRequest message. Does not implicitly {@link etcdserverpb.AlarmRequest.verify|verify} messages.
          * @param message AlarmRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8300,13 +5949,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmRequest & etcdserverpb.AlarmRequest.$Shape;
-
-        /**
-         * Gets the type url for AlarmRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AlarmRequest {
@@ -8370,14 +6012,6 @@ export namespace etcdserverpb {
         alarm: etcdserverpb.AlarmType;
 
         /**
-         * Creates a new AlarmMember instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AlarmMember instance
-         */
-        static create(properties: etcdserverpb.AlarmMember.$Shape): etcdserverpb.AlarmMember & etcdserverpb.AlarmMember.$Shape;
-        static create(properties?: etcdserverpb.AlarmMember.$Properties): etcdserverpb.AlarmMember;
-
-        /**
          * Encodes the specified AlarmMember message. Does not implicitly {@link etcdserverpb.AlarmMember.verify|verify} messages.
          * @param message AlarmMember message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8394,13 +6028,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmMember & etcdserverpb.AlarmMember.$Shape;
-
-        /**
-         * Gets the type url for AlarmMember
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AlarmMember {
@@ -8448,14 +6075,6 @@ export namespace etcdserverpb {
         alarms: etcdserverpb.AlarmMember.$Properties[];
 
         /**
-         * Creates a new AlarmResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns AlarmResponse instance
-         */
-        static create(properties: etcdserverpb.AlarmResponse.$Shape): etcdserverpb.AlarmResponse & etcdserverpb.AlarmResponse.$Shape;
-        static create(properties?: etcdserverpb.AlarmResponse.$Properties): etcdserverpb.AlarmResponse;
-
-        /**
          * Encodes the specified AlarmResponse message. Does not implicitly {@link etcdserverpb.AlarmResponse.verify|verify} messages.
          * @param message AlarmResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8472,13 +6091,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmResponse & etcdserverpb.AlarmResponse.$Shape;
-
-        /**
-         * Gets the type url for AlarmResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace AlarmResponse {
@@ -8520,14 +6132,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new StatusRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns StatusRequest instance
-         */
-        static create(properties: etcdserverpb.StatusRequest.$Shape): etcdserverpb.StatusRequest & etcdserverpb.StatusRequest.$Shape;
-        static create(properties?: etcdserverpb.StatusRequest.$Properties): etcdserverpb.StatusRequest;
-
-        /**
          * Encodes the specified StatusRequest message. Does not implicitly {@link etcdserverpb.StatusRequest.verify|verify} messages.
          * @param message StatusRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8544,13 +6148,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusRequest & etcdserverpb.StatusRequest.$Shape;
-
-        /**
-         * Gets the type url for StatusRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace StatusRequest {
@@ -8625,14 +6222,6 @@ export namespace etcdserverpb {
         downgradeInfo?: (etcdserverpb.DowngradeInfo.$Properties|null);
 
         /**
-         * Creates a new StatusResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns StatusResponse instance
-         */
-        static create(properties: etcdserverpb.StatusResponse.$Shape): etcdserverpb.StatusResponse & etcdserverpb.StatusResponse.$Shape;
-        static create(properties?: etcdserverpb.StatusResponse.$Properties): etcdserverpb.StatusResponse;
-
-        /**
          * Encodes the specified StatusResponse message. Does not implicitly {@link etcdserverpb.StatusResponse.verify|verify} messages.
          * @param message StatusResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8649,13 +6238,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusResponse & etcdserverpb.StatusResponse.$Shape;
-
-        /**
-         * Gets the type url for StatusResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace StatusResponse {
@@ -8736,14 +6318,6 @@ export namespace etcdserverpb {
         targetVersion: string;
 
         /**
-         * Creates a new DowngradeInfo instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns DowngradeInfo instance
-         */
-        static create(properties: etcdserverpb.DowngradeInfo.$Shape): etcdserverpb.DowngradeInfo & etcdserverpb.DowngradeInfo.$Shape;
-        static create(properties?: etcdserverpb.DowngradeInfo.$Properties): etcdserverpb.DowngradeInfo;
-
-        /**
          * Encodes the specified DowngradeInfo message. Does not implicitly {@link etcdserverpb.DowngradeInfo.verify|verify} messages.
          * @param message DowngradeInfo message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8760,13 +6334,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeInfo & etcdserverpb.DowngradeInfo.$Shape;
-
-        /**
-         * Gets the type url for DowngradeInfo
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace DowngradeInfo {
@@ -8808,14 +6375,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new DefragmentRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns DefragmentRequest instance
-         */
-        static create(properties: etcdserverpb.DefragmentRequest.$Shape): etcdserverpb.DefragmentRequest & etcdserverpb.DefragmentRequest.$Shape;
-        static create(properties?: etcdserverpb.DefragmentRequest.$Properties): etcdserverpb.DefragmentRequest;
-
-        /**
          * Encodes the specified DefragmentRequest message. Does not implicitly {@link etcdserverpb.DefragmentRequest.verify|verify} messages.
          * @param message DefragmentRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8832,13 +6391,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentRequest & etcdserverpb.DefragmentRequest.$Shape;
-
-        /**
-         * Gets the type url for DefragmentRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace DefragmentRequest {
@@ -8877,14 +6429,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new DefragmentResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns DefragmentResponse instance
-         */
-        static create(properties: etcdserverpb.DefragmentResponse.$Shape): etcdserverpb.DefragmentResponse & etcdserverpb.DefragmentResponse.$Shape;
-        static create(properties?: etcdserverpb.DefragmentResponse.$Properties): etcdserverpb.DefragmentResponse;
-
-        /**
          * Encodes the specified DefragmentResponse message. Does not implicitly {@link etcdserverpb.DefragmentResponse.verify|verify} messages.
          * @param message DefragmentResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8901,13 +6445,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentResponse & etcdserverpb.DefragmentResponse.$Shape;
-
-        /**
-         * Gets the type url for DefragmentResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace DefragmentResponse {
@@ -8946,14 +6483,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new HashRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns HashRequest instance
-         */
-        static create(properties: etcdserverpb.HashRequest.$Shape): etcdserverpb.HashRequest & etcdserverpb.HashRequest.$Shape;
-        static create(properties?: etcdserverpb.HashRequest.$Properties): etcdserverpb.HashRequest;
-
-        /**
          * Encodes the specified HashRequest message. Does not implicitly {@link etcdserverpb.HashRequest.verify|verify} messages.
          * @param message HashRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -8970,13 +6499,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashRequest & etcdserverpb.HashRequest.$Shape;
-
-        /**
-         * Gets the type url for HashRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace HashRequest {
@@ -9018,14 +6540,6 @@ export namespace etcdserverpb {
         hash: number;
 
         /**
-         * Creates a new HashResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns HashResponse instance
-         */
-        static create(properties: etcdserverpb.HashResponse.$Shape): etcdserverpb.HashResponse & etcdserverpb.HashResponse.$Shape;
-        static create(properties?: etcdserverpb.HashResponse.$Properties): etcdserverpb.HashResponse;
-
-        /**
          * Encodes the specified HashResponse message. Does not implicitly {@link etcdserverpb.HashResponse.verify|verify} messages.
          * @param message HashResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9042,13 +6556,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashResponse & etcdserverpb.HashResponse.$Shape;
-
-        /**
-         * Gets the type url for HashResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace HashResponse {
@@ -9093,14 +6600,6 @@ export namespace etcdserverpb {
         revision: number;
 
         /**
-         * Creates a new HashKVRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns HashKVRequest instance
-         */
-        static create(properties: etcdserverpb.HashKVRequest.$Shape): etcdserverpb.HashKVRequest & etcdserverpb.HashKVRequest.$Shape;
-        static create(properties?: etcdserverpb.HashKVRequest.$Properties): etcdserverpb.HashKVRequest;
-
-        /**
          * Encodes the specified HashKVRequest message. Does not implicitly {@link etcdserverpb.HashKVRequest.verify|verify} messages.
          * @param message HashKVRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9117,13 +6616,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVRequest & etcdserverpb.HashKVRequest.$Shape;
-
-        /**
-         * Gets the type url for HashKVRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace HashKVRequest {
@@ -9174,14 +6666,6 @@ export namespace etcdserverpb {
         hashRevision: number;
 
         /**
-         * Creates a new HashKVResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns HashKVResponse instance
-         */
-        static create(properties: etcdserverpb.HashKVResponse.$Shape): etcdserverpb.HashKVResponse & etcdserverpb.HashKVResponse.$Shape;
-        static create(properties?: etcdserverpb.HashKVResponse.$Properties): etcdserverpb.HashKVResponse;
-
-        /**
          * Encodes the specified HashKVResponse message. Does not implicitly {@link etcdserverpb.HashKVResponse.verify|verify} messages.
          * @param message HashKVResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9198,13 +6682,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVResponse & etcdserverpb.HashKVResponse.$Shape;
-
-        /**
-         * Gets the type url for HashKVResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace HashKVResponse {
@@ -9252,14 +6729,6 @@ export namespace etcdserverpb {
         $unknowns?: Uint8Array[];
 
         /**
-         * Creates a new SnapshotRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns SnapshotRequest instance
-         */
-        static create(properties: etcdserverpb.SnapshotRequest.$Shape): etcdserverpb.SnapshotRequest & etcdserverpb.SnapshotRequest.$Shape;
-        static create(properties?: etcdserverpb.SnapshotRequest.$Properties): etcdserverpb.SnapshotRequest;
-
-        /**
          * Encodes the specified SnapshotRequest message. Does not implicitly {@link etcdserverpb.SnapshotRequest.verify|verify} messages.
          * @param message SnapshotRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9276,13 +6745,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotRequest & etcdserverpb.SnapshotRequest.$Shape;
-
-        /**
-         * Gets the type url for SnapshotRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace SnapshotRequest {
@@ -9330,14 +6792,6 @@ export namespace etcdserverpb {
         version: string;
 
         /**
-         * Creates a new SnapshotResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns SnapshotResponse instance
-         */
-        static create(properties: etcdserverpb.SnapshotResponse.$Shape): etcdserverpb.SnapshotResponse & etcdserverpb.SnapshotResponse.$Shape;
-        static create(properties?: etcdserverpb.SnapshotResponse.$Properties): etcdserverpb.SnapshotResponse;
-
-        /**
          * Encodes the specified SnapshotResponse message. Does not implicitly {@link etcdserverpb.SnapshotResponse.verify|verify} messages.
          * @param message SnapshotResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9354,13 +6808,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotResponse & etcdserverpb.SnapshotResponse.$Shape;
-
-        /**
-         * Gets the type url for SnapshotResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace SnapshotResponse {
@@ -9411,14 +6858,6 @@ export namespace etcdserverpb {
         targetID: number;
 
         /**
-         * Creates a new MoveLeaderRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MoveLeaderRequest instance
-         */
-        static create(properties: etcdserverpb.MoveLeaderRequest.$Shape): etcdserverpb.MoveLeaderRequest & etcdserverpb.MoveLeaderRequest.$Shape;
-        static create(properties?: etcdserverpb.MoveLeaderRequest.$Properties): etcdserverpb.MoveLeaderRequest;
-
-        /**
          * Encodes the specified MoveLeaderRequest message. Does not implicitly {@link etcdserverpb.MoveLeaderRequest.verify|verify} messages.
          * @param message MoveLeaderRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9435,13 +6874,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderRequest & etcdserverpb.MoveLeaderRequest.$Shape;
-
-        /**
-         * Gets the type url for MoveLeaderRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MoveLeaderRequest {
@@ -9483,14 +6915,6 @@ export namespace etcdserverpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new MoveLeaderResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns MoveLeaderResponse instance
-         */
-        static create(properties: etcdserverpb.MoveLeaderResponse.$Shape): etcdserverpb.MoveLeaderResponse & etcdserverpb.MoveLeaderResponse.$Shape;
-        static create(properties?: etcdserverpb.MoveLeaderResponse.$Properties): etcdserverpb.MoveLeaderResponse;
-
-        /**
          * Encodes the specified MoveLeaderResponse message. Does not implicitly {@link etcdserverpb.MoveLeaderResponse.verify|verify} messages.
          * @param message MoveLeaderResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9507,13 +6931,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderResponse & etcdserverpb.MoveLeaderResponse.$Shape;
-
-        /**
-         * Gets the type url for MoveLeaderResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace MoveLeaderResponse {
@@ -9558,14 +6975,6 @@ export namespace etcdserverpb {
         version: string;
 
         /**
-         * Creates a new DowngradeRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns DowngradeRequest instance
-         */
-        static create(properties: etcdserverpb.DowngradeRequest.$Shape): etcdserverpb.DowngradeRequest & etcdserverpb.DowngradeRequest.$Shape;
-        static create(properties?: etcdserverpb.DowngradeRequest.$Properties): etcdserverpb.DowngradeRequest;
-
-        /**
          * Encodes the specified DowngradeRequest message. Does not implicitly {@link etcdserverpb.DowngradeRequest.verify|verify} messages.
          * @param message DowngradeRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9582,13 +6991,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeRequest & etcdserverpb.DowngradeRequest.$Shape;
-
-        /**
-         * Gets the type url for DowngradeRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace DowngradeRequest {
@@ -9649,14 +7051,6 @@ export namespace etcdserverpb {
         version: string;
 
         /**
-         * Creates a new DowngradeResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns DowngradeResponse instance
-         */
-        static create(properties: etcdserverpb.DowngradeResponse.$Shape): etcdserverpb.DowngradeResponse & etcdserverpb.DowngradeResponse.$Shape;
-        static create(properties?: etcdserverpb.DowngradeResponse.$Properties): etcdserverpb.DowngradeResponse;
-
-        /**
          * Encodes the specified DowngradeResponse message. Does not implicitly {@link etcdserverpb.DowngradeResponse.verify|verify} messages.
          * @param message DowngradeResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9673,13 +7067,6 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeResponse & etcdserverpb.DowngradeResponse.$Shape;
-
-        /**
-         * Gets the type url for DowngradeResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace DowngradeResponse {
@@ -9728,14 +7115,6 @@ export namespace authpb {
         noPassword: boolean;
 
         /**
-         * Creates a new UserAddOptions instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns UserAddOptions instance
-         */
-        static create(properties: authpb.UserAddOptions.$Shape): authpb.UserAddOptions & authpb.UserAddOptions.$Shape;
-        static create(properties?: authpb.UserAddOptions.$Properties): authpb.UserAddOptions;
-
-        /**
          * Encodes the specified UserAddOptions message. Does not implicitly {@link authpb.UserAddOptions.verify|verify} messages.
          * @param message UserAddOptions message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9752,13 +7131,6 @@ export namespace authpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): authpb.UserAddOptions & authpb.UserAddOptions.$Shape;
-
-        /**
-         * Gets the type url for UserAddOptions
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace UserAddOptions {
@@ -9806,14 +7178,6 @@ export namespace authpb {
         rangeEnd: Uint8Array;
 
         /**
-         * Creates a new Permission instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns Permission instance
-         */
-        static create(properties: authpb.Permission.$Shape): authpb.Permission & authpb.Permission.$Shape;
-        static create(properties?: authpb.Permission.$Properties): authpb.Permission;
-
-        /**
          * Encodes the specified Permission message. Does not implicitly {@link authpb.Permission.verify|verify} messages.
          * @param message Permission message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9830,13 +7194,6 @@ export namespace authpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): authpb.Permission & authpb.Permission.$Shape;
-
-        /**
-         * Gets the type url for Permission
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace Permission {
@@ -9916,14 +7273,6 @@ export namespace mvccpb {
         lease: (number|bigint);
 
         /**
-         * Creates a new KeyValue instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns KeyValue instance
-         */
-        static create(properties: mvccpb.KeyValue.$Shape): mvccpb.KeyValue & mvccpb.KeyValue.$Shape;
-        static create(properties?: mvccpb.KeyValue.$Properties): mvccpb.KeyValue;
-
-        /**
          * Encodes the specified KeyValue message. Does not implicitly {@link mvccpb.KeyValue.verify|verify} messages.
          * @param message KeyValue message or plain object to encode
          * @param [writer] Writer to encode to
@@ -9940,13 +7289,6 @@ export namespace mvccpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.KeyValue & mvccpb.KeyValue.$Shape;
-
-        /**
-         * Gets the type url for KeyValue
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace KeyValue {
@@ -10009,14 +7351,6 @@ export namespace mvccpb {
         prevKv?: (mvccpb.KeyValue.$Properties|null);
 
         /**
-         * Creates a new Event instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns Event instance
-         */
-        static create(properties: mvccpb.Event.$Shape): mvccpb.Event & mvccpb.Event.$Shape;
-        static create(properties?: mvccpb.Event.$Properties): mvccpb.Event;
-
-        /**
          * Encodes the specified Event message. Does not implicitly {@link mvccpb.Event.verify|verify} messages.
          * @param message Event message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10033,13 +7367,6 @@ export namespace mvccpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.Event & mvccpb.Event.$Shape;
-
-        /**
-         * Gets the type url for Event
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace Event {
@@ -10078,140 +7405,6 @@ export namespace mvccpb {
 /** Namespace v3electionpb. */
 export namespace v3electionpb {
 
-    /** Represents an Election */
-    class Election extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new Election service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new Election service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Election;
-
-        /** Calls Campaign. */
-        campaign: v3electionpb.Election.Campaign;
-
-        /** Calls Proclaim. */
-        proclaim: v3electionpb.Election.Proclaim;
-
-        /** Calls Leader. */
-        leader: v3electionpb.Election.Leader;
-
-        /** Calls Observe. */
-        observe: v3electionpb.Election.Observe;
-
-        /** Calls Resign. */
-        resign: v3electionpb.Election.Resign;
-    }
-
-    namespace Election {
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#campaign}.
-         * @param error Error, if any
-         * @param [response] CampaignResponse
-         */
-        type CampaignCallback = (error: (Error|null), response?: v3electionpb.CampaignResponse) => void;
-
-        /** Calls Campaign. */
-        type Campaign = {
-          (request: v3electionpb.ICampaignRequest, callback: v3electionpb.Election.CampaignCallback): void;
-          (request: v3electionpb.ICampaignRequest): Promise<v3electionpb.CampaignResponse>;
-          readonly name: "Campaign";
-          readonly path: "/v3electionpb.Election/Campaign";
-          readonly requestType: "CampaignRequest";
-          readonly responseType: "CampaignResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#proclaim}.
-         * @param error Error, if any
-         * @param [response] ProclaimResponse
-         */
-        type ProclaimCallback = (error: (Error|null), response?: v3electionpb.ProclaimResponse) => void;
-
-        /** Calls Proclaim. */
-        type Proclaim = {
-          (request: v3electionpb.IProclaimRequest, callback: v3electionpb.Election.ProclaimCallback): void;
-          (request: v3electionpb.IProclaimRequest): Promise<v3electionpb.ProclaimResponse>;
-          readonly name: "Proclaim";
-          readonly path: "/v3electionpb.Election/Proclaim";
-          readonly requestType: "ProclaimRequest";
-          readonly responseType: "ProclaimResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#leader}.
-         * @param error Error, if any
-         * @param [response] LeaderResponse
-         */
-        type LeaderCallback = (error: (Error|null), response?: v3electionpb.LeaderResponse) => void;
-
-        /** Calls Leader. */
-        type Leader = {
-          (request: v3electionpb.ILeaderRequest, callback: v3electionpb.Election.LeaderCallback): void;
-          (request: v3electionpb.ILeaderRequest): Promise<v3electionpb.LeaderResponse>;
-          readonly name: "Leader";
-          readonly path: "/v3electionpb.Election/Leader";
-          readonly requestType: "LeaderRequest";
-          readonly responseType: "LeaderResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#observe}.
-         * @param error Error, if any
-         * @param [response] LeaderResponse
-         */
-        type ObserveCallback = (error: (Error|null), response?: v3electionpb.LeaderResponse) => void;
-
-        /** Calls Observe. */
-        type Observe = {
-          (request: v3electionpb.ILeaderRequest, callback: v3electionpb.Election.ObserveCallback): void;
-          (request: v3electionpb.ILeaderRequest): Promise<v3electionpb.LeaderResponse>;
-          readonly name: "Observe";
-          readonly path: "/v3electionpb.Election/Observe";
-          readonly requestType: "LeaderRequest";
-          readonly responseType: "LeaderResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: true;
-        };
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#resign}.
-         * @param error Error, if any
-         * @param [response] ResignResponse
-         */
-        type ResignCallback = (error: (Error|null), response?: v3electionpb.ResignResponse) => void;
-
-        /** Calls Resign. */
-        type Resign = {
-          (request: v3electionpb.IResignRequest, callback: v3electionpb.Election.ResignCallback): void;
-          (request: v3electionpb.IResignRequest): Promise<v3electionpb.ResignResponse>;
-          readonly name: "Resign";
-          readonly path: "/v3electionpb.Election/Resign";
-          readonly requestType: "ResignRequest";
-          readonly responseType: "ResignResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-    }
-
     /**
      * Properties of a CampaignRequest.
      * @deprecated Use v3electionpb.CampaignRequest.$Properties instead.
@@ -10241,14 +7434,6 @@ export namespace v3electionpb {
         value: Uint8Array;
 
         /**
-         * Creates a new CampaignRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns CampaignRequest instance
-         */
-        static create(properties: v3electionpb.CampaignRequest.$Shape): v3electionpb.CampaignRequest & v3electionpb.CampaignRequest.$Shape;
-        static create(properties?: v3electionpb.CampaignRequest.$Properties): v3electionpb.CampaignRequest;
-
-        /**
          * Encodes the specified CampaignRequest message. Does not implicitly {@link v3electionpb.CampaignRequest.verify|verify} messages.
          * @param message CampaignRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10265,13 +7450,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignRequest & v3electionpb.CampaignRequest.$Shape;
-
-        /**
-         * Gets the type url for CampaignRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace CampaignRequest {
@@ -10322,14 +7500,6 @@ export namespace v3electionpb {
         leader?: (v3electionpb.LeaderKey.$Properties|null);
 
         /**
-         * Creates a new CampaignResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns CampaignResponse instance
-         */
-        static create(properties: v3electionpb.CampaignResponse.$Shape): v3electionpb.CampaignResponse & v3electionpb.CampaignResponse.$Shape;
-        static create(properties?: v3electionpb.CampaignResponse.$Properties): v3electionpb.CampaignResponse;
-
-        /**
          * Encodes the specified CampaignResponse message. Does not implicitly {@link v3electionpb.CampaignResponse.verify|verify} messages.
          * @param message CampaignResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10346,13 +7516,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignResponse & v3electionpb.CampaignResponse.$Shape;
-
-        /**
-         * Gets the type url for CampaignResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace CampaignResponse {
@@ -10406,14 +7569,6 @@ export namespace v3electionpb {
         lease: (number|bigint);
 
         /**
-         * Creates a new LeaderKey instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaderKey instance
-         */
-        static create(properties: v3electionpb.LeaderKey.$Shape): v3electionpb.LeaderKey & v3electionpb.LeaderKey.$Shape;
-        static create(properties?: v3electionpb.LeaderKey.$Properties): v3electionpb.LeaderKey;
-
-        /**
          * Encodes the specified LeaderKey message. Does not implicitly {@link v3electionpb.LeaderKey.verify|verify} messages.
          * @param message LeaderKey message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10430,13 +7585,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderKey & v3electionpb.LeaderKey.$Shape;
-
-        /**
-         * Gets the type url for LeaderKey
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaderKey {
@@ -10487,14 +7635,6 @@ export namespace v3electionpb {
         name: Uint8Array;
 
         /**
-         * Creates a new LeaderRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaderRequest instance
-         */
-        static create(properties: v3electionpb.LeaderRequest.$Shape): v3electionpb.LeaderRequest & v3electionpb.LeaderRequest.$Shape;
-        static create(properties?: v3electionpb.LeaderRequest.$Properties): v3electionpb.LeaderRequest;
-
-        /**
          * Encodes the specified LeaderRequest message. Does not implicitly {@link v3electionpb.LeaderRequest.verify|verify} messages.
          * @param message LeaderRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10511,13 +7651,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderRequest & v3electionpb.LeaderRequest.$Shape;
-
-        /**
-         * Gets the type url for LeaderRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaderRequest {
@@ -10562,14 +7695,6 @@ export namespace v3electionpb {
         kv?: (mvccpb.KeyValue.$Properties|null);
 
         /**
-         * Creates a new LeaderResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LeaderResponse instance
-         */
-        static create(properties: v3electionpb.LeaderResponse.$Shape): v3electionpb.LeaderResponse & v3electionpb.LeaderResponse.$Shape;
-        static create(properties?: v3electionpb.LeaderResponse.$Properties): v3electionpb.LeaderResponse;
-
-        /**
          * Encodes the specified LeaderResponse message. Does not implicitly {@link v3electionpb.LeaderResponse.verify|verify} messages.
          * @param message LeaderResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10586,13 +7711,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderResponse & v3electionpb.LeaderResponse.$Shape;
-
-        /**
-         * Gets the type url for LeaderResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LeaderResponse {
@@ -10637,14 +7755,6 @@ export namespace v3electionpb {
         leader?: (v3electionpb.LeaderKey.$Properties|null);
 
         /**
-         * Creates a new ResignRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ResignRequest instance
-         */
-        static create(properties: v3electionpb.ResignRequest.$Shape): v3electionpb.ResignRequest & v3electionpb.ResignRequest.$Shape;
-        static create(properties?: v3electionpb.ResignRequest.$Properties): v3electionpb.ResignRequest;
-
-        /**
          * Encodes the specified ResignRequest message. Does not implicitly {@link v3electionpb.ResignRequest.verify|verify} messages.
          * @param message ResignRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10661,13 +7771,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignRequest & v3electionpb.ResignRequest.$Shape;
-
-        /**
-         * Gets the type url for ResignRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ResignRequest {
@@ -10709,14 +7812,6 @@ export namespace v3electionpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new ResignResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ResignResponse instance
-         */
-        static create(properties: v3electionpb.ResignResponse.$Shape): v3electionpb.ResignResponse & v3electionpb.ResignResponse.$Shape;
-        static create(properties?: v3electionpb.ResignResponse.$Properties): v3electionpb.ResignResponse;
-
-        /**
          * Encodes the specified ResignResponse message. Does not implicitly {@link v3electionpb.ResignResponse.verify|verify} messages.
          * @param message ResignResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10733,13 +7828,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignResponse & v3electionpb.ResignResponse.$Shape;
-
-        /**
-         * Gets the type url for ResignResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ResignResponse {
@@ -10784,14 +7872,6 @@ export namespace v3electionpb {
         value: Uint8Array;
 
         /**
-         * Creates a new ProclaimRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ProclaimRequest instance
-         */
-        static create(properties: v3electionpb.ProclaimRequest.$Shape): v3electionpb.ProclaimRequest & v3electionpb.ProclaimRequest.$Shape;
-        static create(properties?: v3electionpb.ProclaimRequest.$Properties): v3electionpb.ProclaimRequest;
-
-        /**
          * Encodes the specified ProclaimRequest message. Does not implicitly {@link v3electionpb.ProclaimRequest.verify|verify} messages.
          * @param message ProclaimRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10808,13 +7888,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimRequest & v3electionpb.ProclaimRequest.$Shape;
-
-        /**
-         * Gets the type url for ProclaimRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ProclaimRequest {
@@ -10859,14 +7932,6 @@ export namespace v3electionpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new ProclaimResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns ProclaimResponse instance
-         */
-        static create(properties: v3electionpb.ProclaimResponse.$Shape): v3electionpb.ProclaimResponse & v3electionpb.ProclaimResponse.$Shape;
-        static create(properties?: v3electionpb.ProclaimResponse.$Properties): v3electionpb.ProclaimResponse;
-
-        /**
          * Encodes the specified ProclaimResponse message. Does not implicitly {@link v3electionpb.ProclaimResponse.verify|verify} messages.
          * @param message ProclaimResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -10883,13 +7948,6 @@ export namespace v3electionpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimResponse & v3electionpb.ProclaimResponse.$Shape;
-
-        /**
-         * Gets the type url for ProclaimResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace ProclaimResponse {
@@ -10911,74 +7969,6 @@ export namespace v3electionpb {
 
 /** Namespace v3lockpb. */
 export namespace v3lockpb {
-
-    /** Represents a Lock */
-    class Lock extends $protobuf.rpc.Service {
-
-        /**
-         * Constructs a new Lock service.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         */
-        constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-        /**
-         * Creates new Lock service using the specified rpc implementation.
-         * @param rpcImpl RPC implementation
-         * @param [requestDelimited=false] Whether requests are length-delimited
-         * @param [responseDelimited=false] Whether responses are length-delimited
-         * @returns RPC service. Useful where requests and/or responses are streamed.
-         */
-        static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Lock;
-
-        /** Calls Lock. */
-        lock: v3lockpb.Lock.Lock;
-
-        /** Calls Unlock. */
-        unlock: v3lockpb.Lock.Unlock;
-    }
-
-    namespace Lock {
-
-        /**
-         * Callback as used by {@link v3lockpb.Lock#lock}.
-         * @param error Error, if any
-         * @param [response] LockResponse
-         */
-        type LockCallback = (error: (Error|null), response?: v3lockpb.LockResponse) => void;
-
-        /** Calls Lock. */
-        type Lock = {
-          (request: v3lockpb.ILockRequest, callback: v3lockpb.Lock.LockCallback): void;
-          (request: v3lockpb.ILockRequest): Promise<v3lockpb.LockResponse>;
-          readonly name: "Lock";
-          readonly path: "/v3lockpb.Lock/Lock";
-          readonly requestType: "LockRequest";
-          readonly responseType: "LockResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-
-        /**
-         * Callback as used by {@link v3lockpb.Lock#unlock}.
-         * @param error Error, if any
-         * @param [response] UnlockResponse
-         */
-        type UnlockCallback = (error: (Error|null), response?: v3lockpb.UnlockResponse) => void;
-
-        /** Calls Unlock. */
-        type Unlock = {
-          (request: v3lockpb.IUnlockRequest, callback: v3lockpb.Lock.UnlockCallback): void;
-          (request: v3lockpb.IUnlockRequest): Promise<v3lockpb.UnlockResponse>;
-          readonly name: "Unlock";
-          readonly path: "/v3lockpb.Lock/Unlock";
-          readonly requestType: "UnlockRequest";
-          readonly responseType: "UnlockResponse";
-          readonly requestStream: undefined;
-          readonly responseStream: undefined;
-        };
-    }
 
     /**
      * Properties of a LockRequest.
@@ -11006,14 +7996,6 @@ export namespace v3lockpb {
         lease: (number|bigint);
 
         /**
-         * Creates a new LockRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LockRequest instance
-         */
-        static create(properties: v3lockpb.LockRequest.$Shape): v3lockpb.LockRequest & v3lockpb.LockRequest.$Shape;
-        static create(properties?: v3lockpb.LockRequest.$Properties): v3lockpb.LockRequest;
-
-        /**
          * Encodes the specified LockRequest message. Does not implicitly {@link v3lockpb.LockRequest.verify|verify} messages.
          * @param message LockRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -11030,13 +8012,6 @@ export namespace v3lockpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockRequest & v3lockpb.LockRequest.$Shape;
-
-        /**
-         * Gets the type url for LockRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LockRequest {
@@ -11084,14 +8059,6 @@ export namespace v3lockpb {
         key: Uint8Array;
 
         /**
-         * Creates a new LockResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns LockResponse instance
-         */
-        static create(properties: v3lockpb.LockResponse.$Shape): v3lockpb.LockResponse & v3lockpb.LockResponse.$Shape;
-        static create(properties?: v3lockpb.LockResponse.$Properties): v3lockpb.LockResponse;
-
-        /**
          * Encodes the specified LockResponse message. Does not implicitly {@link v3lockpb.LockResponse.verify|verify} messages.
          * @param message LockResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -11108,13 +8075,6 @@ export namespace v3lockpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockResponse & v3lockpb.LockResponse.$Shape;
-
-        /**
-         * Gets the type url for LockResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace LockResponse {
@@ -11159,14 +8119,6 @@ export namespace v3lockpb {
         key: Uint8Array;
 
         /**
-         * Creates a new UnlockRequest instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns UnlockRequest instance
-         */
-        static create(properties: v3lockpb.UnlockRequest.$Shape): v3lockpb.UnlockRequest & v3lockpb.UnlockRequest.$Shape;
-        static create(properties?: v3lockpb.UnlockRequest.$Properties): v3lockpb.UnlockRequest;
-
-        /**
          * Encodes the specified UnlockRequest message. Does not implicitly {@link v3lockpb.UnlockRequest.verify|verify} messages.
          * @param message UnlockRequest message or plain object to encode
          * @param [writer] Writer to encode to
@@ -11183,13 +8135,6 @@ export namespace v3lockpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockRequest & v3lockpb.UnlockRequest.$Shape;
-
-        /**
-         * Gets the type url for UnlockRequest
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace UnlockRequest {
@@ -11231,14 +8176,6 @@ export namespace v3lockpb {
         header?: (etcdserverpb.ResponseHeader.$Properties|null);
 
         /**
-         * Creates a new UnlockResponse instance using the specified properties.
-         * @param [properties] Properties to set
-         * @returns UnlockResponse instance
-         */
-        static create(properties: v3lockpb.UnlockResponse.$Shape): v3lockpb.UnlockResponse & v3lockpb.UnlockResponse.$Shape;
-        static create(properties?: v3lockpb.UnlockResponse.$Properties): v3lockpb.UnlockResponse;
-
-        /**
          * Encodes the specified UnlockResponse message. Does not implicitly {@link v3lockpb.UnlockResponse.verify|verify} messages.
          * @param message UnlockResponse message or plain object to encode
          * @param [writer] Writer to encode to
@@ -11255,13 +8192,6 @@ export namespace v3lockpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockResponse & v3lockpb.UnlockResponse.$Shape;
-
-        /**
-         * Gets the type url for UnlockResponse
-         * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns The type url
-         */
-        static getTypeUrl(prefix?: string): string;
     }
 
     namespace UnlockResponse {
@@ -11290,96 +8220,6 @@ export namespace grpc {
         /** Namespace v1. */
         namespace v1 {
 
-            /** Represents a Health */
-            class Health extends $protobuf.rpc.Service {
-
-                /**
-                 * Constructs a new Health service.
-                 * @param rpcImpl RPC implementation
-                 * @param [requestDelimited=false] Whether requests are length-delimited
-                 * @param [responseDelimited=false] Whether responses are length-delimited
-                 */
-                constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-                /**
-                 * Creates new Health service using the specified rpc implementation.
-                 * @param rpcImpl RPC implementation
-                 * @param [requestDelimited=false] Whether requests are length-delimited
-                 * @param [responseDelimited=false] Whether responses are length-delimited
-                 * @returns RPC service. Useful where requests and/or responses are streamed.
-                 */
-                static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Health;
-
-                /** Calls Check. */
-                check: grpc.health.v1.Health.Check;
-
-                /** Calls List. */
-                list: grpc.health.v1.Health.List;
-
-                /** Calls Watch. */
-                watch: grpc.health.v1.Health.Watch;
-            }
-
-            namespace Health {
-
-                /**
-                 * Callback as used by {@link grpc.health.v1.Health#check}.
-                 * @param error Error, if any
-                 * @param [response] HealthCheckResponse
-                 */
-                type CheckCallback = (error: (Error|null), response?: grpc.health.v1.HealthCheckResponse) => void;
-
-                /** Calls Check. */
-                type Check = {
-                  (request: grpc.health.v1.IHealthCheckRequest, callback: grpc.health.v1.Health.CheckCallback): void;
-                  (request: grpc.health.v1.IHealthCheckRequest): Promise<grpc.health.v1.HealthCheckResponse>;
-                  readonly name: "Check";
-                  readonly path: "/grpc.health.v1.Health/Check";
-                  readonly requestType: "HealthCheckRequest";
-                  readonly responseType: "HealthCheckResponse";
-                  readonly requestStream: undefined;
-                  readonly responseStream: undefined;
-                };
-
-                /**
-                 * Callback as used by {@link grpc.health.v1.Health#list}.
-                 * @param error Error, if any
-                 * @param [response] HealthListResponse
-                 */
-                type ListCallback = (error: (Error|null), response?: grpc.health.v1.HealthListResponse) => void;
-
-                /** Calls List. */
-                type List = {
-                  (request: grpc.health.v1.IHealthListRequest, callback: grpc.health.v1.Health.ListCallback): void;
-                  (request: grpc.health.v1.IHealthListRequest): Promise<grpc.health.v1.HealthListResponse>;
-                  readonly name: "List";
-                  readonly path: "/grpc.health.v1.Health/List";
-                  readonly requestType: "HealthListRequest";
-                  readonly responseType: "HealthListResponse";
-                  readonly requestStream: undefined;
-                  readonly responseStream: undefined;
-                };
-
-                /**
-                 * Callback as used by {@link grpc.health.v1.Health#watch}.
-                 * @param error Error, if any
-                 * @param [response] HealthCheckResponse
-                 */
-                type WatchCallback = (error: (Error|null), response?: grpc.health.v1.HealthCheckResponse) => void;
-
-                /** Calls Watch. */
-                type Watch = {
-                  (request: grpc.health.v1.IHealthCheckRequest, callback: grpc.health.v1.Health.WatchCallback): void;
-                  (request: grpc.health.v1.IHealthCheckRequest): Promise<grpc.health.v1.HealthCheckResponse>;
-                  readonly name: "Watch";
-                  readonly path: "/grpc.health.v1.Health/Watch";
-                  readonly requestType: "HealthCheckRequest";
-                  readonly responseType: "HealthCheckResponse";
-                  readonly requestStream: undefined;
-                  readonly responseStream: true;
-                };
-            }
-
             /**
              * Properties of a HealthCheckRequest.
              * @deprecated Use grpc.health.v1.HealthCheckRequest.$Properties instead.
@@ -11403,14 +8243,6 @@ export namespace grpc {
                 service: string;
 
                 /**
-                 * Creates a new HealthCheckRequest instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns HealthCheckRequest instance
-                 */
-                static create(properties: grpc.health.v1.HealthCheckRequest.$Shape): grpc.health.v1.HealthCheckRequest & grpc.health.v1.HealthCheckRequest.$Shape;
-                static create(properties?: grpc.health.v1.HealthCheckRequest.$Properties): grpc.health.v1.HealthCheckRequest;
-
-                /**
                  * Encodes the specified HealthCheckRequest message. Does not implicitly {@link grpc.health.v1.HealthCheckRequest.verify|verify} messages.
                  * @param message HealthCheckRequest message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -11427,13 +8259,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthCheckRequest & grpc.health.v1.HealthCheckRequest.$Shape;
-
-                /**
-                 * Gets the type url for HealthCheckRequest
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace HealthCheckRequest {
@@ -11475,14 +8300,6 @@ export namespace grpc {
                 status: grpc.health.v1.HealthCheckResponse.ServingStatus;
 
                 /**
-                 * Creates a new HealthCheckResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns HealthCheckResponse instance
-                 */
-                static create(properties: grpc.health.v1.HealthCheckResponse.$Shape): grpc.health.v1.HealthCheckResponse & grpc.health.v1.HealthCheckResponse.$Shape;
-                static create(properties?: grpc.health.v1.HealthCheckResponse.$Properties): grpc.health.v1.HealthCheckResponse;
-
-                /**
                  * Encodes the specified HealthCheckResponse message. Does not implicitly {@link grpc.health.v1.HealthCheckResponse.verify|verify} messages.
                  * @param message HealthCheckResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -11499,13 +8316,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthCheckResponse & grpc.health.v1.HealthCheckResponse.$Shape;
-
-                /**
-                 * Gets the type url for HealthCheckResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace HealthCheckResponse {
@@ -11560,14 +8370,6 @@ export namespace grpc {
                 $unknowns?: Uint8Array[];
 
                 /**
-                 * Creates a new HealthListRequest instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns HealthListRequest instance
-                 */
-                static create(properties: grpc.health.v1.HealthListRequest.$Shape): grpc.health.v1.HealthListRequest & grpc.health.v1.HealthListRequest.$Shape;
-                static create(properties?: grpc.health.v1.HealthListRequest.$Properties): grpc.health.v1.HealthListRequest;
-
-                /**
                  * Encodes the specified HealthListRequest message. Does not implicitly {@link grpc.health.v1.HealthListRequest.verify|verify} messages.
                  * @param message HealthListRequest message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -11584,13 +8386,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthListRequest & grpc.health.v1.HealthListRequest.$Shape;
-
-                /**
-                 * Gets the type url for HealthListRequest
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace HealthListRequest {
@@ -11629,14 +8424,6 @@ export namespace grpc {
                 statuses: { [k: string]: grpc.health.v1.HealthCheckResponse.$Properties };
 
                 /**
-                 * Creates a new HealthListResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns HealthListResponse instance
-                 */
-                static create(properties: grpc.health.v1.HealthListResponse.$Shape): grpc.health.v1.HealthListResponse & grpc.health.v1.HealthListResponse.$Shape;
-                static create(properties?: grpc.health.v1.HealthListResponse.$Properties): grpc.health.v1.HealthListResponse;
-
-                /**
                  * Encodes the specified HealthListResponse message. Does not implicitly {@link grpc.health.v1.HealthListResponse.verify|verify} messages.
                  * @param message HealthListResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -11653,13 +8440,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.health.v1.HealthListResponse & grpc.health.v1.HealthListResponse.$Shape;
-
-                /**
-                 * Gets the type url for HealthListResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace HealthListResponse {
@@ -11685,52 +8465,6 @@ export namespace grpc {
 
         /** Namespace v1. */
         namespace v1 {
-
-            /** Represents a ServerReflection */
-            class ServerReflection extends $protobuf.rpc.Service {
-
-                /**
-                 * Constructs a new ServerReflection service.
-                 * @param rpcImpl RPC implementation
-                 * @param [requestDelimited=false] Whether requests are length-delimited
-                 * @param [responseDelimited=false] Whether responses are length-delimited
-                 */
-                constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-                /**
-                 * Creates new ServerReflection service using the specified rpc implementation.
-                 * @param rpcImpl RPC implementation
-                 * @param [requestDelimited=false] Whether requests are length-delimited
-                 * @param [responseDelimited=false] Whether responses are length-delimited
-                 * @returns RPC service. Useful where requests and/or responses are streamed.
-                 */
-                static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): ServerReflection;
-
-                /** Calls ServerReflectionInfo. */
-                serverReflectionInfo: grpc.reflection.v1.ServerReflection.ServerReflectionInfo;
-            }
-
-            namespace ServerReflection {
-
-                /**
-                 * Callback as used by {@link grpc.reflection.v1.ServerReflection#serverReflectionInfo}.
-                 * @param error Error, if any
-                 * @param [response] ServerReflectionResponse
-                 */
-                type ServerReflectionInfoCallback = (error: (Error|null), response?: grpc.reflection.v1.ServerReflectionResponse) => void;
-
-                /** Calls ServerReflectionInfo. */
-                type ServerReflectionInfo = {
-                  (request: grpc.reflection.v1.IServerReflectionRequest, callback: grpc.reflection.v1.ServerReflection.ServerReflectionInfoCallback): void;
-                  (request: grpc.reflection.v1.IServerReflectionRequest): Promise<grpc.reflection.v1.ServerReflectionResponse>;
-                  readonly name: "ServerReflectionInfo";
-                  readonly path: "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo";
-                  readonly requestType: "ServerReflectionRequest";
-                  readonly responseType: "ServerReflectionResponse";
-                  readonly requestStream: true;
-                  readonly responseStream: true;
-                };
-            }
 
             /**
              * Properties of a ServerReflectionRequest.
@@ -11773,14 +8507,6 @@ export namespace grpc {
                 messageRequest?: ("fileByFilename"|"fileContainingSymbol"|"fileContainingExtension"|"allExtensionNumbersOfType"|"listServices");
 
                 /**
-                 * Creates a new ServerReflectionRequest instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns ServerReflectionRequest instance
-                 */
-                static create(properties: grpc.reflection.v1.ServerReflectionRequest.$Shape): grpc.reflection.v1.ServerReflectionRequest & grpc.reflection.v1.ServerReflectionRequest.$Shape;
-                static create(properties?: grpc.reflection.v1.ServerReflectionRequest.$Properties): grpc.reflection.v1.ServerReflectionRequest;
-
-                /**
                  * Encodes the specified ServerReflectionRequest message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionRequest.verify|verify} messages.
                  * @param message ServerReflectionRequest message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -11797,13 +8523,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServerReflectionRequest & grpc.reflection.v1.ServerReflectionRequest.$Shape;
-
-                /**
-                 * Gets the type url for ServerReflectionRequest
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace ServerReflectionRequest {
@@ -11876,14 +8595,6 @@ export namespace grpc {
                 extensionNumber: number;
 
                 /**
-                 * Creates a new ExtensionRequest instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns ExtensionRequest instance
-                 */
-                static create(properties: grpc.reflection.v1.ExtensionRequest.$Shape): grpc.reflection.v1.ExtensionRequest & grpc.reflection.v1.ExtensionRequest.$Shape;
-                static create(properties?: grpc.reflection.v1.ExtensionRequest.$Properties): grpc.reflection.v1.ExtensionRequest;
-
-                /**
                  * Encodes the specified ExtensionRequest message. Does not implicitly {@link grpc.reflection.v1.ExtensionRequest.verify|verify} messages.
                  * @param message ExtensionRequest message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -11900,13 +8611,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ExtensionRequest & grpc.reflection.v1.ExtensionRequest.$Shape;
-
-                /**
-                 * Gets the type url for ExtensionRequest
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace ExtensionRequest {
@@ -11969,14 +8673,6 @@ export namespace grpc {
                 messageResponse?: ("fileDescriptorResponse"|"allExtensionNumbersResponse"|"listServicesResponse"|"errorResponse");
 
                 /**
-                 * Creates a new ServerReflectionResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns ServerReflectionResponse instance
-                 */
-                static create(properties: grpc.reflection.v1.ServerReflectionResponse.$Shape): grpc.reflection.v1.ServerReflectionResponse & grpc.reflection.v1.ServerReflectionResponse.$Shape;
-                static create(properties?: grpc.reflection.v1.ServerReflectionResponse.$Properties): grpc.reflection.v1.ServerReflectionResponse;
-
-                /**
                  * Encodes the specified ServerReflectionResponse message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionResponse.verify|verify} messages.
                  * @param message ServerReflectionResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -11993,13 +8689,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServerReflectionResponse & grpc.reflection.v1.ServerReflectionResponse.$Shape;
-
-                /**
-                 * Gets the type url for ServerReflectionResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace ServerReflectionResponse {
@@ -12069,14 +8758,6 @@ export namespace grpc {
                 fileDescriptorProto: Uint8Array[];
 
                 /**
-                 * Creates a new FileDescriptorResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns FileDescriptorResponse instance
-                 */
-                static create(properties: grpc.reflection.v1.FileDescriptorResponse.$Shape): grpc.reflection.v1.FileDescriptorResponse & grpc.reflection.v1.FileDescriptorResponse.$Shape;
-                static create(properties?: grpc.reflection.v1.FileDescriptorResponse.$Properties): grpc.reflection.v1.FileDescriptorResponse;
-
-                /**
                  * Encodes the specified FileDescriptorResponse message. Does not implicitly {@link grpc.reflection.v1.FileDescriptorResponse.verify|verify} messages.
                  * @param message FileDescriptorResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -12093,13 +8774,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.FileDescriptorResponse & grpc.reflection.v1.FileDescriptorResponse.$Shape;
-
-                /**
-                 * Gets the type url for FileDescriptorResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace FileDescriptorResponse {
@@ -12144,14 +8818,6 @@ export namespace grpc {
                 extensionNumber: number[];
 
                 /**
-                 * Creates a new ExtensionNumberResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns ExtensionNumberResponse instance
-                 */
-                static create(properties: grpc.reflection.v1.ExtensionNumberResponse.$Shape): grpc.reflection.v1.ExtensionNumberResponse & grpc.reflection.v1.ExtensionNumberResponse.$Shape;
-                static create(properties?: grpc.reflection.v1.ExtensionNumberResponse.$Properties): grpc.reflection.v1.ExtensionNumberResponse;
-
-                /**
                  * Encodes the specified ExtensionNumberResponse message. Does not implicitly {@link grpc.reflection.v1.ExtensionNumberResponse.verify|verify} messages.
                  * @param message ExtensionNumberResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -12168,13 +8834,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ExtensionNumberResponse & grpc.reflection.v1.ExtensionNumberResponse.$Shape;
-
-                /**
-                 * Gets the type url for ExtensionNumberResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace ExtensionNumberResponse {
@@ -12219,14 +8878,6 @@ export namespace grpc {
                 service: grpc.reflection.v1.ServiceResponse.$Properties[];
 
                 /**
-                 * Creates a new ListServiceResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns ListServiceResponse instance
-                 */
-                static create(properties: grpc.reflection.v1.ListServiceResponse.$Shape): grpc.reflection.v1.ListServiceResponse & grpc.reflection.v1.ListServiceResponse.$Shape;
-                static create(properties?: grpc.reflection.v1.ListServiceResponse.$Properties): grpc.reflection.v1.ListServiceResponse;
-
-                /**
                  * Encodes the specified ListServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ListServiceResponse.verify|verify} messages.
                  * @param message ListServiceResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -12243,13 +8894,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ListServiceResponse & grpc.reflection.v1.ListServiceResponse.$Shape;
-
-                /**
-                 * Gets the type url for ListServiceResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace ListServiceResponse {
@@ -12291,14 +8935,6 @@ export namespace grpc {
                 name: string;
 
                 /**
-                 * Creates a new ServiceResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns ServiceResponse instance
-                 */
-                static create(properties: grpc.reflection.v1.ServiceResponse.$Shape): grpc.reflection.v1.ServiceResponse & grpc.reflection.v1.ServiceResponse.$Shape;
-                static create(properties?: grpc.reflection.v1.ServiceResponse.$Properties): grpc.reflection.v1.ServiceResponse;
-
-                /**
                  * Encodes the specified ServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ServiceResponse.verify|verify} messages.
                  * @param message ServiceResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -12315,13 +8951,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ServiceResponse & grpc.reflection.v1.ServiceResponse.$Shape;
-
-                /**
-                 * Gets the type url for ServiceResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace ServiceResponse {
@@ -12366,14 +8995,6 @@ export namespace grpc {
                 errorMessage: string;
 
                 /**
-                 * Creates a new ErrorResponse instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns ErrorResponse instance
-                 */
-                static create(properties: grpc.reflection.v1.ErrorResponse.$Shape): grpc.reflection.v1.ErrorResponse & grpc.reflection.v1.ErrorResponse.$Shape;
-                static create(properties?: grpc.reflection.v1.ErrorResponse.$Properties): grpc.reflection.v1.ErrorResponse;
-
-                /**
                  * Encodes the specified ErrorResponse message. Does not implicitly {@link grpc.reflection.v1.ErrorResponse.verify|verify} messages.
                  * @param message ErrorResponse message or plain object to encode
                  * @param [writer] Writer to encode to
@@ -12390,13 +9011,6 @@ export namespace grpc {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): grpc.reflection.v1.ErrorResponse & grpc.reflection.v1.ErrorResponse.$Shape;
-
-                /**
-                 * Gets the type url for ErrorResponse
-                 * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns The type url
-                 */
-                static getTypeUrl(prefix?: string): string;
             }
 
             namespace ErrorResponse {
@@ -12426,316 +9040,6 @@ export namespace raft {
 
     /** Namespace v1. */
     namespace v1 {
-
-        /** Represents an Admin */
-        class Admin extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Admin service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Admin service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Admin;
-
-            /** Calls Status. */
-            status: raft.v1.Admin.Status;
-
-            /** Calls Bootstrap. */
-            bootstrap: raft.v1.Admin.Bootstrap;
-
-            /** Calls Join. */
-            join: raft.v1.Admin.Join;
-
-            /** Calls Restart. */
-            restart: raft.v1.Admin.Restart;
-
-            /** Calls Recover. */
-            recover: raft.v1.Admin.Recover;
-
-            /** Calls GiveUpRecovery. */
-            giveUpRecovery: raft.v1.Admin.GiveUpRecovery;
-
-            /** Calls AddLearnerNode. */
-            addLearnerNode: raft.v1.Admin.AddLearnerNode;
-
-            /** Calls AddNode. */
-            addNode: raft.v1.Admin.AddNode;
-
-            /** Calls RemoveNode. */
-            removeNode: raft.v1.Admin.RemoveNode;
-
-            /** Calls TransferLeadership. */
-            transferLeadership: raft.v1.Admin.TransferLeadership;
-
-            /** Calls SetAuthMode. */
-            setAuthMode: raft.v1.Admin.SetAuthMode;
-
-            /** Calls Snapshot. */
-            snapshot: raft.v1.Admin.Snapshot;
-
-            /** Calls HashState. */
-            hashState: raft.v1.Admin.HashState;
-        }
-
-        namespace Admin {
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#status}.
-             * @param error Error, if any
-             * @param [response] StatusResponse
-             */
-            type StatusCallback = (error: (Error|null), response?: raft.v1.StatusResponse) => void;
-
-            /** Calls Status. */
-            type Status = {
-              (request: raft.v1.IStatusRequest, callback: raft.v1.Admin.StatusCallback): void;
-              (request: raft.v1.IStatusRequest): Promise<raft.v1.StatusResponse>;
-              readonly name: "Status";
-              readonly path: "/raft.v1.Admin/Status";
-              readonly requestType: "StatusRequest";
-              readonly responseType: "StatusResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#bootstrap}.
-             * @param error Error, if any
-             * @param [response] BootstrapResponse
-             */
-            type BootstrapCallback = (error: (Error|null), response?: raft.v1.BootstrapResponse) => void;
-
-            /** Calls Bootstrap. */
-            type Bootstrap = {
-              (request: raft.v1.IBootstrapRequest, callback: raft.v1.Admin.BootstrapCallback): void;
-              (request: raft.v1.IBootstrapRequest): Promise<raft.v1.BootstrapResponse>;
-              readonly name: "Bootstrap";
-              readonly path: "/raft.v1.Admin/Bootstrap";
-              readonly requestType: "BootstrapRequest";
-              readonly responseType: "BootstrapResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#join}.
-             * @param error Error, if any
-             * @param [response] JoinResponse
-             */
-            type JoinCallback = (error: (Error|null), response?: raft.v1.JoinResponse) => void;
-
-            /** Calls Join. */
-            type Join = {
-              (request: raft.v1.IJoinRequest, callback: raft.v1.Admin.JoinCallback): void;
-              (request: raft.v1.IJoinRequest): Promise<raft.v1.JoinResponse>;
-              readonly name: "Join";
-              readonly path: "/raft.v1.Admin/Join";
-              readonly requestType: "JoinRequest";
-              readonly responseType: "JoinResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#restart}.
-             * @param error Error, if any
-             * @param [response] RestartResponse
-             */
-            type RestartCallback = (error: (Error|null), response?: raft.v1.RestartResponse) => void;
-
-            /** Calls Restart. */
-            type Restart = {
-              (request: raft.v1.IRestartRequest, callback: raft.v1.Admin.RestartCallback): void;
-              (request: raft.v1.IRestartRequest): Promise<raft.v1.RestartResponse>;
-              readonly name: "Restart";
-              readonly path: "/raft.v1.Admin/Restart";
-              readonly requestType: "RestartRequest";
-              readonly responseType: "RestartResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#recover}.
-             * @param error Error, if any
-             * @param [response] RecoverResponse
-             */
-            type RecoverCallback = (error: (Error|null), response?: raft.v1.RecoverResponse) => void;
-
-            /** Calls Recover. */
-            type Recover = {
-              (request: raft.v1.IRecoverRequest, callback: raft.v1.Admin.RecoverCallback): void;
-              (request: raft.v1.IRecoverRequest): Promise<raft.v1.RecoverResponse>;
-              readonly name: "Recover";
-              readonly path: "/raft.v1.Admin/Recover";
-              readonly requestType: "RecoverRequest";
-              readonly responseType: "RecoverResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#giveUpRecovery}.
-             * @param error Error, if any
-             * @param [response] RecoverResponse
-             */
-            type GiveUpRecoveryCallback = (error: (Error|null), response?: raft.v1.RecoverResponse) => void;
-
-            /** Calls GiveUpRecovery. */
-            type GiveUpRecovery = {
-              (request: raft.v1.IRecoverRequest, callback: raft.v1.Admin.GiveUpRecoveryCallback): void;
-              (request: raft.v1.IRecoverRequest): Promise<raft.v1.RecoverResponse>;
-              readonly name: "GiveUpRecovery";
-              readonly path: "/raft.v1.Admin/GiveUpRecovery";
-              readonly requestType: "RecoverRequest";
-              readonly responseType: "RecoverResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#addLearnerNode}.
-             * @param error Error, if any
-             * @param [response] MembershipResponse
-             */
-            type AddLearnerNodeCallback = (error: (Error|null), response?: raft.v1.MembershipResponse) => void;
-
-            /** Calls AddLearnerNode. */
-            type AddLearnerNode = {
-              (request: raft.v1.IAddLearnerNodeRequest, callback: raft.v1.Admin.AddLearnerNodeCallback): void;
-              (request: raft.v1.IAddLearnerNodeRequest): Promise<raft.v1.MembershipResponse>;
-              readonly name: "AddLearnerNode";
-              readonly path: "/raft.v1.Admin/AddLearnerNode";
-              readonly requestType: "AddLearnerNodeRequest";
-              readonly responseType: "MembershipResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#addNode}.
-             * @param error Error, if any
-             * @param [response] MembershipResponse
-             */
-            type AddNodeCallback = (error: (Error|null), response?: raft.v1.MembershipResponse) => void;
-
-            /** Calls AddNode. */
-            type AddNode = {
-              (request: raft.v1.IAddNodeRequest, callback: raft.v1.Admin.AddNodeCallback): void;
-              (request: raft.v1.IAddNodeRequest): Promise<raft.v1.MembershipResponse>;
-              readonly name: "AddNode";
-              readonly path: "/raft.v1.Admin/AddNode";
-              readonly requestType: "AddNodeRequest";
-              readonly responseType: "MembershipResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#removeNode}.
-             * @param error Error, if any
-             * @param [response] MembershipResponse
-             */
-            type RemoveNodeCallback = (error: (Error|null), response?: raft.v1.MembershipResponse) => void;
-
-            /** Calls RemoveNode. */
-            type RemoveNode = {
-              (request: raft.v1.IRemoveNodeRequest, callback: raft.v1.Admin.RemoveNodeCallback): void;
-              (request: raft.v1.IRemoveNodeRequest): Promise<raft.v1.MembershipResponse>;
-              readonly name: "RemoveNode";
-              readonly path: "/raft.v1.Admin/RemoveNode";
-              readonly requestType: "RemoveNodeRequest";
-              readonly responseType: "MembershipResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#transferLeadership}.
-             * @param error Error, if any
-             * @param [response] TransferLeadershipResponse
-             */
-            type TransferLeadershipCallback = (error: (Error|null), response?: raft.v1.TransferLeadershipResponse) => void;
-
-            /** Calls TransferLeadership. */
-            type TransferLeadership = {
-              (request: raft.v1.ITransferLeadershipRequest, callback: raft.v1.Admin.TransferLeadershipCallback): void;
-              (request: raft.v1.ITransferLeadershipRequest): Promise<raft.v1.TransferLeadershipResponse>;
-              readonly name: "TransferLeadership";
-              readonly path: "/raft.v1.Admin/TransferLeadership";
-              readonly requestType: "TransferLeadershipRequest";
-              readonly responseType: "TransferLeadershipResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#setAuthMode}.
-             * @param error Error, if any
-             * @param [response] SetAuthModeResponse
-             */
-            type SetAuthModeCallback = (error: (Error|null), response?: raft.v1.SetAuthModeResponse) => void;
-
-            /** Calls SetAuthMode. */
-            type SetAuthMode = {
-              (request: raft.v1.ISetAuthModeRequest, callback: raft.v1.Admin.SetAuthModeCallback): void;
-              (request: raft.v1.ISetAuthModeRequest): Promise<raft.v1.SetAuthModeResponse>;
-              readonly name: "SetAuthMode";
-              readonly path: "/raft.v1.Admin/SetAuthMode";
-              readonly requestType: "SetAuthModeRequest";
-              readonly responseType: "SetAuthModeResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#snapshot}.
-             * @param error Error, if any
-             * @param [response] SnapshotResponse
-             */
-            type SnapshotCallback = (error: (Error|null), response?: raft.v1.SnapshotResponse) => void;
-
-            /** Calls Snapshot. */
-            type Snapshot = {
-              (request: raft.v1.ISnapshotRequest, callback: raft.v1.Admin.SnapshotCallback): void;
-              (request: raft.v1.ISnapshotRequest): Promise<raft.v1.SnapshotResponse>;
-              readonly name: "Snapshot";
-              readonly path: "/raft.v1.Admin/Snapshot";
-              readonly requestType: "SnapshotRequest";
-              readonly responseType: "SnapshotResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#hashState}.
-             * @param error Error, if any
-             * @param [response] HashStateResponse
-             */
-            type HashStateCallback = (error: (Error|null), response?: raft.v1.HashStateResponse) => void;
-
-            /** Calls HashState. */
-            type HashState = {
-              (request: raft.v1.IHashStateRequest, callback: raft.v1.Admin.HashStateCallback): void;
-              (request: raft.v1.IHashStateRequest): Promise<raft.v1.HashStateResponse>;
-              readonly name: "HashState";
-              readonly path: "/raft.v1.Admin/HashState";
-              readonly requestType: "HashStateRequest";
-              readonly responseType: "HashStateResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-        }
 
         /**
          * Properties of a StatusRequest.
@@ -12781,14 +9085,6 @@ export namespace raft {
             checkSchedule?: (raft.v1.CheckSchedule.$Properties|null);
 
             /**
-             * Creates a new StatusRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StatusRequest instance
-             */
-            static create(properties: raft.v1.StatusRequest.$Shape): raft.v1.StatusRequest & raft.v1.StatusRequest.$Shape;
-            static create(properties?: raft.v1.StatusRequest.$Properties): raft.v1.StatusRequest;
-
-            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -12805,13 +9101,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.StatusRequest & raft.v1.StatusRequest.$Shape;
-
-            /**
-             * Gets the type url for StatusRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StatusRequest {
@@ -12874,14 +9163,6 @@ export namespace raft {
             clusterIds: string[];
 
             /**
-             * Creates a new AbandonedClusters instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AbandonedClusters instance
-             */
-            static create(properties: raft.v1.AbandonedClusters.$Shape): raft.v1.AbandonedClusters & raft.v1.AbandonedClusters.$Shape;
-            static create(properties?: raft.v1.AbandonedClusters.$Properties): raft.v1.AbandonedClusters;
-
-            /**
              * Encodes the specified AbandonedClusters message. Does not implicitly {@link raft.v1.AbandonedClusters.verify|verify} messages.
              * @param message AbandonedClusters message or plain object to encode
              * @param [writer] Writer to encode to
@@ -12898,13 +9179,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AbandonedClusters & raft.v1.AbandonedClusters.$Shape;
-
-            /**
-             * Gets the type url for AbandonedClusters
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AbandonedClusters {
@@ -12952,14 +9226,6 @@ export namespace raft {
             peers: raft.v1.TlsPolicy.PeerMode;
 
             /**
-             * Creates a new TlsPolicy instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TlsPolicy instance
-             */
-            static create(properties: raft.v1.TlsPolicy.$Shape): raft.v1.TlsPolicy & raft.v1.TlsPolicy.$Shape;
-            static create(properties?: raft.v1.TlsPolicy.$Properties): raft.v1.TlsPolicy;
-
-            /**
              * Encodes the specified TlsPolicy message. Does not implicitly {@link raft.v1.TlsPolicy.verify|verify} messages.
              * @param message TlsPolicy message or plain object to encode
              * @param [writer] Writer to encode to
@@ -12976,13 +9242,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TlsPolicy & raft.v1.TlsPolicy.$Shape;
-
-            /**
-             * Gets the type url for TlsPolicy
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TlsPolicy {
@@ -13096,14 +9355,6 @@ export namespace raft {
             trustsIntermediates: boolean;
 
             /**
-             * Creates a new TlsStatus instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TlsStatus instance
-             */
-            static create(properties: raft.v1.TlsStatus.$Shape): raft.v1.TlsStatus & raft.v1.TlsStatus.$Shape;
-            static create(properties?: raft.v1.TlsStatus.$Properties): raft.v1.TlsStatus;
-
-            /**
              * Encodes the specified TlsStatus message. Does not implicitly {@link raft.v1.TlsStatus.verify|verify} messages.
              * @param message TlsStatus message or plain object to encode
              * @param [writer] Writer to encode to
@@ -13120,13 +9371,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TlsStatus & raft.v1.TlsStatus.$Shape;
-
-            /**
-             * Gets the type url for TlsStatus
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TlsStatus {
@@ -13189,14 +9433,6 @@ export namespace raft {
             maxRevisions: number;
 
             /**
-             * Creates a new HistoryBounds instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns HistoryBounds instance
-             */
-            static create(properties: raft.v1.HistoryBounds.$Shape): raft.v1.HistoryBounds & raft.v1.HistoryBounds.$Shape;
-            static create(properties?: raft.v1.HistoryBounds.$Properties): raft.v1.HistoryBounds;
-
-            /**
              * Encodes the specified HistoryBounds message. Does not implicitly {@link raft.v1.HistoryBounds.verify|verify} messages.
              * @param message HistoryBounds message or plain object to encode
              * @param [writer] Writer to encode to
@@ -13213,13 +9449,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HistoryBounds & raft.v1.HistoryBounds.$Shape;
-
-            /**
-             * Gets the type url for HistoryBounds
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HistoryBounds {
@@ -13267,14 +9496,6 @@ export namespace raft {
             foundAt: string;
 
             /**
-             * Creates a new PeerPlace instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PeerPlace instance
-             */
-            static create(properties: raft.v1.PeerPlace.$Shape): raft.v1.PeerPlace & raft.v1.PeerPlace.$Shape;
-            static create(properties?: raft.v1.PeerPlace.$Properties): raft.v1.PeerPlace;
-
-            /**
              * Encodes the specified PeerPlace message. Does not implicitly {@link raft.v1.PeerPlace.verify|verify} messages.
              * @param message PeerPlace message or plain object to encode
              * @param [writer] Writer to encode to
@@ -13291,13 +9512,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.PeerPlace & raft.v1.PeerPlace.$Shape;
-
-            /**
-             * Gets the type url for PeerPlace
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PeerPlace {
@@ -13423,14 +9637,6 @@ export namespace raft {
             pace: raft.v1.Pace;
 
             /**
-             * Creates a new Member instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Member instance
-             */
-            static create(properties: raft.v1.Member.$Shape): raft.v1.Member & raft.v1.Member.$Shape;
-            static create(properties?: raft.v1.Member.$Properties): raft.v1.Member;
-
-            /**
              * Encodes the specified Member message. Does not implicitly {@link raft.v1.Member.verify|verify} messages.
              * @param message Member message or plain object to encode
              * @param [writer] Writer to encode to
@@ -13447,13 +9653,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Member & raft.v1.Member.$Shape;
-
-            /**
-             * Gets the type url for Member
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Member {
@@ -13633,14 +9832,6 @@ export namespace raft {
             credentials?: (raft.v1.CredentialsStatus.$Properties|null);
 
             /**
-             * Creates a new StatusResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StatusResponse instance
-             */
-            static create(properties: raft.v1.StatusResponse.$Shape): raft.v1.StatusResponse & raft.v1.StatusResponse.$Shape;
-            static create(properties?: raft.v1.StatusResponse.$Properties): raft.v1.StatusResponse;
-
-            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -13657,13 +9848,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.StatusResponse & raft.v1.StatusResponse.$Shape;
-
-            /**
-             * Gets the type url for StatusResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StatusResponse {
@@ -13819,14 +10003,6 @@ export namespace raft {
             distrustedConnections: number;
 
             /**
-             * Creates a new CredentialsStatus instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CredentialsStatus instance
-             */
-            static create(properties: raft.v1.CredentialsStatus.$Shape): raft.v1.CredentialsStatus & raft.v1.CredentialsStatus.$Shape;
-            static create(properties?: raft.v1.CredentialsStatus.$Properties): raft.v1.CredentialsStatus;
-
-            /**
              * Encodes the specified CredentialsStatus message. Does not implicitly {@link raft.v1.CredentialsStatus.verify|verify} messages.
              * @param message CredentialsStatus message or plain object to encode
              * @param [writer] Writer to encode to
@@ -13843,13 +10019,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CredentialsStatus & raft.v1.CredentialsStatus.$Shape;
-
-            /**
-             * Gets the type url for CredentialsStatus
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CredentialsStatus {
@@ -13919,14 +10088,6 @@ export namespace raft {
             defaultLimits?: (raft.v1.UserLimits.$Properties|null);
 
             /**
-             * Creates a new AuthStatus instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AuthStatus instance
-             */
-            static create(properties: raft.v1.AuthStatus.$Shape): raft.v1.AuthStatus & raft.v1.AuthStatus.$Shape;
-            static create(properties?: raft.v1.AuthStatus.$Properties): raft.v1.AuthStatus;
-
-            /**
              * Encodes the specified AuthStatus message. Does not implicitly {@link raft.v1.AuthStatus.verify|verify} messages.
              * @param message AuthStatus message or plain object to encode
              * @param [writer] Writer to encode to
@@ -13943,13 +10104,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AuthStatus & raft.v1.AuthStatus.$Shape;
-
-            /**
-             * Gets the type url for AuthStatus
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AuthStatus {
@@ -14006,14 +10160,6 @@ export namespace raft {
             address: string;
 
             /**
-             * Creates a new AnonymousCall instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AnonymousCall instance
-             */
-            static create(properties: raft.v1.AnonymousCall.$Shape): raft.v1.AnonymousCall & raft.v1.AnonymousCall.$Shape;
-            static create(properties?: raft.v1.AnonymousCall.$Properties): raft.v1.AnonymousCall;
-
-            /**
              * Encodes the specified AnonymousCall message. Does not implicitly {@link raft.v1.AnonymousCall.verify|verify} messages.
              * @param message AnonymousCall message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14030,13 +10176,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AnonymousCall & raft.v1.AnonymousCall.$Shape;
-
-            /**
-             * Gets the type url for AnonymousCall
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AnonymousCall {
@@ -14090,14 +10229,6 @@ export namespace raft {
             stateDiffers: boolean;
 
             /**
-             * Creates a new Divergence instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Divergence instance
-             */
-            static create(properties: raft.v1.Divergence.$Shape): raft.v1.Divergence & raft.v1.Divergence.$Shape;
-            static create(properties?: raft.v1.Divergence.$Properties): raft.v1.Divergence;
-
-            /**
              * Encodes the specified Divergence message. Does not implicitly {@link raft.v1.Divergence.verify|verify} messages.
              * @param message Divergence message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14114,13 +10245,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Divergence & raft.v1.Divergence.$Shape;
-
-            /**
-             * Gets the type url for Divergence
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Divergence {
@@ -14174,14 +10298,6 @@ export namespace raft {
             bytesReceived: number;
 
             /**
-             * Creates a new IncomingSnapshot instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns IncomingSnapshot instance
-             */
-            static create(properties: raft.v1.IncomingSnapshot.$Shape): raft.v1.IncomingSnapshot & raft.v1.IncomingSnapshot.$Shape;
-            static create(properties?: raft.v1.IncomingSnapshot.$Properties): raft.v1.IncomingSnapshot;
-
-            /**
              * Encodes the specified IncomingSnapshot message. Does not implicitly {@link raft.v1.IncomingSnapshot.verify|verify} messages.
              * @param message IncomingSnapshot message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14198,13 +10314,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.IncomingSnapshot & raft.v1.IncomingSnapshot.$Shape;
-
-            /**
-             * Gets the type url for IncomingSnapshot
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace IncomingSnapshot {
@@ -14261,14 +10370,6 @@ export namespace raft {
             peerAddress: string;
 
             /**
-             * Creates a new BootstrapRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BootstrapRequest instance
-             */
-            static create(properties: raft.v1.BootstrapRequest.$Shape): raft.v1.BootstrapRequest & raft.v1.BootstrapRequest.$Shape;
-            static create(properties?: raft.v1.BootstrapRequest.$Properties): raft.v1.BootstrapRequest;
-
-            /**
              * Encodes the specified BootstrapRequest message. Does not implicitly {@link raft.v1.BootstrapRequest.verify|verify} messages.
              * @param message BootstrapRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14285,13 +10386,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.BootstrapRequest & raft.v1.BootstrapRequest.$Shape;
-
-            /**
-             * Gets the type url for BootstrapRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BootstrapRequest {
@@ -14339,14 +10433,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new BootstrapResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BootstrapResponse instance
-             */
-            static create(properties: raft.v1.BootstrapResponse.$Shape): raft.v1.BootstrapResponse & raft.v1.BootstrapResponse.$Shape;
-            static create(properties?: raft.v1.BootstrapResponse.$Properties): raft.v1.BootstrapResponse;
-
-            /**
              * Encodes the specified BootstrapResponse message. Does not implicitly {@link raft.v1.BootstrapResponse.verify|verify} messages.
              * @param message BootstrapResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14363,13 +10449,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.BootstrapResponse & raft.v1.BootstrapResponse.$Shape;
-
-            /**
-             * Gets the type url for BootstrapResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace BootstrapResponse {
@@ -14414,14 +10493,6 @@ export namespace raft {
             storeId: string;
 
             /**
-             * Creates a new JoinRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JoinRequest instance
-             */
-            static create(properties: raft.v1.JoinRequest.$Shape): raft.v1.JoinRequest & raft.v1.JoinRequest.$Shape;
-            static create(properties?: raft.v1.JoinRequest.$Properties): raft.v1.JoinRequest;
-
-            /**
              * Encodes the specified JoinRequest message. Does not implicitly {@link raft.v1.JoinRequest.verify|verify} messages.
              * @param message JoinRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14438,13 +10509,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.JoinRequest & raft.v1.JoinRequest.$Shape;
-
-            /**
-             * Gets the type url for JoinRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace JoinRequest {
@@ -14489,14 +10553,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new JoinResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns JoinResponse instance
-             */
-            static create(properties: raft.v1.JoinResponse.$Shape): raft.v1.JoinResponse & raft.v1.JoinResponse.$Shape;
-            static create(properties?: raft.v1.JoinResponse.$Properties): raft.v1.JoinResponse;
-
-            /**
              * Encodes the specified JoinResponse message. Does not implicitly {@link raft.v1.JoinResponse.verify|verify} messages.
              * @param message JoinResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14513,13 +10569,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.JoinResponse & raft.v1.JoinResponse.$Shape;
-
-            /**
-             * Gets the type url for JoinResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace JoinResponse {
@@ -14564,14 +10613,6 @@ export namespace raft {
             storeId: string;
 
             /**
-             * Creates a new RecoverRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RecoverRequest instance
-             */
-            static create(properties: raft.v1.RecoverRequest.$Shape): raft.v1.RecoverRequest & raft.v1.RecoverRequest.$Shape;
-            static create(properties?: raft.v1.RecoverRequest.$Properties): raft.v1.RecoverRequest;
-
-            /**
              * Encodes the specified RecoverRequest message. Does not implicitly {@link raft.v1.RecoverRequest.verify|verify} messages.
              * @param message RecoverRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14588,13 +10629,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RecoverRequest & raft.v1.RecoverRequest.$Shape;
-
-            /**
-             * Gets the type url for RecoverRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RecoverRequest {
@@ -14639,14 +10673,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new RecoverResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RecoverResponse instance
-             */
-            static create(properties: raft.v1.RecoverResponse.$Shape): raft.v1.RecoverResponse & raft.v1.RecoverResponse.$Shape;
-            static create(properties?: raft.v1.RecoverResponse.$Properties): raft.v1.RecoverResponse;
-
-            /**
              * Encodes the specified RecoverResponse message. Does not implicitly {@link raft.v1.RecoverResponse.verify|verify} messages.
              * @param message RecoverResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14663,13 +10689,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RecoverResponse & raft.v1.RecoverResponse.$Shape;
-
-            /**
-             * Gets the type url for RecoverResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RecoverResponse {
@@ -14705,14 +10724,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new RestartRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RestartRequest instance
-             */
-            static create(properties: raft.v1.RestartRequest.$Shape): raft.v1.RestartRequest & raft.v1.RestartRequest.$Shape;
-            static create(properties?: raft.v1.RestartRequest.$Properties): raft.v1.RestartRequest;
-
-            /**
              * Encodes the specified RestartRequest message. Does not implicitly {@link raft.v1.RestartRequest.verify|verify} messages.
              * @param message RestartRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14729,13 +10740,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RestartRequest & raft.v1.RestartRequest.$Shape;
-
-            /**
-             * Gets the type url for RestartRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RestartRequest {
@@ -14771,14 +10775,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new RestartResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RestartResponse instance
-             */
-            static create(properties: raft.v1.RestartResponse.$Shape): raft.v1.RestartResponse & raft.v1.RestartResponse.$Shape;
-            static create(properties?: raft.v1.RestartResponse.$Properties): raft.v1.RestartResponse;
-
-            /**
              * Encodes the specified RestartResponse message. Does not implicitly {@link raft.v1.RestartResponse.verify|verify} messages.
              * @param message RestartResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14795,13 +10791,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RestartResponse & raft.v1.RestartResponse.$Shape;
-
-            /**
-             * Gets the type url for RestartResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RestartResponse {
@@ -14849,14 +10838,6 @@ export namespace raft {
             peerAddress: string;
 
             /**
-             * Creates a new AddLearnerNodeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AddLearnerNodeRequest instance
-             */
-            static create(properties: raft.v1.AddLearnerNodeRequest.$Shape): raft.v1.AddLearnerNodeRequest & raft.v1.AddLearnerNodeRequest.$Shape;
-            static create(properties?: raft.v1.AddLearnerNodeRequest.$Properties): raft.v1.AddLearnerNodeRequest;
-
-            /**
              * Encodes the specified AddLearnerNodeRequest message. Does not implicitly {@link raft.v1.AddLearnerNodeRequest.verify|verify} messages.
              * @param message AddLearnerNodeRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14873,13 +10854,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AddLearnerNodeRequest & raft.v1.AddLearnerNodeRequest.$Shape;
-
-            /**
-             * Gets the type url for AddLearnerNodeRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AddLearnerNodeRequest {
@@ -14936,14 +10910,6 @@ export namespace raft {
             replacesNodeId: number;
 
             /**
-             * Creates a new AddNodeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns AddNodeRequest instance
-             */
-            static create(properties: raft.v1.AddNodeRequest.$Shape): raft.v1.AddNodeRequest & raft.v1.AddNodeRequest.$Shape;
-            static create(properties?: raft.v1.AddNodeRequest.$Properties): raft.v1.AddNodeRequest;
-
-            /**
              * Encodes the specified AddNodeRequest message. Does not implicitly {@link raft.v1.AddNodeRequest.verify|verify} messages.
              * @param message AddNodeRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -14960,13 +10926,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AddNodeRequest & raft.v1.AddNodeRequest.$Shape;
-
-            /**
-             * Gets the type url for AddNodeRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace AddNodeRequest {
@@ -15017,14 +10976,6 @@ export namespace raft {
             nodeId: number;
 
             /**
-             * Creates a new RemoveNodeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RemoveNodeRequest instance
-             */
-            static create(properties: raft.v1.RemoveNodeRequest.$Shape): raft.v1.RemoveNodeRequest & raft.v1.RemoveNodeRequest.$Shape;
-            static create(properties?: raft.v1.RemoveNodeRequest.$Properties): raft.v1.RemoveNodeRequest;
-
-            /**
              * Encodes the specified RemoveNodeRequest message. Does not implicitly {@link raft.v1.RemoveNodeRequest.verify|verify} messages.
              * @param message RemoveNodeRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15041,13 +10992,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RemoveNodeRequest & raft.v1.RemoveNodeRequest.$Shape;
-
-            /**
-             * Gets the type url for RemoveNodeRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RemoveNodeRequest {
@@ -15092,14 +11036,6 @@ export namespace raft {
             configurationIndex: number;
 
             /**
-             * Creates a new MembershipResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MembershipResponse instance
-             */
-            static create(properties: raft.v1.MembershipResponse.$Shape): raft.v1.MembershipResponse & raft.v1.MembershipResponse.$Shape;
-            static create(properties?: raft.v1.MembershipResponse.$Properties): raft.v1.MembershipResponse;
-
-            /**
              * Encodes the specified MembershipResponse message. Does not implicitly {@link raft.v1.MembershipResponse.verify|verify} messages.
              * @param message MembershipResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15116,13 +11052,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MembershipResponse & raft.v1.MembershipResponse.$Shape;
-
-            /**
-             * Gets the type url for MembershipResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MembershipResponse {
@@ -15167,14 +11096,6 @@ export namespace raft {
             nodeId: number;
 
             /**
-             * Creates a new TransferLeadershipRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TransferLeadershipRequest instance
-             */
-            static create(properties: raft.v1.TransferLeadershipRequest.$Shape): raft.v1.TransferLeadershipRequest & raft.v1.TransferLeadershipRequest.$Shape;
-            static create(properties?: raft.v1.TransferLeadershipRequest.$Properties): raft.v1.TransferLeadershipRequest;
-
-            /**
              * Encodes the specified TransferLeadershipRequest message. Does not implicitly {@link raft.v1.TransferLeadershipRequest.verify|verify} messages.
              * @param message TransferLeadershipRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15191,13 +11112,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TransferLeadershipRequest & raft.v1.TransferLeadershipRequest.$Shape;
-
-            /**
-             * Gets the type url for TransferLeadershipRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TransferLeadershipRequest {
@@ -15242,14 +11156,6 @@ export namespace raft {
             leaderId: number;
 
             /**
-             * Creates a new TransferLeadershipResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TransferLeadershipResponse instance
-             */
-            static create(properties: raft.v1.TransferLeadershipResponse.$Shape): raft.v1.TransferLeadershipResponse & raft.v1.TransferLeadershipResponse.$Shape;
-            static create(properties?: raft.v1.TransferLeadershipResponse.$Properties): raft.v1.TransferLeadershipResponse;
-
-            /**
              * Encodes the specified TransferLeadershipResponse message. Does not implicitly {@link raft.v1.TransferLeadershipResponse.verify|verify} messages.
              * @param message TransferLeadershipResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15266,13 +11172,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TransferLeadershipResponse & raft.v1.TransferLeadershipResponse.$Shape;
-
-            /**
-             * Gets the type url for TransferLeadershipResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TransferLeadershipResponse {
@@ -15314,14 +11213,6 @@ export namespace raft {
             configurationIndex: number;
 
             /**
-             * Creates a new SnapshotRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SnapshotRequest instance
-             */
-            static create(properties: raft.v1.SnapshotRequest.$Shape): raft.v1.SnapshotRequest & raft.v1.SnapshotRequest.$Shape;
-            static create(properties?: raft.v1.SnapshotRequest.$Properties): raft.v1.SnapshotRequest;
-
-            /**
              * Encodes the specified SnapshotRequest message. Does not implicitly {@link raft.v1.SnapshotRequest.verify|verify} messages.
              * @param message SnapshotRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15338,13 +11229,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SnapshotRequest & raft.v1.SnapshotRequest.$Shape;
-
-            /**
-             * Gets the type url for SnapshotRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SnapshotRequest {
@@ -15389,14 +11273,6 @@ export namespace raft {
             term: number;
 
             /**
-             * Creates a new SnapshotResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SnapshotResponse instance
-             */
-            static create(properties: raft.v1.SnapshotResponse.$Shape): raft.v1.SnapshotResponse & raft.v1.SnapshotResponse.$Shape;
-            static create(properties?: raft.v1.SnapshotResponse.$Properties): raft.v1.SnapshotResponse;
-
-            /**
              * Encodes the specified SnapshotResponse message. Does not implicitly {@link raft.v1.SnapshotResponse.verify|verify} messages.
              * @param message SnapshotResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15413,13 +11289,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SnapshotResponse & raft.v1.SnapshotResponse.$Shape;
-
-            /**
-             * Gets the type url for SnapshotResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SnapshotResponse {
@@ -15467,14 +11336,6 @@ export namespace raft {
             command: string;
 
             /**
-             * Creates a new SetAuthModeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetAuthModeRequest instance
-             */
-            static create(properties: raft.v1.SetAuthModeRequest.$Shape): raft.v1.SetAuthModeRequest & raft.v1.SetAuthModeRequest.$Shape;
-            static create(properties?: raft.v1.SetAuthModeRequest.$Properties): raft.v1.SetAuthModeRequest;
-
-            /**
              * Encodes the specified SetAuthModeRequest message. Does not implicitly {@link raft.v1.SetAuthModeRequest.verify|verify} messages.
              * @param message SetAuthModeRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15491,13 +11352,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SetAuthModeRequest & raft.v1.SetAuthModeRequest.$Shape;
-
-            /**
-             * Gets the type url for SetAuthModeRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SetAuthModeRequest {
@@ -15539,14 +11393,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new SetAuthModeResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetAuthModeResponse instance
-             */
-            static create(properties: raft.v1.SetAuthModeResponse.$Shape): raft.v1.SetAuthModeResponse & raft.v1.SetAuthModeResponse.$Shape;
-            static create(properties?: raft.v1.SetAuthModeResponse.$Properties): raft.v1.SetAuthModeResponse;
-
-            /**
              * Encodes the specified SetAuthModeResponse message. Does not implicitly {@link raft.v1.SetAuthModeResponse.verify|verify} messages.
              * @param message SetAuthModeResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15563,13 +11409,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SetAuthModeResponse & raft.v1.SetAuthModeResponse.$Shape;
-
-            /**
-             * Gets the type url for SetAuthModeResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SetAuthModeResponse {
@@ -15605,14 +11444,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new HashStateRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns HashStateRequest instance
-             */
-            static create(properties: raft.v1.HashStateRequest.$Shape): raft.v1.HashStateRequest & raft.v1.HashStateRequest.$Shape;
-            static create(properties?: raft.v1.HashStateRequest.$Properties): raft.v1.HashStateRequest;
-
-            /**
              * Encodes the specified HashStateRequest message. Does not implicitly {@link raft.v1.HashStateRequest.verify|verify} messages.
              * @param message HashStateRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15629,13 +11460,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HashStateRequest & raft.v1.HashStateRequest.$Shape;
-
-            /**
-             * Gets the type url for HashStateRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HashStateRequest {
@@ -15677,14 +11501,6 @@ export namespace raft {
             hash: Uint8Array;
 
             /**
-             * Creates a new HashStateResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns HashStateResponse instance
-             */
-            static create(properties: raft.v1.HashStateResponse.$Shape): raft.v1.HashStateResponse & raft.v1.HashStateResponse.$Shape;
-            static create(properties?: raft.v1.HashStateResponse.$Properties): raft.v1.HashStateResponse;
-
-            /**
              * Encodes the specified HashStateResponse message. Does not implicitly {@link raft.v1.HashStateResponse.verify|verify} messages.
              * @param message HashStateResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15701,13 +11517,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HashStateResponse & raft.v1.HashStateResponse.$Shape;
-
-            /**
-             * Gets the type url for HashStateResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HashStateResponse {
@@ -15727,164 +11536,6 @@ export namespace raft {
 
             /** Shape of a HashStateResponse. */
             type $Shape = raft.v1.HashStateResponse.$Properties;
-        }
-
-        /** Represents a Checks */
-        class Checks extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Checks service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Checks service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Checks;
-
-            /** Calls StartScrub. */
-            startScrub: raft.v1.Checks.StartScrub;
-
-            /** Calls StartComparison. */
-            startComparison: raft.v1.Checks.StartComparison;
-        }
-
-        namespace Checks {
-
-            /**
-             * Callback as used by {@link raft.v1.Checks#startScrub}.
-             * @param error Error, if any
-             * @param [response] StartCheckResponse
-             */
-            type StartScrubCallback = (error: (Error|null), response?: raft.v1.StartCheckResponse) => void;
-
-            /** Calls StartScrub. */
-            type StartScrub = {
-              (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartScrubCallback): void;
-              (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
-              readonly name: "StartScrub";
-              readonly path: "/raft.v1.Checks/StartScrub";
-              readonly requestType: "StartCheckRequest";
-              readonly responseType: "StartCheckResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Checks#startComparison}.
-             * @param error Error, if any
-             * @param [response] StartCheckResponse
-             */
-            type StartComparisonCallback = (error: (Error|null), response?: raft.v1.StartCheckResponse) => void;
-
-            /** Calls StartComparison. */
-            type StartComparison = {
-              (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartComparisonCallback): void;
-              (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
-              readonly name: "StartComparison";
-              readonly path: "/raft.v1.Checks/StartComparison";
-              readonly requestType: "StartCheckRequest";
-              readonly responseType: "StartCheckResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-        }
-
-        /** Represents a MemberChecks */
-        class MemberChecks extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new MemberChecks service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new MemberChecks service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): MemberChecks;
-
-            /** Calls FetchValues. */
-            fetchValues: raft.v1.MemberChecks.FetchValues;
-
-            /** Calls HashAt. */
-            hashAt: raft.v1.MemberChecks.HashAt;
-
-            /** Calls ReportComparison. */
-            reportComparison: raft.v1.MemberChecks.ReportComparison;
-        }
-
-        namespace MemberChecks {
-
-            /**
-             * Callback as used by {@link raft.v1.MemberChecks#fetchValues}.
-             * @param error Error, if any
-             * @param [response] FetchValuesResponse
-             */
-            type FetchValuesCallback = (error: (Error|null), response?: raft.v1.FetchValuesResponse) => void;
-
-            /** Calls FetchValues. */
-            type FetchValues = {
-              (request: raft.v1.IFetchValuesRequest, callback: raft.v1.MemberChecks.FetchValuesCallback): void;
-              (request: raft.v1.IFetchValuesRequest): Promise<raft.v1.FetchValuesResponse>;
-              readonly name: "FetchValues";
-              readonly path: "/raft.v1.MemberChecks/FetchValues";
-              readonly requestType: "FetchValuesRequest";
-              readonly responseType: "FetchValuesResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.MemberChecks#hashAt}.
-             * @param error Error, if any
-             * @param [response] HashAtResponse
-             */
-            type HashAtCallback = (error: (Error|null), response?: raft.v1.HashAtResponse) => void;
-
-            /** Calls HashAt. */
-            type HashAt = {
-              (request: raft.v1.IHashAtRequest, callback: raft.v1.MemberChecks.HashAtCallback): void;
-              (request: raft.v1.IHashAtRequest): Promise<raft.v1.HashAtResponse>;
-              readonly name: "HashAt";
-              readonly path: "/raft.v1.MemberChecks/HashAt";
-              readonly requestType: "HashAtRequest";
-              readonly responseType: "HashAtResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.MemberChecks#reportComparison}.
-             * @param error Error, if any
-             * @param [response] ReportComparisonResponse
-             */
-            type ReportComparisonCallback = (error: (Error|null), response?: raft.v1.ReportComparisonResponse) => void;
-
-            /** Calls ReportComparison. */
-            type ReportComparison = {
-              (request: raft.v1.IReportComparisonRequest, callback: raft.v1.MemberChecks.ReportComparisonCallback): void;
-              (request: raft.v1.IReportComparisonRequest): Promise<raft.v1.ReportComparisonResponse>;
-              readonly name: "ReportComparison";
-              readonly path: "/raft.v1.MemberChecks/ReportComparison";
-              readonly requestType: "ReportComparisonRequest";
-              readonly responseType: "ReportComparisonResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
         }
 
         /**
@@ -15916,14 +11567,6 @@ export namespace raft {
             values: raft.v1.WantedValue.$Properties[];
 
             /**
-             * Creates a new FetchValuesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns FetchValuesRequest instance
-             */
-            static create(properties: raft.v1.FetchValuesRequest.$Shape): raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape;
-            static create(properties?: raft.v1.FetchValuesRequest.$Properties): raft.v1.FetchValuesRequest;
-
-            /**
              * Encodes the specified FetchValuesRequest message. Does not implicitly {@link raft.v1.FetchValuesRequest.verify|verify} messages.
              * @param message FetchValuesRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -15940,13 +11583,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape;
-
-            /**
-             * Gets the type url for FetchValuesRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace FetchValuesRequest {
@@ -16000,14 +11636,6 @@ export namespace raft {
             modRevision: number;
 
             /**
-             * Creates a new WantedValue instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns WantedValue instance
-             */
-            static create(properties: raft.v1.WantedValue.$Shape): raft.v1.WantedValue & raft.v1.WantedValue.$Shape;
-            static create(properties?: raft.v1.WantedValue.$Properties): raft.v1.WantedValue;
-
-            /**
              * Encodes the specified WantedValue message. Does not implicitly {@link raft.v1.WantedValue.verify|verify} messages.
              * @param message WantedValue message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16024,13 +11652,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.WantedValue & raft.v1.WantedValue.$Shape;
-
-            /**
-             * Gets the type url for WantedValue
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace WantedValue {
@@ -16078,14 +11699,6 @@ export namespace raft {
             copies: raft.v1.ValueCopy.$Properties[];
 
             /**
-             * Creates a new FetchValuesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns FetchValuesResponse instance
-             */
-            static create(properties: raft.v1.FetchValuesResponse.$Shape): raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape;
-            static create(properties?: raft.v1.FetchValuesResponse.$Properties): raft.v1.FetchValuesResponse;
-
-            /**
              * Encodes the specified FetchValuesResponse message. Does not implicitly {@link raft.v1.FetchValuesResponse.verify|verify} messages.
              * @param message FetchValuesResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16102,13 +11715,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape;
-
-            /**
-             * Gets the type url for FetchValuesResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace FetchValuesResponse {
@@ -16153,14 +11759,6 @@ export namespace raft {
             data: Uint8Array;
 
             /**
-             * Creates a new ValueCopy instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ValueCopy instance
-             */
-            static create(properties: raft.v1.ValueCopy.$Shape): raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape;
-            static create(properties?: raft.v1.ValueCopy.$Properties): raft.v1.ValueCopy;
-
-            /**
              * Encodes the specified ValueCopy message. Does not implicitly {@link raft.v1.ValueCopy.verify|verify} messages.
              * @param message ValueCopy message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16177,13 +11775,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape;
-
-            /**
-             * Gets the type url for ValueCopy
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ValueCopy {
@@ -16250,14 +11841,6 @@ export namespace raft {
             index: number;
 
             /**
-             * Creates a new HashAtRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns HashAtRequest instance
-             */
-            static create(properties: raft.v1.HashAtRequest.$Shape): raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape;
-            static create(properties?: raft.v1.HashAtRequest.$Properties): raft.v1.HashAtRequest;
-
-            /**
              * Encodes the specified HashAtRequest message. Does not implicitly {@link raft.v1.HashAtRequest.verify|verify} messages.
              * @param message HashAtRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16274,13 +11857,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape;
-
-            /**
-             * Gets the type url for HashAtRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HashAtRequest {
@@ -16331,14 +11907,6 @@ export namespace raft {
             appliedIndex: number;
 
             /**
-             * Creates a new HashAtResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns HashAtResponse instance
-             */
-            static create(properties: raft.v1.HashAtResponse.$Shape): raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape;
-            static create(properties?: raft.v1.HashAtResponse.$Properties): raft.v1.HashAtResponse;
-
-            /**
              * Encodes the specified HashAtResponse message. Does not implicitly {@link raft.v1.HashAtResponse.verify|verify} messages.
              * @param message HashAtResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16355,13 +11923,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape;
-
-            /**
-             * Gets the type url for HashAtResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace HashAtResponse {
@@ -16415,14 +11976,6 @@ export namespace raft {
             outvotedNodeIds: number[];
 
             /**
-             * Creates a new ReportComparisonRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReportComparisonRequest instance
-             */
-            static create(properties: raft.v1.ReportComparisonRequest.$Shape): raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape;
-            static create(properties?: raft.v1.ReportComparisonRequest.$Properties): raft.v1.ReportComparisonRequest;
-
-            /**
              * Encodes the specified ReportComparisonRequest message. Does not implicitly {@link raft.v1.ReportComparisonRequest.verify|verify} messages.
              * @param message ReportComparisonRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16439,13 +11992,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape;
-
-            /**
-             * Gets the type url for ReportComparisonRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReportComparisonRequest {
@@ -16493,14 +12039,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new ReportComparisonResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReportComparisonResponse instance
-             */
-            static create(properties: raft.v1.ReportComparisonResponse.$Shape): raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape;
-            static create(properties?: raft.v1.ReportComparisonResponse.$Properties): raft.v1.ReportComparisonResponse;
-
-            /**
              * Encodes the specified ReportComparisonResponse message. Does not implicitly {@link raft.v1.ReportComparisonResponse.verify|verify} messages.
              * @param message ReportComparisonResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16517,13 +12055,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape;
-
-            /**
-             * Gets the type url for ReportComparisonResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ReportComparisonResponse {
@@ -16562,14 +12093,6 @@ export namespace raft {
             id: string;
 
             /**
-             * Creates a new StartCheckRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StartCheckRequest instance
-             */
-            static create(properties: raft.v1.StartCheckRequest.$Shape): raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape;
-            static create(properties?: raft.v1.StartCheckRequest.$Properties): raft.v1.StartCheckRequest;
-
-            /**
              * Encodes the specified StartCheckRequest message. Does not implicitly {@link raft.v1.StartCheckRequest.verify|verify} messages.
              * @param message StartCheckRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16586,13 +12109,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape;
-
-            /**
-             * Gets the type url for StartCheckRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StartCheckRequest {
@@ -16631,14 +12147,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new StartCheckResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StartCheckResponse instance
-             */
-            static create(properties: raft.v1.StartCheckResponse.$Shape): raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape;
-            static create(properties?: raft.v1.StartCheckResponse.$Properties): raft.v1.StartCheckResponse;
-
-            /**
              * Encodes the specified StartCheckResponse message. Does not implicitly {@link raft.v1.StartCheckResponse.verify|verify} messages.
              * @param message StartCheckResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16655,13 +12163,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape;
-
-            /**
-             * Gets the type url for StartCheckResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StartCheckResponse {
@@ -16703,14 +12204,6 @@ export namespace raft {
             bytesPerSecond: number;
 
             /**
-             * Creates a new CheckSchedule instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CheckSchedule instance
-             */
-            static create(properties: raft.v1.CheckSchedule.$Shape): raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape;
-            static create(properties?: raft.v1.CheckSchedule.$Properties): raft.v1.CheckSchedule;
-
-            /**
              * Encodes the specified CheckSchedule message. Does not implicitly {@link raft.v1.CheckSchedule.verify|verify} messages.
              * @param message CheckSchedule message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16727,13 +12220,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape;
-
-            /**
-             * Gets the type url for CheckSchedule
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CheckSchedule {
@@ -16793,14 +12279,6 @@ export namespace raft {
             lastComparison?: (raft.v1.Comparison.$Properties|null);
 
             /**
-             * Creates a new IntegrityStatus instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns IntegrityStatus instance
-             */
-            static create(properties: raft.v1.IntegrityStatus.$Shape): raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape;
-            static create(properties?: raft.v1.IntegrityStatus.$Properties): raft.v1.IntegrityStatus;
-
-            /**
              * Encodes the specified IntegrityStatus message. Does not implicitly {@link raft.v1.IntegrityStatus.verify|verify} messages.
              * @param message IntegrityStatus message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16817,13 +12295,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape;
-
-            /**
-             * Gets the type url for IntegrityStatus
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace IntegrityStatus {
@@ -16895,14 +12366,6 @@ export namespace raft {
             stopped: boolean;
 
             /**
-             * Creates a new Damage instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Damage instance
-             */
-            static create(properties: raft.v1.Damage.$Shape): raft.v1.Damage & raft.v1.Damage.$Shape;
-            static create(properties?: raft.v1.Damage.$Properties): raft.v1.Damage;
-
-            /**
              * Encodes the specified Damage message. Does not implicitly {@link raft.v1.Damage.verify|verify} messages.
              * @param message Damage message or plain object to encode
              * @param [writer] Writer to encode to
@@ -16919,13 +12382,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Damage & raft.v1.Damage.$Shape;
-
-            /**
-             * Gets the type url for Damage
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Damage {
@@ -17001,14 +12457,6 @@ export namespace raft {
             modRevision: number;
 
             /**
-             * Creates a new DamagedKey instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DamagedKey instance
-             */
-            static create(properties: raft.v1.DamagedKey.$Shape): raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape;
-            static create(properties?: raft.v1.DamagedKey.$Properties): raft.v1.DamagedKey;
-
-            /**
              * Encodes the specified DamagedKey message. Does not implicitly {@link raft.v1.DamagedKey.verify|verify} messages.
              * @param message DamagedKey message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17025,13 +12473,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape;
-
-            /**
-             * Gets the type url for DamagedKey
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DamagedKey {
@@ -17094,14 +12535,6 @@ export namespace raft {
             passed: boolean;
 
             /**
-             * Creates a new Scrub instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Scrub instance
-             */
-            static create(properties: raft.v1.Scrub.$Shape): raft.v1.Scrub & raft.v1.Scrub.$Shape;
-            static create(properties?: raft.v1.Scrub.$Properties): raft.v1.Scrub;
-
-            /**
              * Encodes the specified Scrub message. Does not implicitly {@link raft.v1.Scrub.verify|verify} messages.
              * @param message Scrub message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17118,13 +12551,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Scrub & raft.v1.Scrub.$Shape;
-
-            /**
-             * Gets the type url for Scrub
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Scrub {
@@ -17190,14 +12616,6 @@ export namespace raft {
             bytesHashed: number;
 
             /**
-             * Creates a new RunningComparison instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns RunningComparison instance
-             */
-            static create(properties: raft.v1.RunningComparison.$Shape): raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape;
-            static create(properties?: raft.v1.RunningComparison.$Properties): raft.v1.RunningComparison;
-
-            /**
              * Encodes the specified RunningComparison message. Does not implicitly {@link raft.v1.RunningComparison.verify|verify} messages.
              * @param message RunningComparison message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17214,13 +12632,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape;
-
-            /**
-             * Gets the type url for RunningComparison
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace RunningComparison {
@@ -17280,14 +12691,6 @@ export namespace raft {
             members: raft.v1.MemberHash.$Properties[];
 
             /**
-             * Creates a new Comparison instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Comparison instance
-             */
-            static create(properties: raft.v1.Comparison.$Shape): raft.v1.Comparison & raft.v1.Comparison.$Shape;
-            static create(properties?: raft.v1.Comparison.$Properties): raft.v1.Comparison;
-
-            /**
              * Encodes the specified Comparison message. Does not implicitly {@link raft.v1.Comparison.verify|verify} messages.
              * @param message Comparison message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17304,13 +12707,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Comparison & raft.v1.Comparison.$Shape;
-
-            /**
-             * Gets the type url for Comparison
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Comparison {
@@ -17386,14 +12782,6 @@ export namespace raft {
             problem: string;
 
             /**
-             * Creates a new MemberHash instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MemberHash instance
-             */
-            static create(properties: raft.v1.MemberHash.$Shape): raft.v1.MemberHash & raft.v1.MemberHash.$Shape;
-            static create(properties?: raft.v1.MemberHash.$Properties): raft.v1.MemberHash;
-
-            /**
              * Encodes the specified MemberHash message. Does not implicitly {@link raft.v1.MemberHash.verify|verify} messages.
              * @param message MemberHash message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17410,13 +12798,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MemberHash & raft.v1.MemberHash.$Shape;
-
-            /**
-             * Gets the type url for MemberHash
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MemberHash {
@@ -17439,140 +12820,6 @@ export namespace raft {
 
             /** Shape of a MemberHash. */
             type $Shape = raft.v1.MemberHash.$Properties;
-        }
-
-        /** Represents a ManagedUsers */
-        class ManagedUsers extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new ManagedUsers service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new ManagedUsers service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): ManagedUsers;
-
-            /** Calls PutUser. */
-            putUser: raft.v1.ManagedUsers.PutUser;
-
-            /** Calls DeleteUser. */
-            deleteUser: raft.v1.ManagedUsers.DeleteUser;
-
-            /** Calls DeleteTenantData. */
-            deleteTenantData: raft.v1.ManagedUsers.DeleteTenantData;
-
-            /** Calls ListUsers. */
-            listUsers: raft.v1.ManagedUsers.ListUsers;
-
-            /** Calls SetDefaultLimits. */
-            setDefaultLimits: raft.v1.ManagedUsers.SetDefaultLimits;
-        }
-
-        namespace ManagedUsers {
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#putUser}.
-             * @param error Error, if any
-             * @param [response] PutUserResponse
-             */
-            type PutUserCallback = (error: (Error|null), response?: raft.v1.PutUserResponse) => void;
-
-            /** Calls PutUser. */
-            type PutUser = {
-              (request: raft.v1.IPutUserRequest, callback: raft.v1.ManagedUsers.PutUserCallback): void;
-              (request: raft.v1.IPutUserRequest): Promise<raft.v1.PutUserResponse>;
-              readonly name: "PutUser";
-              readonly path: "/raft.v1.ManagedUsers/PutUser";
-              readonly requestType: "PutUserRequest";
-              readonly responseType: "PutUserResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#deleteUser}.
-             * @param error Error, if any
-             * @param [response] DeleteUserResponse
-             */
-            type DeleteUserCallback = (error: (Error|null), response?: raft.v1.DeleteUserResponse) => void;
-
-            /** Calls DeleteUser. */
-            type DeleteUser = {
-              (request: raft.v1.IDeleteUserRequest, callback: raft.v1.ManagedUsers.DeleteUserCallback): void;
-              (request: raft.v1.IDeleteUserRequest): Promise<raft.v1.DeleteUserResponse>;
-              readonly name: "DeleteUser";
-              readonly path: "/raft.v1.ManagedUsers/DeleteUser";
-              readonly requestType: "DeleteUserRequest";
-              readonly responseType: "DeleteUserResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#deleteTenantData}.
-             * @param error Error, if any
-             * @param [response] DeleteTenantDataResponse
-             */
-            type DeleteTenantDataCallback = (error: (Error|null), response?: raft.v1.DeleteTenantDataResponse) => void;
-
-            /** Calls DeleteTenantData. */
-            type DeleteTenantData = {
-              (request: raft.v1.IDeleteTenantDataRequest, callback: raft.v1.ManagedUsers.DeleteTenantDataCallback): void;
-              (request: raft.v1.IDeleteTenantDataRequest): Promise<raft.v1.DeleteTenantDataResponse>;
-              readonly name: "DeleteTenantData";
-              readonly path: "/raft.v1.ManagedUsers/DeleteTenantData";
-              readonly requestType: "DeleteTenantDataRequest";
-              readonly responseType: "DeleteTenantDataResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#listUsers}.
-             * @param error Error, if any
-             * @param [response] ListUsersResponse
-             */
-            type ListUsersCallback = (error: (Error|null), response?: raft.v1.ListUsersResponse) => void;
-
-            /** Calls ListUsers. */
-            type ListUsers = {
-              (request: raft.v1.IListUsersRequest, callback: raft.v1.ManagedUsers.ListUsersCallback): void;
-              (request: raft.v1.IListUsersRequest): Promise<raft.v1.ListUsersResponse>;
-              readonly name: "ListUsers";
-              readonly path: "/raft.v1.ManagedUsers/ListUsers";
-              readonly requestType: "ListUsersRequest";
-              readonly responseType: "ListUsersResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#setDefaultLimits}.
-             * @param error Error, if any
-             * @param [response] SetDefaultLimitsResponse
-             */
-            type SetDefaultLimitsCallback = (error: (Error|null), response?: raft.v1.SetDefaultLimitsResponse) => void;
-
-            /** Calls SetDefaultLimits. */
-            type SetDefaultLimits = {
-              (request: raft.v1.ISetDefaultLimitsRequest, callback: raft.v1.ManagedUsers.SetDefaultLimitsCallback): void;
-              (request: raft.v1.ISetDefaultLimitsRequest): Promise<raft.v1.SetDefaultLimitsResponse>;
-              readonly name: "SetDefaultLimits";
-              readonly path: "/raft.v1.ManagedUsers/SetDefaultLimits";
-              readonly requestType: "SetDefaultLimitsRequest";
-              readonly responseType: "SetDefaultLimitsResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
         }
 
         /**
@@ -17604,14 +12851,6 @@ export namespace raft {
             callsPerSecond: number;
 
             /**
-             * Creates a new UserLimits instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns UserLimits instance
-             */
-            static create(properties: raft.v1.UserLimits.$Shape): raft.v1.UserLimits & raft.v1.UserLimits.$Shape;
-            static create(properties?: raft.v1.UserLimits.$Properties): raft.v1.UserLimits;
-
-            /**
              * Encodes the specified UserLimits message. Does not implicitly {@link raft.v1.UserLimits.verify|verify} messages.
              * @param message UserLimits message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17628,13 +12867,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UserLimits & raft.v1.UserLimits.$Shape;
-
-            /**
-             * Gets the type url for UserLimits
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UserLimits {
@@ -17707,14 +12939,6 @@ export namespace raft {
             write: boolean;
 
             /**
-             * Creates a new UserRange instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns UserRange instance
-             */
-            static create(properties: raft.v1.UserRange.$Shape): raft.v1.UserRange & raft.v1.UserRange.$Shape;
-            static create(properties?: raft.v1.UserRange.$Properties): raft.v1.UserRange;
-
-            /**
              * Encodes the specified UserRange message. Does not implicitly {@link raft.v1.UserRange.verify|verify} messages.
              * @param message UserRange message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17731,13 +12955,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UserRange & raft.v1.UserRange.$Shape;
-
-            /**
-             * Gets the type url for UserRange
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UserRange {
@@ -17812,14 +13029,6 @@ export namespace raft {
             command: string;
 
             /**
-             * Creates a new ManagedUser instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ManagedUser instance
-             */
-            static create(properties: raft.v1.ManagedUser.$Shape): raft.v1.ManagedUser & raft.v1.ManagedUser.$Shape;
-            static create(properties?: raft.v1.ManagedUser.$Properties): raft.v1.ManagedUser;
-
-            /**
              * Encodes the specified ManagedUser message. Does not implicitly {@link raft.v1.ManagedUser.verify|verify} messages.
              * @param message ManagedUser message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17836,13 +13045,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ManagedUser & raft.v1.ManagedUser.$Shape;
-
-            /**
-             * Gets the type url for ManagedUser
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ManagedUser {
@@ -17914,14 +13116,6 @@ export namespace raft {
             previousPasswordUntilSeconds: number;
 
             /**
-             * Creates a new PutUserRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PutUserRequest instance
-             */
-            static create(properties: raft.v1.PutUserRequest.$Shape): raft.v1.PutUserRequest & raft.v1.PutUserRequest.$Shape;
-            static create(properties?: raft.v1.PutUserRequest.$Properties): raft.v1.PutUserRequest;
-
-            /**
              * Encodes the specified PutUserRequest message. Does not implicitly {@link raft.v1.PutUserRequest.verify|verify} messages.
              * @param message PutUserRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -17938,13 +13132,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.PutUserRequest & raft.v1.PutUserRequest.$Shape;
-
-            /**
-             * Gets the type url for PutUserRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PutUserRequest {
@@ -17989,14 +13176,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new PutUserResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PutUserResponse instance
-             */
-            static create(properties: raft.v1.PutUserResponse.$Shape): raft.v1.PutUserResponse & raft.v1.PutUserResponse.$Shape;
-            static create(properties?: raft.v1.PutUserResponse.$Properties): raft.v1.PutUserResponse;
-
-            /**
              * Encodes the specified PutUserResponse message. Does not implicitly {@link raft.v1.PutUserResponse.verify|verify} messages.
              * @param message PutUserResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18013,13 +13192,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.PutUserResponse & raft.v1.PutUserResponse.$Shape;
-
-            /**
-             * Gets the type url for PutUserResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PutUserResponse {
@@ -18058,14 +13230,6 @@ export namespace raft {
             name: string;
 
             /**
-             * Creates a new DeleteUserRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DeleteUserRequest instance
-             */
-            static create(properties: raft.v1.DeleteUserRequest.$Shape): raft.v1.DeleteUserRequest & raft.v1.DeleteUserRequest.$Shape;
-            static create(properties?: raft.v1.DeleteUserRequest.$Properties): raft.v1.DeleteUserRequest;
-
-            /**
              * Encodes the specified DeleteUserRequest message. Does not implicitly {@link raft.v1.DeleteUserRequest.verify|verify} messages.
              * @param message DeleteUserRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18082,13 +13246,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DeleteUserRequest & raft.v1.DeleteUserRequest.$Shape;
-
-            /**
-             * Gets the type url for DeleteUserRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DeleteUserRequest {
@@ -18127,14 +13284,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new DeleteUserResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DeleteUserResponse instance
-             */
-            static create(properties: raft.v1.DeleteUserResponse.$Shape): raft.v1.DeleteUserResponse & raft.v1.DeleteUserResponse.$Shape;
-            static create(properties?: raft.v1.DeleteUserResponse.$Properties): raft.v1.DeleteUserResponse;
-
-            /**
              * Encodes the specified DeleteUserResponse message. Does not implicitly {@link raft.v1.DeleteUserResponse.verify|verify} messages.
              * @param message DeleteUserResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18151,13 +13300,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DeleteUserResponse & raft.v1.DeleteUserResponse.$Shape;
-
-            /**
-             * Gets the type url for DeleteUserResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DeleteUserResponse {
@@ -18196,14 +13338,6 @@ export namespace raft {
             keyPrefix: string;
 
             /**
-             * Creates a new DeleteTenantDataRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DeleteTenantDataRequest instance
-             */
-            static create(properties: raft.v1.DeleteTenantDataRequest.$Shape): raft.v1.DeleteTenantDataRequest & raft.v1.DeleteTenantDataRequest.$Shape;
-            static create(properties?: raft.v1.DeleteTenantDataRequest.$Properties): raft.v1.DeleteTenantDataRequest;
-
-            /**
              * Encodes the specified DeleteTenantDataRequest message. Does not implicitly {@link raft.v1.DeleteTenantDataRequest.verify|verify} messages.
              * @param message DeleteTenantDataRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18220,13 +13354,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DeleteTenantDataRequest & raft.v1.DeleteTenantDataRequest.$Shape;
-
-            /**
-             * Gets the type url for DeleteTenantDataRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DeleteTenantDataRequest {
@@ -18265,14 +13392,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new DeleteTenantDataResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DeleteTenantDataResponse instance
-             */
-            static create(properties: raft.v1.DeleteTenantDataResponse.$Shape): raft.v1.DeleteTenantDataResponse & raft.v1.DeleteTenantDataResponse.$Shape;
-            static create(properties?: raft.v1.DeleteTenantDataResponse.$Properties): raft.v1.DeleteTenantDataResponse;
-
-            /**
              * Encodes the specified DeleteTenantDataResponse message. Does not implicitly {@link raft.v1.DeleteTenantDataResponse.verify|verify} messages.
              * @param message DeleteTenantDataResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18289,13 +13408,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DeleteTenantDataResponse & raft.v1.DeleteTenantDataResponse.$Shape;
-
-            /**
-             * Gets the type url for DeleteTenantDataResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DeleteTenantDataResponse {
@@ -18334,14 +13446,6 @@ export namespace raft {
             name: string;
 
             /**
-             * Creates a new ListUsersRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListUsersRequest instance
-             */
-            static create(properties: raft.v1.ListUsersRequest.$Shape): raft.v1.ListUsersRequest & raft.v1.ListUsersRequest.$Shape;
-            static create(properties?: raft.v1.ListUsersRequest.$Properties): raft.v1.ListUsersRequest;
-
-            /**
              * Encodes the specified ListUsersRequest message. Does not implicitly {@link raft.v1.ListUsersRequest.verify|verify} messages.
              * @param message ListUsersRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18358,13 +13462,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListUsersRequest & raft.v1.ListUsersRequest.$Shape;
-
-            /**
-             * Gets the type url for ListUsersRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ListUsersRequest {
@@ -18412,14 +13509,6 @@ export namespace raft {
             defaultLimits?: (raft.v1.UserLimits.$Properties|null);
 
             /**
-             * Creates a new ListUsersResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ListUsersResponse instance
-             */
-            static create(properties: raft.v1.ListUsersResponse.$Shape): raft.v1.ListUsersResponse & raft.v1.ListUsersResponse.$Shape;
-            static create(properties?: raft.v1.ListUsersResponse.$Properties): raft.v1.ListUsersResponse;
-
-            /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
              * @param message ListUsersResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18436,13 +13525,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListUsersResponse & raft.v1.ListUsersResponse.$Shape;
-
-            /**
-             * Gets the type url for ListUsersResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ListUsersResponse {
@@ -18502,14 +13584,6 @@ export namespace raft {
             closedAs: string;
 
             /**
-             * Creates a new TenantStatus instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TenantStatus instance
-             */
-            static create(properties: raft.v1.TenantStatus.$Shape): raft.v1.TenantStatus & raft.v1.TenantStatus.$Shape;
-            static create(properties?: raft.v1.TenantStatus.$Properties): raft.v1.TenantStatus;
-
-            /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
              * @param message TenantStatus message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18526,13 +13600,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TenantStatus & raft.v1.TenantStatus.$Shape;
-
-            /**
-             * Gets the type url for TenantStatus
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace TenantStatus {
@@ -18586,14 +13653,6 @@ export namespace raft {
             limits?: (raft.v1.UserLimits.$Properties|null);
 
             /**
-             * Creates a new SetDefaultLimitsRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetDefaultLimitsRequest instance
-             */
-            static create(properties: raft.v1.SetDefaultLimitsRequest.$Shape): raft.v1.SetDefaultLimitsRequest & raft.v1.SetDefaultLimitsRequest.$Shape;
-            static create(properties?: raft.v1.SetDefaultLimitsRequest.$Properties): raft.v1.SetDefaultLimitsRequest;
-
-            /**
              * Encodes the specified SetDefaultLimitsRequest message. Does not implicitly {@link raft.v1.SetDefaultLimitsRequest.verify|verify} messages.
              * @param message SetDefaultLimitsRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18610,13 +13669,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SetDefaultLimitsRequest & raft.v1.SetDefaultLimitsRequest.$Shape;
-
-            /**
-             * Gets the type url for SetDefaultLimitsRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SetDefaultLimitsRequest {
@@ -18655,14 +13707,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new SetDefaultLimitsResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SetDefaultLimitsResponse instance
-             */
-            static create(properties: raft.v1.SetDefaultLimitsResponse.$Shape): raft.v1.SetDefaultLimitsResponse & raft.v1.SetDefaultLimitsResponse.$Shape;
-            static create(properties?: raft.v1.SetDefaultLimitsResponse.$Properties): raft.v1.SetDefaultLimitsResponse;
-
-            /**
              * Encodes the specified SetDefaultLimitsResponse message. Does not implicitly {@link raft.v1.SetDefaultLimitsResponse.verify|verify} messages.
              * @param message SetDefaultLimitsResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18679,13 +13723,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SetDefaultLimitsResponse & raft.v1.SetDefaultLimitsResponse.$Shape;
-
-            /**
-             * Gets the type url for SetDefaultLimitsResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SetDefaultLimitsResponse {
@@ -18699,52 +13736,6 @@ export namespace raft {
 
             /** Shape of a SetDefaultLimitsResponse. */
             type $Shape = raft.v1.SetDefaultLimitsResponse.$Properties;
-        }
-
-        /** Represents an Archive */
-        class Archive extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Archive service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Archive service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Archive;
-
-            /** Calls Observe. */
-            observe: raft.v1.Archive.Observe;
-        }
-
-        namespace Archive {
-
-            /**
-             * Callback as used by {@link raft.v1.Archive#observe}.
-             * @param error Error, if any
-             * @param [response] ObserveResponse
-             */
-            type ObserveCallback = (error: (Error|null), response?: raft.v1.ObserveResponse) => void;
-
-            /** Calls Observe. */
-            type Observe = {
-              (request: raft.v1.IObserveRequest, callback: raft.v1.Archive.ObserveCallback): void;
-              (request: raft.v1.IObserveRequest): Promise<raft.v1.ObserveResponse>;
-              readonly name: "Observe";
-              readonly path: "/raft.v1.Archive/Observe";
-              readonly requestType: "ObserveRequest";
-              readonly responseType: "ObserveResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
         }
 
         /**
@@ -18773,14 +13764,6 @@ export namespace raft {
             leases: Uint8Array;
 
             /**
-             * Creates a new ObserveRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ObserveRequest instance
-             */
-            static create(properties: raft.v1.ObserveRequest.$Shape): raft.v1.ObserveRequest & raft.v1.ObserveRequest.$Shape;
-            static create(properties?: raft.v1.ObserveRequest.$Properties): raft.v1.ObserveRequest;
-
-            /**
              * Encodes the specified ObserveRequest message. Does not implicitly {@link raft.v1.ObserveRequest.verify|verify} messages.
              * @param message ObserveRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18797,13 +13780,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ObserveRequest & raft.v1.ObserveRequest.$Shape;
-
-            /**
-             * Gets the type url for ObserveRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ObserveRequest {
@@ -18866,14 +13842,6 @@ export namespace raft {
             uptimeMs: number;
 
             /**
-             * Creates a new ObserveResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ObserveResponse instance
-             */
-            static create(properties: raft.v1.ObserveResponse.$Shape): raft.v1.ObserveResponse & raft.v1.ObserveResponse.$Shape;
-            static create(properties?: raft.v1.ObserveResponse.$Properties): raft.v1.ObserveResponse;
-
-            /**
              * Encodes the specified ObserveResponse message. Does not implicitly {@link raft.v1.ObserveResponse.verify|verify} messages.
              * @param message ObserveResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18890,13 +13858,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ObserveResponse & raft.v1.ObserveResponse.$Shape;
-
-            /**
-             * Gets the type url for ObserveResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ObserveResponse {
@@ -18959,14 +13920,6 @@ export namespace raft {
             value: Uint8Array;
 
             /**
-             * Creates a new StateRow instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns StateRow instance
-             */
-            static create(properties: raft.v1.StateRow.$Shape): raft.v1.StateRow & raft.v1.StateRow.$Shape;
-            static create(properties?: raft.v1.StateRow.$Properties): raft.v1.StateRow;
-
-            /**
              * Encodes the specified StateRow message. Does not implicitly {@link raft.v1.StateRow.verify|verify} messages.
              * @param message StateRow message or plain object to encode
              * @param [writer] Writer to encode to
@@ -18983,13 +13936,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.StateRow & raft.v1.StateRow.$Shape;
-
-            /**
-             * Gets the type url for StateRow
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace StateRow {
@@ -19009,140 +13955,6 @@ export namespace raft {
 
             /** Shape of a StateRow. */
             type $Shape = raft.v1.StateRow.$Properties;
-        }
-
-        /** Represents a Client */
-        class Client extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Client service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Client service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Client;
-
-            /** Calls OpenSession. */
-            openSession: raft.v1.Client.OpenSession;
-
-            /** Calls Propose. */
-            propose: raft.v1.Client.Propose;
-
-            /** Calls ProposeStream. */
-            proposeStream: raft.v1.Client.ProposeStream;
-
-            /** Calls Query. */
-            query: raft.v1.Client.Query;
-
-            /** Calls Members. */
-            members: raft.v1.Client.Members;
-        }
-
-        namespace Client {
-
-            /**
-             * Callback as used by {@link raft.v1.Client#openSession}.
-             * @param error Error, if any
-             * @param [response] OpenSessionResponse
-             */
-            type OpenSessionCallback = (error: (Error|null), response?: raft.v1.OpenSessionResponse) => void;
-
-            /** Calls OpenSession. */
-            type OpenSession = {
-              (request: raft.v1.IOpenSessionRequest, callback: raft.v1.Client.OpenSessionCallback): void;
-              (request: raft.v1.IOpenSessionRequest): Promise<raft.v1.OpenSessionResponse>;
-              readonly name: "OpenSession";
-              readonly path: "/raft.v1.Client/OpenSession";
-              readonly requestType: "OpenSessionRequest";
-              readonly responseType: "OpenSessionResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Client#propose}.
-             * @param error Error, if any
-             * @param [response] ProposeResponse
-             */
-            type ProposeCallback = (error: (Error|null), response?: raft.v1.ProposeResponse) => void;
-
-            /** Calls Propose. */
-            type Propose = {
-              (request: raft.v1.IProposeRequest, callback: raft.v1.Client.ProposeCallback): void;
-              (request: raft.v1.IProposeRequest): Promise<raft.v1.ProposeResponse>;
-              readonly name: "Propose";
-              readonly path: "/raft.v1.Client/Propose";
-              readonly requestType: "ProposeRequest";
-              readonly responseType: "ProposeResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Client#proposeStream}.
-             * @param error Error, if any
-             * @param [response] ProposeResponse
-             */
-            type ProposeStreamCallback = (error: (Error|null), response?: raft.v1.ProposeResponse) => void;
-
-            /** Calls ProposeStream. */
-            type ProposeStream = {
-              (request: raft.v1.IProposeRequest, callback: raft.v1.Client.ProposeStreamCallback): void;
-              (request: raft.v1.IProposeRequest): Promise<raft.v1.ProposeResponse>;
-              readonly name: "ProposeStream";
-              readonly path: "/raft.v1.Client/ProposeStream";
-              readonly requestType: "ProposeRequest";
-              readonly responseType: "ProposeResponse";
-              readonly requestStream: true;
-              readonly responseStream: true;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Client#query}.
-             * @param error Error, if any
-             * @param [response] QueryResponse
-             */
-            type QueryCallback = (error: (Error|null), response?: raft.v1.QueryResponse) => void;
-
-            /** Calls Query. */
-            type Query = {
-              (request: raft.v1.IQueryRequest, callback: raft.v1.Client.QueryCallback): void;
-              (request: raft.v1.IQueryRequest): Promise<raft.v1.QueryResponse>;
-              readonly name: "Query";
-              readonly path: "/raft.v1.Client/Query";
-              readonly requestType: "QueryRequest";
-              readonly responseType: "QueryResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Client#members}.
-             * @param error Error, if any
-             * @param [response] MembersResponse
-             */
-            type MembersCallback = (error: (Error|null), response?: raft.v1.MembersResponse) => void;
-
-            /** Calls Members. */
-            type Members = {
-              (request: raft.v1.IMembersRequest, callback: raft.v1.Client.MembersCallback): void;
-              (request: raft.v1.IMembersRequest): Promise<raft.v1.MembersResponse>;
-              readonly name: "Members";
-              readonly path: "/raft.v1.Client/Members";
-              readonly requestType: "MembersRequest";
-              readonly responseType: "MembersResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
         }
 
         /**
@@ -19165,14 +13977,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new OpenSessionRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OpenSessionRequest instance
-             */
-            static create(properties: raft.v1.OpenSessionRequest.$Shape): raft.v1.OpenSessionRequest & raft.v1.OpenSessionRequest.$Shape;
-            static create(properties?: raft.v1.OpenSessionRequest.$Properties): raft.v1.OpenSessionRequest;
-
-            /**
              * Encodes the specified OpenSessionRequest message. Does not implicitly {@link raft.v1.OpenSessionRequest.verify|verify} messages.
              * @param message OpenSessionRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19189,13 +13993,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.OpenSessionRequest & raft.v1.OpenSessionRequest.$Shape;
-
-            /**
-             * Gets the type url for OpenSessionRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace OpenSessionRequest {
@@ -19234,14 +14031,6 @@ export namespace raft {
             clientId: number;
 
             /**
-             * Creates a new OpenSessionResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OpenSessionResponse instance
-             */
-            static create(properties: raft.v1.OpenSessionResponse.$Shape): raft.v1.OpenSessionResponse & raft.v1.OpenSessionResponse.$Shape;
-            static create(properties?: raft.v1.OpenSessionResponse.$Properties): raft.v1.OpenSessionResponse;
-
-            /**
              * Encodes the specified OpenSessionResponse message. Does not implicitly {@link raft.v1.OpenSessionResponse.verify|verify} messages.
              * @param message OpenSessionResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19258,13 +14047,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.OpenSessionResponse & raft.v1.OpenSessionResponse.$Shape;
-
-            /**
-             * Gets the type url for OpenSessionResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace OpenSessionResponse {
@@ -19318,14 +14100,6 @@ export namespace raft {
             requireLeader: boolean;
 
             /**
-             * Creates a new ProposeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ProposeRequest instance
-             */
-            static create(properties: raft.v1.ProposeRequest.$Shape): raft.v1.ProposeRequest & raft.v1.ProposeRequest.$Shape;
-            static create(properties?: raft.v1.ProposeRequest.$Properties): raft.v1.ProposeRequest;
-
-            /**
              * Encodes the specified ProposeRequest message. Does not implicitly {@link raft.v1.ProposeRequest.verify|verify} messages.
              * @param message ProposeRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19342,13 +14116,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ProposeRequest & raft.v1.ProposeRequest.$Shape;
-
-            /**
-             * Gets the type url for ProposeRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ProposeRequest {
@@ -19417,14 +14184,6 @@ export namespace raft {
             message: string;
 
             /**
-             * Creates a new ProposeResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ProposeResponse instance
-             */
-            static create(properties: raft.v1.ProposeResponse.$Shape): raft.v1.ProposeResponse & raft.v1.ProposeResponse.$Shape;
-            static create(properties?: raft.v1.ProposeResponse.$Properties): raft.v1.ProposeResponse;
-
-            /**
              * Encodes the specified ProposeResponse message. Does not implicitly {@link raft.v1.ProposeResponse.verify|verify} messages.
              * @param message ProposeResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19441,13 +14200,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ProposeResponse & raft.v1.ProposeResponse.$Shape;
-
-            /**
-             * Gets the type url for ProposeResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ProposeResponse {
@@ -19507,14 +14259,6 @@ export namespace raft {
             serializable: boolean;
 
             /**
-             * Creates a new QueryRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns QueryRequest instance
-             */
-            static create(properties: raft.v1.QueryRequest.$Shape): raft.v1.QueryRequest & raft.v1.QueryRequest.$Shape;
-            static create(properties?: raft.v1.QueryRequest.$Properties): raft.v1.QueryRequest;
-
-            /**
              * Encodes the specified QueryRequest message. Does not implicitly {@link raft.v1.QueryRequest.verify|verify} messages.
              * @param message QueryRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19531,13 +14275,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.QueryRequest & raft.v1.QueryRequest.$Shape;
-
-            /**
-             * Gets the type url for QueryRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace QueryRequest {
@@ -19585,14 +14322,6 @@ export namespace raft {
             result: Uint8Array;
 
             /**
-             * Creates a new QueryResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns QueryResponse instance
-             */
-            static create(properties: raft.v1.QueryResponse.$Shape): raft.v1.QueryResponse & raft.v1.QueryResponse.$Shape;
-            static create(properties?: raft.v1.QueryResponse.$Properties): raft.v1.QueryResponse;
-
-            /**
              * Encodes the specified QueryResponse message. Does not implicitly {@link raft.v1.QueryResponse.verify|verify} messages.
              * @param message QueryResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19609,13 +14338,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.QueryResponse & raft.v1.QueryResponse.$Shape;
-
-            /**
-             * Gets the type url for QueryResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace QueryResponse {
@@ -19657,14 +14379,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new MembersRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MembersRequest instance
-             */
-            static create(properties: raft.v1.MembersRequest.$Shape): raft.v1.MembersRequest & raft.v1.MembersRequest.$Shape;
-            static create(properties?: raft.v1.MembersRequest.$Properties): raft.v1.MembersRequest;
-
-            /**
              * Encodes the specified MembersRequest message. Does not implicitly {@link raft.v1.MembersRequest.verify|verify} messages.
              * @param message MembersRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19681,13 +14395,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MembersRequest & raft.v1.MembersRequest.$Shape;
-
-            /**
-             * Gets the type url for MembersRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MembersRequest {
@@ -19735,14 +14442,6 @@ export namespace raft {
             members: raft.v1.ClientMember.$Properties[];
 
             /**
-             * Creates a new MembersResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MembersResponse instance
-             */
-            static create(properties: raft.v1.MembersResponse.$Shape): raft.v1.MembersResponse & raft.v1.MembersResponse.$Shape;
-            static create(properties?: raft.v1.MembersResponse.$Properties): raft.v1.MembersResponse;
-
-            /**
              * Encodes the specified MembersResponse message. Does not implicitly {@link raft.v1.MembersResponse.verify|verify} messages.
              * @param message MembersResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19759,13 +14458,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MembersResponse & raft.v1.MembersResponse.$Shape;
-
-            /**
-             * Gets the type url for MembersResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MembersResponse {
@@ -19819,14 +14511,6 @@ export namespace raft {
             clientAddress: string;
 
             /**
-             * Creates a new ClientMember instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ClientMember instance
-             */
-            static create(properties: raft.v1.ClientMember.$Shape): raft.v1.ClientMember & raft.v1.ClientMember.$Shape;
-            static create(properties?: raft.v1.ClientMember.$Properties): raft.v1.ClientMember;
-
-            /**
              * Encodes the specified ClientMember message. Does not implicitly {@link raft.v1.ClientMember.verify|verify} messages.
              * @param message ClientMember message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19843,13 +14527,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ClientMember & raft.v1.ClientMember.$Shape;
-
-            /**
-             * Gets the type url for ClientMember
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace ClientMember {
@@ -19869,52 +14546,6 @@ export namespace raft {
 
             /** Shape of a ClientMember. */
             type $Shape = raft.v1.ClientMember.$Properties;
-        }
-
-        /** Represents a Leases */
-        class Leases extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Leases service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Leases service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Leases;
-
-            /** Calls Times. */
-            times: raft.v1.Leases.Times;
-        }
-
-        namespace Leases {
-
-            /**
-             * Callback as used by {@link raft.v1.Leases#times}.
-             * @param error Error, if any
-             * @param [response] LeaseTimesResponse
-             */
-            type TimesCallback = (error: (Error|null), response?: raft.v1.LeaseTimesResponse) => void;
-
-            /** Calls Times. */
-            type Times = {
-              (request: raft.v1.ILeaseTimesRequest, callback: raft.v1.Leases.TimesCallback): void;
-              (request: raft.v1.ILeaseTimesRequest): Promise<raft.v1.LeaseTimesResponse>;
-              readonly name: "Times";
-              readonly path: "/raft.v1.Leases/Times";
-              readonly requestType: "LeaseTimesRequest";
-              readonly responseType: "LeaseTimesResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
         }
 
         /**
@@ -19949,14 +14580,6 @@ export namespace raft {
             asked: Uint8Array;
 
             /**
-             * Creates a new LeaseTimesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LeaseTimesRequest instance
-             */
-            static create(properties: raft.v1.LeaseTimesRequest.$Shape): raft.v1.LeaseTimesRequest & raft.v1.LeaseTimesRequest.$Shape;
-            static create(properties?: raft.v1.LeaseTimesRequest.$Properties): raft.v1.LeaseTimesRequest;
-
-            /**
              * Encodes the specified LeaseTimesRequest message. Does not implicitly {@link raft.v1.LeaseTimesRequest.verify|verify} messages.
              * @param message LeaseTimesRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -19973,13 +14596,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.LeaseTimesRequest & raft.v1.LeaseTimesRequest.$Shape;
-
-            /**
-             * Gets the type url for LeaseTimesRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LeaseTimesRequest {
@@ -20030,14 +14646,6 @@ export namespace raft {
             leftMs: number[];
 
             /**
-             * Creates a new LeaseTimesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LeaseTimesResponse instance
-             */
-            static create(properties: raft.v1.LeaseTimesResponse.$Shape): raft.v1.LeaseTimesResponse & raft.v1.LeaseTimesResponse.$Shape;
-            static create(properties?: raft.v1.LeaseTimesResponse.$Properties): raft.v1.LeaseTimesResponse;
-
-            /**
              * Encodes the specified LeaseTimesResponse message. Does not implicitly {@link raft.v1.LeaseTimesResponse.verify|verify} messages.
              * @param message LeaseTimesResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20054,13 +14662,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.LeaseTimesResponse & raft.v1.LeaseTimesResponse.$Shape;
-
-            /**
-             * Gets the type url for LeaseTimesResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace LeaseTimesResponse {
@@ -20077,118 +14678,6 @@ export namespace raft {
 
             /** Shape of a LeaseTimesResponse. */
             type $Shape = raft.v1.LeaseTimesResponse.$Properties;
-        }
-
-        /** Represents a Spaces */
-        class Spaces extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Spaces service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Spaces service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Spaces;
-
-            /** Calls Describe. */
-            describe: raft.v1.Spaces.Describe;
-
-            /** Calls Close. */
-            close: raft.v1.Spaces.Close;
-
-            /** Calls Copy. */
-            copy: raft.v1.Spaces.Copy;
-
-            /** Calls Open. */
-            open: raft.v1.Spaces.Open;
-        }
-
-        namespace Spaces {
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#describe}.
-             * @param error Error, if any
-             * @param [response] DescribeSpaceResponse
-             */
-            type DescribeCallback = (error: (Error|null), response?: raft.v1.DescribeSpaceResponse) => void;
-
-            /** Calls Describe. */
-            type Describe = {
-              (request: raft.v1.IDescribeSpaceRequest, callback: raft.v1.Spaces.DescribeCallback): void;
-              (request: raft.v1.IDescribeSpaceRequest): Promise<raft.v1.DescribeSpaceResponse>;
-              readonly name: "Describe";
-              readonly path: "/raft.v1.Spaces/Describe";
-              readonly requestType: "DescribeSpaceRequest";
-              readonly responseType: "DescribeSpaceResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#close}.
-             * @param error Error, if any
-             * @param [response] SpaceChangeResponse
-             */
-            type CloseCallback = (error: (Error|null), response?: raft.v1.SpaceChangeResponse) => void;
-
-            /** Calls Close. */
-            type Close = {
-              (request: raft.v1.ICloseSpaceRequest, callback: raft.v1.Spaces.CloseCallback): void;
-              (request: raft.v1.ICloseSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
-              readonly name: "Close";
-              readonly path: "/raft.v1.Spaces/Close";
-              readonly requestType: "CloseSpaceRequest";
-              readonly responseType: "SpaceChangeResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#copy}.
-             * @param error Error, if any
-             * @param [response] SpaceChangeResponse
-             */
-            type CopyCallback = (error: (Error|null), response?: raft.v1.SpaceChangeResponse) => void;
-
-            /** Calls Copy. */
-            type Copy = {
-              (request: raft.v1.ICopyToSpaceRequest, callback: raft.v1.Spaces.CopyCallback): void;
-              (request: raft.v1.ICopyToSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
-              readonly name: "Copy";
-              readonly path: "/raft.v1.Spaces/Copy";
-              readonly requestType: "CopyToSpaceRequest";
-              readonly responseType: "SpaceChangeResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#open}.
-             * @param error Error, if any
-             * @param [response] SpaceChangeResponse
-             */
-            type OpenCallback = (error: (Error|null), response?: raft.v1.SpaceChangeResponse) => void;
-
-            /** Calls Open. */
-            type Open = {
-              (request: raft.v1.IOpenSpaceRequest, callback: raft.v1.Spaces.OpenCallback): void;
-              (request: raft.v1.IOpenSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
-              readonly name: "Open";
-              readonly path: "/raft.v1.Spaces/Open";
-              readonly requestType: "OpenSpaceRequest";
-              readonly responseType: "SpaceChangeResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
         }
 
         /**
@@ -20214,14 +14703,6 @@ export namespace raft {
             tenant: string;
 
             /**
-             * Creates a new DescribeSpaceRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DescribeSpaceRequest instance
-             */
-            static create(properties: raft.v1.DescribeSpaceRequest.$Shape): raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape;
-            static create(properties?: raft.v1.DescribeSpaceRequest.$Properties): raft.v1.DescribeSpaceRequest;
-
-            /**
              * Encodes the specified DescribeSpaceRequest message. Does not implicitly {@link raft.v1.DescribeSpaceRequest.verify|verify} messages.
              * @param message DescribeSpaceRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20238,13 +14719,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape;
-
-            /**
-             * Gets the type url for DescribeSpaceRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DescribeSpaceRequest {
@@ -20337,14 +14811,6 @@ export namespace raft {
             isClusterClosed: boolean;
 
             /**
-             * Creates a new DescribeSpaceResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DescribeSpaceResponse instance
-             */
-            static create(properties: raft.v1.DescribeSpaceResponse.$Shape): raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape;
-            static create(properties?: raft.v1.DescribeSpaceResponse.$Properties): raft.v1.DescribeSpaceResponse;
-
-            /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
              * @param message DescribeSpaceResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20361,13 +14827,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape;
-
-            /**
-             * Gets the type url for DescribeSpaceResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DescribeSpaceResponse {
@@ -20472,14 +14931,6 @@ export namespace raft {
             plan: string;
 
             /**
-             * Creates a new CloseSpaceRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CloseSpaceRequest instance
-             */
-            static create(properties: raft.v1.CloseSpaceRequest.$Shape): raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape;
-            static create(properties?: raft.v1.CloseSpaceRequest.$Properties): raft.v1.CloseSpaceRequest;
-
-            /**
              * Encodes the specified CloseSpaceRequest message. Does not implicitly {@link raft.v1.CloseSpaceRequest.verify|verify} messages.
              * @param message CloseSpaceRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20496,13 +14947,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape;
-
-            /**
-             * Gets the type url for CloseSpaceRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CloseSpaceRequest {
@@ -20583,14 +15027,6 @@ export namespace raft {
             compacts: boolean;
 
             /**
-             * Creates a new CopyToSpaceRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CopyToSpaceRequest instance
-             */
-            static create(properties: raft.v1.CopyToSpaceRequest.$Shape): raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape;
-            static create(properties?: raft.v1.CopyToSpaceRequest.$Properties): raft.v1.CopyToSpaceRequest;
-
-            /**
              * Encodes the specified CopyToSpaceRequest message. Does not implicitly {@link raft.v1.CopyToSpaceRequest.verify|verify} messages.
              * @param message CopyToSpaceRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20607,13 +15043,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape;
-
-            /**
-             * Gets the type url for CopyToSpaceRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CopyToSpaceRequest {
@@ -20688,14 +15117,6 @@ export namespace raft {
             owner: number;
 
             /**
-             * Creates a new CopiedLease instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CopiedLease instance
-             */
-            static create(properties: raft.v1.CopiedLease.$Shape): raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape;
-            static create(properties?: raft.v1.CopiedLease.$Properties): raft.v1.CopiedLease;
-
-            /**
              * Encodes the specified CopiedLease message. Does not implicitly {@link raft.v1.CopiedLease.verify|verify} messages.
              * @param message CopiedLease message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20712,13 +15133,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape;
-
-            /**
-             * Gets the type url for CopiedLease
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CopiedLease {
@@ -20781,14 +15195,6 @@ export namespace raft {
             plan: string;
 
             /**
-             * Creates a new OpenSpaceRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns OpenSpaceRequest instance
-             */
-            static create(properties: raft.v1.OpenSpaceRequest.$Shape): raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape;
-            static create(properties?: raft.v1.OpenSpaceRequest.$Properties): raft.v1.OpenSpaceRequest;
-
-            /**
              * Encodes the specified OpenSpaceRequest message. Does not implicitly {@link raft.v1.OpenSpaceRequest.verify|verify} messages.
              * @param message OpenSpaceRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20805,13 +15211,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape;
-
-            /**
-             * Gets the type url for OpenSpaceRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace OpenSpaceRequest {
@@ -20868,14 +15267,6 @@ export namespace raft {
             revision: number;
 
             /**
-             * Creates a new SpaceChangeResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SpaceChangeResponse instance
-             */
-            static create(properties: raft.v1.SpaceChangeResponse.$Shape): raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape;
-            static create(properties?: raft.v1.SpaceChangeResponse.$Properties): raft.v1.SpaceChangeResponse;
-
-            /**
              * Encodes the specified SpaceChangeResponse message. Does not implicitly {@link raft.v1.SpaceChangeResponse.verify|verify} messages.
              * @param message SpaceChangeResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -20892,13 +15283,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape;
-
-            /**
-             * Gets the type url for SpaceChangeResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SpaceChangeResponse {
@@ -20915,74 +15299,6 @@ export namespace raft {
 
             /** Shape of a SpaceChangeResponse. */
             type $Shape = raft.v1.SpaceChangeResponse.$Properties;
-        }
-
-        /** Represents a Transport */
-        class Transport extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Transport service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Transport service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Transport;
-
-            /** Calls Messages. */
-            messages: raft.v1.Transport.Messages;
-
-            /** Calls SendSnapshot. */
-            sendSnapshot: raft.v1.Transport.SendSnapshot;
-        }
-
-        namespace Transport {
-
-            /**
-             * Callback as used by {@link raft.v1.Transport#messages}.
-             * @param error Error, if any
-             * @param [response] MessagesResponse
-             */
-            type MessagesCallback = (error: (Error|null), response?: raft.v1.MessagesResponse) => void;
-
-            /** Calls Messages. */
-            type Messages = {
-              (request: raft.v1.IMessagesRequest, callback: raft.v1.Transport.MessagesCallback): void;
-              (request: raft.v1.IMessagesRequest): Promise<raft.v1.MessagesResponse>;
-              readonly name: "Messages";
-              readonly path: "/raft.v1.Transport/Messages";
-              readonly requestType: "MessagesRequest";
-              readonly responseType: "MessagesResponse";
-              readonly requestStream: true;
-              readonly responseStream: true;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Transport#sendSnapshot}.
-             * @param error Error, if any
-             * @param [response] SendSnapshotResponse
-             */
-            type SendSnapshotCallback = (error: (Error|null), response?: raft.v1.SendSnapshotResponse) => void;
-
-            /** Calls SendSnapshot. */
-            type SendSnapshot = {
-              (request: raft.v1.ISendSnapshotRequest, callback: raft.v1.Transport.SendSnapshotCallback): void;
-              (request: raft.v1.ISendSnapshotRequest): Promise<raft.v1.SendSnapshotResponse>;
-              readonly name: "SendSnapshot";
-              readonly path: "/raft.v1.Transport/SendSnapshot";
-              readonly requestType: "SendSnapshotRequest";
-              readonly responseType: "SendSnapshotResponse";
-              readonly requestStream: true;
-              readonly responseStream: true;
-            };
         }
 
         /**
@@ -21041,14 +15357,6 @@ export namespace raft {
             rulesVersion: number;
 
             /**
-             * Creates a new Hello instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Hello instance
-             */
-            static create(properties: raft.v1.Hello.$Shape): raft.v1.Hello & raft.v1.Hello.$Shape;
-            static create(properties?: raft.v1.Hello.$Properties): raft.v1.Hello;
-
-            /**
              * Encodes the specified Hello message. Does not implicitly {@link raft.v1.Hello.verify|verify} messages.
              * @param message Hello message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21065,13 +15373,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Hello & raft.v1.Hello.$Shape;
-
-            /**
-             * Gets the type url for Hello
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Hello {
@@ -21152,14 +15453,6 @@ export namespace raft {
             tightVolumes: raft.v1.MemberVolume.$Properties[];
 
             /**
-             * Creates a new Frame instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Frame instance
-             */
-            static create(properties: raft.v1.Frame.$Shape): raft.v1.Frame & raft.v1.Frame.$Shape;
-            static create(properties?: raft.v1.Frame.$Properties): raft.v1.Frame;
-
-            /**
              * Encodes the specified Frame message. Does not implicitly {@link raft.v1.Frame.verify|verify} messages.
              * @param message Frame message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21176,13 +15469,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Frame & raft.v1.Frame.$Shape;
-
-            /**
-             * Gets the type url for Frame
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace Frame {
@@ -21248,14 +15534,6 @@ export namespace raft {
             lastIndex: number;
 
             /**
-             * Creates a new MemberVolume instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MemberVolume instance
-             */
-            static create(properties: raft.v1.MemberVolume.$Shape): raft.v1.MemberVolume & raft.v1.MemberVolume.$Shape;
-            static create(properties?: raft.v1.MemberVolume.$Properties): raft.v1.MemberVolume;
-
-            /**
              * Encodes the specified MemberVolume message. Does not implicitly {@link raft.v1.MemberVolume.verify|verify} messages.
              * @param message MemberVolume message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21272,13 +15550,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MemberVolume & raft.v1.MemberVolume.$Shape;
-
-            /**
-             * Gets the type url for MemberVolume
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MemberVolume {
@@ -21344,14 +15615,6 @@ export namespace raft {
             request?: ("hello"|"frame");
 
             /**
-             * Creates a new MessagesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MessagesRequest instance
-             */
-            static create(properties: raft.v1.MessagesRequest.$Shape): raft.v1.MessagesRequest & raft.v1.MessagesRequest.$Shape;
-            static create(properties?: raft.v1.MessagesRequest.$Properties): raft.v1.MessagesRequest;
-
-            /**
              * Encodes the specified MessagesRequest message. Does not implicitly {@link raft.v1.MessagesRequest.verify|verify} messages.
              * @param message MessagesRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21368,13 +15631,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MessagesRequest & raft.v1.MessagesRequest.$Shape;
-
-            /**
-             * Gets the type url for MessagesRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MessagesRequest {
@@ -21428,14 +15684,6 @@ export namespace raft {
             received: number;
 
             /**
-             * Creates a new MessagesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MessagesResponse instance
-             */
-            static create(properties: raft.v1.MessagesResponse.$Shape): raft.v1.MessagesResponse & raft.v1.MessagesResponse.$Shape;
-            static create(properties?: raft.v1.MessagesResponse.$Properties): raft.v1.MessagesResponse;
-
-            /**
              * Encodes the specified MessagesResponse message. Does not implicitly {@link raft.v1.MessagesResponse.verify|verify} messages.
              * @param message MessagesResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21452,13 +15700,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MessagesResponse & raft.v1.MessagesResponse.$Shape;
-
-            /**
-             * Gets the type url for MessagesResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MessagesResponse {
@@ -21506,14 +15747,6 @@ export namespace raft {
             crc32c: number;
 
             /**
-             * Creates a new SnapshotChunk instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SnapshotChunk instance
-             */
-            static create(properties: raft.v1.SnapshotChunk.$Shape): raft.v1.SnapshotChunk & raft.v1.SnapshotChunk.$Shape;
-            static create(properties?: raft.v1.SnapshotChunk.$Properties): raft.v1.SnapshotChunk;
-
-            /**
              * Encodes the specified SnapshotChunk message. Does not implicitly {@link raft.v1.SnapshotChunk.verify|verify} messages.
              * @param message SnapshotChunk message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21530,13 +15763,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SnapshotChunk & raft.v1.SnapshotChunk.$Shape;
-
-            /**
-             * Gets the type url for SnapshotChunk
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SnapshotChunk {
@@ -21590,14 +15816,6 @@ export namespace raft {
             sha256: Uint8Array;
 
             /**
-             * Creates a new SnapshotEnd instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SnapshotEnd instance
-             */
-            static create(properties: raft.v1.SnapshotEnd.$Shape): raft.v1.SnapshotEnd & raft.v1.SnapshotEnd.$Shape;
-            static create(properties?: raft.v1.SnapshotEnd.$Properties): raft.v1.SnapshotEnd;
-
-            /**
              * Encodes the specified SnapshotEnd message. Does not implicitly {@link raft.v1.SnapshotEnd.verify|verify} messages.
              * @param message SnapshotEnd message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21614,13 +15832,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SnapshotEnd & raft.v1.SnapshotEnd.$Shape;
-
-            /**
-             * Gets the type url for SnapshotEnd
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SnapshotEnd {
@@ -21683,14 +15894,6 @@ export namespace raft {
             request?: ("hello"|"message"|"chunk"|"end");
 
             /**
-             * Creates a new SendSnapshotRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SendSnapshotRequest instance
-             */
-            static create(properties: raft.v1.SendSnapshotRequest.$Shape): raft.v1.SendSnapshotRequest & raft.v1.SendSnapshotRequest.$Shape;
-            static create(properties?: raft.v1.SendSnapshotRequest.$Properties): raft.v1.SendSnapshotRequest;
-
-            /**
              * Encodes the specified SendSnapshotRequest message. Does not implicitly {@link raft.v1.SendSnapshotRequest.verify|verify} messages.
              * @param message SendSnapshotRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21707,13 +15910,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SendSnapshotRequest & raft.v1.SendSnapshotRequest.$Shape;
-
-            /**
-             * Gets the type url for SendSnapshotRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SendSnapshotRequest {
@@ -21782,14 +15978,6 @@ export namespace raft {
             hashIsOptional: boolean;
 
             /**
-             * Creates a new SendSnapshotResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns SendSnapshotResponse instance
-             */
-            static create(properties: raft.v1.SendSnapshotResponse.$Shape): raft.v1.SendSnapshotResponse & raft.v1.SendSnapshotResponse.$Shape;
-            static create(properties?: raft.v1.SendSnapshotResponse.$Properties): raft.v1.SendSnapshotResponse;
-
-            /**
              * Encodes the specified SendSnapshotResponse message. Does not implicitly {@link raft.v1.SendSnapshotResponse.verify|verify} messages.
              * @param message SendSnapshotResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21806,13 +15994,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SendSnapshotResponse & raft.v1.SendSnapshotResponse.$Shape;
-
-            /**
-             * Gets the type url for SendSnapshotResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace SendSnapshotResponse {
@@ -21832,74 +16013,6 @@ export namespace raft {
 
             /** Shape of a SendSnapshotResponse. */
             type $Shape = raft.v1.SendSnapshotResponse.$Properties;
-        }
-
-        /** Represents a Usage */
-        class Usage extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Usage service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Usage service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Usage;
-
-            /** Calls MeasureActivity. */
-            measureActivity: raft.v1.Usage.MeasureActivity;
-
-            /** Calls CountPrefixes. */
-            countPrefixes: raft.v1.Usage.CountPrefixes;
-        }
-
-        namespace Usage {
-
-            /**
-             * Callback as used by {@link raft.v1.Usage#measureActivity}.
-             * @param error Error, if any
-             * @param [response] MeasureActivityResponse
-             */
-            type MeasureActivityCallback = (error: (Error|null), response?: raft.v1.MeasureActivityResponse) => void;
-
-            /** Calls MeasureActivity. */
-            type MeasureActivity = {
-              (request: raft.v1.IMeasureActivityRequest, callback: raft.v1.Usage.MeasureActivityCallback): void;
-              (request: raft.v1.IMeasureActivityRequest): Promise<raft.v1.MeasureActivityResponse>;
-              readonly name: "MeasureActivity";
-              readonly path: "/raft.v1.Usage/MeasureActivity";
-              readonly requestType: "MeasureActivityRequest";
-              readonly responseType: "MeasureActivityResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Usage#countPrefixes}.
-             * @param error Error, if any
-             * @param [response] CountPrefixesResponse
-             */
-            type CountPrefixesCallback = (error: (Error|null), response?: raft.v1.CountPrefixesResponse) => void;
-
-            /** Calls CountPrefixes. */
-            type CountPrefixes = {
-              (request: raft.v1.ICountPrefixesRequest, callback: raft.v1.Usage.CountPrefixesCallback): void;
-              (request: raft.v1.ICountPrefixesRequest): Promise<raft.v1.CountPrefixesResponse>;
-              readonly name: "CountPrefixes";
-              readonly path: "/raft.v1.Usage/CountPrefixes";
-              readonly requestType: "CountPrefixesRequest";
-              readonly responseType: "CountPrefixesResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
         }
 
         /**
@@ -21928,14 +16041,6 @@ export namespace raft {
             tenant: string;
 
             /**
-             * Creates a new MeasureActivityRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MeasureActivityRequest instance
-             */
-            static create(properties: raft.v1.MeasureActivityRequest.$Shape): raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape;
-            static create(properties?: raft.v1.MeasureActivityRequest.$Properties): raft.v1.MeasureActivityRequest;
-
-            /**
              * Encodes the specified MeasureActivityRequest message. Does not implicitly {@link raft.v1.MeasureActivityRequest.verify|verify} messages.
              * @param message MeasureActivityRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -21952,13 +16057,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape;
-
-            /**
-             * Gets the type url for MeasureActivityRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MeasureActivityRequest {
@@ -22012,14 +16110,6 @@ export namespace raft {
             members: number;
 
             /**
-             * Creates a new MeasureActivityResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MeasureActivityResponse instance
-             */
-            static create(properties: raft.v1.MeasureActivityResponse.$Shape): raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape;
-            static create(properties?: raft.v1.MeasureActivityResponse.$Properties): raft.v1.MeasureActivityResponse;
-
-            /**
              * Encodes the specified MeasureActivityResponse message. Does not implicitly {@link raft.v1.MeasureActivityResponse.verify|verify} messages.
              * @param message MeasureActivityResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22036,13 +16126,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape;
-
-            /**
-             * Gets the type url for MeasureActivityResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace MeasureActivityResponse {
@@ -22093,14 +16176,6 @@ export namespace raft {
             tenant: string;
 
             /**
-             * Creates a new CountPrefixesRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CountPrefixesRequest instance
-             */
-            static create(properties: raft.v1.CountPrefixesRequest.$Shape): raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape;
-            static create(properties?: raft.v1.CountPrefixesRequest.$Properties): raft.v1.CountPrefixesRequest;
-
-            /**
              * Encodes the specified CountPrefixesRequest message. Does not implicitly {@link raft.v1.CountPrefixesRequest.verify|verify} messages.
              * @param message CountPrefixesRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22117,13 +16192,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape;
-
-            /**
-             * Gets the type url for CountPrefixesRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CountPrefixesRequest {
@@ -22177,14 +16245,6 @@ export namespace raft {
             ageSeconds: number;
 
             /**
-             * Creates a new CountPrefixesResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns CountPrefixesResponse instance
-             */
-            static create(properties: raft.v1.CountPrefixesResponse.$Shape): raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape;
-            static create(properties?: raft.v1.CountPrefixesResponse.$Properties): raft.v1.CountPrefixesResponse;
-
-            /**
              * Encodes the specified CountPrefixesResponse message. Does not implicitly {@link raft.v1.CountPrefixesResponse.verify|verify} messages.
              * @param message CountPrefixesResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22201,13 +16261,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape;
-
-            /**
-             * Gets the type url for CountPrefixesResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace CountPrefixesResponse {
@@ -22282,14 +16335,6 @@ export namespace raft {
             connections: number;
 
             /**
-             * Creates a new UsageFigures instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns UsageFigures instance
-             */
-            static create(properties: raft.v1.UsageFigures.$Shape): raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape;
-            static create(properties?: raft.v1.UsageFigures.$Properties): raft.v1.UsageFigures;
-
-            /**
              * Encodes the specified UsageFigures message. Does not implicitly {@link raft.v1.UsageFigures.verify|verify} messages.
              * @param message UsageFigures message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22306,13 +16351,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape;
-
-            /**
-             * Gets the type url for UsageFigures
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UsageFigures {
@@ -22387,14 +16425,6 @@ export namespace raft {
             isCounted: boolean;
 
             /**
-             * Creates a new UserUsage instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns UserUsage instance
-             */
-            static create(properties: raft.v1.UserUsage.$Shape): raft.v1.UserUsage & raft.v1.UserUsage.$Shape;
-            static create(properties?: raft.v1.UserUsage.$Properties): raft.v1.UserUsage;
-
-            /**
              * Encodes the specified UserUsage message. Does not implicitly {@link raft.v1.UserUsage.verify|verify} messages.
              * @param message UserUsage message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22411,13 +16441,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UserUsage & raft.v1.UserUsage.$Shape;
-
-            /**
-             * Gets the type url for UserUsage
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace UserUsage {
@@ -22480,14 +16503,6 @@ export namespace raft {
             isRest: boolean;
 
             /**
-             * Creates a new PrefixUsage instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns PrefixUsage instance
-             */
-            static create(properties: raft.v1.PrefixUsage.$Shape): raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape;
-            static create(properties?: raft.v1.PrefixUsage.$Properties): raft.v1.PrefixUsage;
-
-            /**
              * Encodes the specified PrefixUsage message. Does not implicitly {@link raft.v1.PrefixUsage.verify|verify} messages.
              * @param message PrefixUsage message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22504,13 +16519,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape;
-
-            /**
-             * Gets the type url for PrefixUsage
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace PrefixUsage {
@@ -22538,52 +16546,6 @@ export namespace raft {
             type $Shape = raft.v1.PrefixUsage.$Properties;
         }
 
-        /** Represents a Volumes */
-        class Volumes extends $protobuf.rpc.Service {
-
-            /**
-             * Constructs a new Volumes service.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             */
-            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
-
-            /**
-             * Creates new Volumes service using the specified rpc implementation.
-             * @param rpcImpl RPC implementation
-             * @param [requestDelimited=false] Whether requests are length-delimited
-             * @param [responseDelimited=false] Whether responses are length-delimited
-             * @returns RPC service. Useful where requests and/or responses are streamed.
-             */
-            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Volumes;
-
-            /** Calls Describe. */
-            describe: raft.v1.Volumes.Describe;
-        }
-
-        namespace Volumes {
-
-            /**
-             * Callback as used by {@link raft.v1.Volumes#describe}.
-             * @param error Error, if any
-             * @param [response] DescribeVolumeResponse
-             */
-            type DescribeCallback = (error: (Error|null), response?: raft.v1.DescribeVolumeResponse) => void;
-
-            /** Calls Describe. */
-            type Describe = {
-              (request: raft.v1.IDescribeVolumeRequest, callback: raft.v1.Volumes.DescribeCallback): void;
-              (request: raft.v1.IDescribeVolumeRequest): Promise<raft.v1.DescribeVolumeResponse>;
-              readonly name: "Describe";
-              readonly path: "/raft.v1.Volumes/Describe";
-              readonly requestType: "DescribeVolumeRequest";
-              readonly responseType: "DescribeVolumeResponse";
-              readonly requestStream: undefined;
-              readonly responseStream: undefined;
-            };
-        }
-
         /**
          * Properties of a DescribeVolumeRequest.
          * @deprecated Use raft.v1.DescribeVolumeRequest.$Properties instead.
@@ -22604,14 +16566,6 @@ export namespace raft {
             $unknowns?: Uint8Array[];
 
             /**
-             * Creates a new DescribeVolumeRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DescribeVolumeRequest instance
-             */
-            static create(properties: raft.v1.DescribeVolumeRequest.$Shape): raft.v1.DescribeVolumeRequest & raft.v1.DescribeVolumeRequest.$Shape;
-            static create(properties?: raft.v1.DescribeVolumeRequest.$Properties): raft.v1.DescribeVolumeRequest;
-
-            /**
              * Encodes the specified DescribeVolumeRequest message. Does not implicitly {@link raft.v1.DescribeVolumeRequest.verify|verify} messages.
              * @param message DescribeVolumeRequest message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22628,13 +16582,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DescribeVolumeRequest & raft.v1.DescribeVolumeRequest.$Shape;
-
-            /**
-             * Gets the type url for DescribeVolumeRequest
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DescribeVolumeRequest {
@@ -22685,14 +16632,6 @@ export namespace raft {
             configurationIndex: number;
 
             /**
-             * Creates a new DescribeVolumeResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns DescribeVolumeResponse instance
-             */
-            static create(properties: raft.v1.DescribeVolumeResponse.$Shape): raft.v1.DescribeVolumeResponse & raft.v1.DescribeVolumeResponse.$Shape;
-            static create(properties?: raft.v1.DescribeVolumeResponse.$Properties): raft.v1.DescribeVolumeResponse;
-
-            /**
              * Encodes the specified DescribeVolumeResponse message. Does not implicitly {@link raft.v1.DescribeVolumeResponse.verify|verify} messages.
              * @param message DescribeVolumeResponse message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22709,13 +16648,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DescribeVolumeResponse & raft.v1.DescribeVolumeResponse.$Shape;
-
-            /**
-             * Gets the type url for DescribeVolumeResponse
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace DescribeVolumeResponse {
@@ -22775,14 +16707,6 @@ export namespace raft {
             storeId: string;
 
             /**
-             * Creates a new VolumeOwner instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns VolumeOwner instance
-             */
-            static create(properties: raft.v1.VolumeOwner.$Shape): raft.v1.VolumeOwner & raft.v1.VolumeOwner.$Shape;
-            static create(properties?: raft.v1.VolumeOwner.$Properties): raft.v1.VolumeOwner;
-
-            /**
              * Encodes the specified VolumeOwner message. Does not implicitly {@link raft.v1.VolumeOwner.verify|verify} messages.
              * @param message VolumeOwner message or plain object to encode
              * @param [writer] Writer to encode to
@@ -22799,13 +16723,6 @@ export namespace raft {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.VolumeOwner & raft.v1.VolumeOwner.$Shape;
-
-            /**
-             * Gets the type url for VolumeOwner
-             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns The type url
-             */
-            static getTypeUrl(prefix?: string): string;
         }
 
         namespace VolumeOwner {

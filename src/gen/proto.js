@@ -131,22 +131,6 @@ export const eraftpb = $root.eraftpb = (() => {
         Entry.prototype.context = $util.newBuffer([]);
 
         /**
-         * Creates a new Entry instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.Entry
-         * @static
-         * @param {eraftpb.Entry.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.Entry} Entry instance
-         * @type {{
-         *   (properties: eraftpb.Entry.$Shape): eraftpb.Entry & eraftpb.Entry.$Shape;
-         *   (properties?: eraftpb.Entry.$Properties): eraftpb.Entry;
-         * }}
-         */
-        Entry.create = function(properties) {
-            return new Entry(properties);
-        };
-
-        /**
          * Encodes the specified Entry message. Does not implicitly {@link eraftpb.Entry.verify|verify} messages.
          * @function encode
          * @memberof eraftpb.Entry
@@ -278,20 +262,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for Entry
-         * @function getTypeUrl
-         * @memberof eraftpb.Entry
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        Entry.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.Entry";
-        };
-
         return Entry;
     })();
 
@@ -357,22 +327,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         SnapshotMetadata.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new SnapshotMetadata instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.SnapshotMetadata
-         * @static
-         * @param {eraftpb.SnapshotMetadata.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.SnapshotMetadata} SnapshotMetadata instance
-         * @type {{
-         *   (properties: eraftpb.SnapshotMetadata.$Shape): eraftpb.SnapshotMetadata & eraftpb.SnapshotMetadata.$Shape;
-         *   (properties?: eraftpb.SnapshotMetadata.$Properties): eraftpb.SnapshotMetadata;
-         * }}
-         */
-        SnapshotMetadata.create = function(properties) {
-            return new SnapshotMetadata(properties);
-        };
 
         /**
          * Encodes the specified SnapshotMetadata message. Does not implicitly {@link eraftpb.SnapshotMetadata.verify|verify} messages.
@@ -481,20 +435,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for SnapshotMetadata
-         * @function getTypeUrl
-         * @memberof eraftpb.SnapshotMetadata
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        SnapshotMetadata.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.SnapshotMetadata";
-        };
-
         return SnapshotMetadata;
     })();
 
@@ -551,22 +491,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         Snapshot.prototype.metadata = null;
-
-        /**
-         * Creates a new Snapshot instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.Snapshot
-         * @static
-         * @param {eraftpb.Snapshot.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.Snapshot} Snapshot instance
-         * @type {{
-         *   (properties: eraftpb.Snapshot.$Shape): eraftpb.Snapshot & eraftpb.Snapshot.$Shape;
-         *   (properties?: eraftpb.Snapshot.$Properties): eraftpb.Snapshot;
-         * }}
-         */
-        Snapshot.create = function(properties) {
-            return new Snapshot(properties);
-        };
 
         /**
          * Encodes the specified Snapshot message. Does not implicitly {@link eraftpb.Snapshot.verify|verify} messages.
@@ -662,20 +586,6 @@ export const eraftpb = $root.eraftpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for Snapshot
-         * @function getTypeUrl
-         * @memberof eraftpb.Snapshot
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        Snapshot.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.Snapshot";
         };
 
         return Snapshot;
@@ -909,22 +819,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         Message.prototype.isQuiet = false;
-
-        /**
-         * Creates a new Message instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.Message
-         * @static
-         * @param {eraftpb.Message.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.Message} Message instance
-         * @type {{
-         *   (properties: eraftpb.Message.$Shape): eraftpb.Message & eraftpb.Message.$Shape;
-         *   (properties?: eraftpb.Message.$Properties): eraftpb.Message;
-         * }}
-         */
-        Message.create = function(properties) {
-            return new Message(properties);
-        };
 
         /**
          * Encodes the specified Message message. Does not implicitly {@link eraftpb.Message.verify|verify} messages.
@@ -1176,20 +1070,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for Message
-         * @function getTypeUrl
-         * @memberof eraftpb.Message
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        Message.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.Message";
-        };
-
         return Message;
     })();
 
@@ -1255,22 +1135,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         HardState.prototype.commit = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new HardState instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.HardState
-         * @static
-         * @param {eraftpb.HardState.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.HardState} HardState instance
-         * @type {{
-         *   (properties: eraftpb.HardState.$Shape): eraftpb.HardState & eraftpb.HardState.$Shape;
-         *   (properties?: eraftpb.HardState.$Properties): eraftpb.HardState;
-         * }}
-         */
-        HardState.create = function(properties) {
-            return new HardState(properties);
-        };
 
         /**
          * Encodes the specified HardState message. Does not implicitly {@link eraftpb.HardState.verify|verify} messages.
@@ -1382,20 +1246,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for HardState
-         * @function getTypeUrl
-         * @memberof eraftpb.HardState
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        HardState.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.HardState";
-        };
-
         return HardState;
     })();
 
@@ -1483,22 +1333,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         ConfState.prototype.autoLeave = false;
-
-        /**
-         * Creates a new ConfState instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.ConfState
-         * @static
-         * @param {eraftpb.ConfState.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.ConfState} ConfState instance
-         * @type {{
-         *   (properties: eraftpb.ConfState.$Shape): eraftpb.ConfState & eraftpb.ConfState.$Shape;
-         *   (properties?: eraftpb.ConfState.$Properties): eraftpb.ConfState;
-         * }}
-         */
-        ConfState.create = function(properties) {
-            return new ConfState(properties);
-        };
 
         /**
          * Encodes the specified ConfState message. Does not implicitly {@link eraftpb.ConfState.verify|verify} messages.
@@ -1652,20 +1486,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ConfState
-         * @function getTypeUrl
-         * @memberof eraftpb.ConfState
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ConfState.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.ConfState";
-        };
-
         return ConfState;
     })();
 
@@ -1756,22 +1576,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         ConfChange.prototype.context = $util.newBuffer([]);
-
-        /**
-         * Creates a new ConfChange instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.ConfChange
-         * @static
-         * @param {eraftpb.ConfChange.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.ConfChange} ConfChange instance
-         * @type {{
-         *   (properties: eraftpb.ConfChange.$Shape): eraftpb.ConfChange & eraftpb.ConfChange.$Shape;
-         *   (properties?: eraftpb.ConfChange.$Properties): eraftpb.ConfChange;
-         * }}
-         */
-        ConfChange.create = function(properties) {
-            return new ConfChange(properties);
-        };
 
         /**
          * Encodes the specified ConfChange message. Does not implicitly {@link eraftpb.ConfChange.verify|verify} messages.
@@ -1894,20 +1698,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ConfChange
-         * @function getTypeUrl
-         * @memberof eraftpb.ConfChange
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ConfChange.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.ConfChange";
-        };
-
         return ConfChange;
     })();
 
@@ -1964,22 +1754,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         ConfChangeSingle.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new ConfChangeSingle instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.ConfChangeSingle
-         * @static
-         * @param {eraftpb.ConfChangeSingle.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.ConfChangeSingle} ConfChangeSingle instance
-         * @type {{
-         *   (properties: eraftpb.ConfChangeSingle.$Shape): eraftpb.ConfChangeSingle & eraftpb.ConfChangeSingle.$Shape;
-         *   (properties?: eraftpb.ConfChangeSingle.$Properties): eraftpb.ConfChangeSingle;
-         * }}
-         */
-        ConfChangeSingle.create = function(properties) {
-            return new ConfChangeSingle(properties);
-        };
 
         /**
          * Encodes the specified ConfChangeSingle message. Does not implicitly {@link eraftpb.ConfChangeSingle.verify|verify} messages.
@@ -2080,20 +1854,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ConfChangeSingle
-         * @function getTypeUrl
-         * @memberof eraftpb.ConfChangeSingle
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ConfChangeSingle.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.ConfChangeSingle";
-        };
-
         return ConfChangeSingle;
     })();
 
@@ -2176,22 +1936,6 @@ export const eraftpb = $root.eraftpb = (() => {
          * @instance
          */
         ConfChangeV2.prototype.context = $util.newBuffer([]);
-
-        /**
-         * Creates a new ConfChangeV2 instance using the specified properties.
-         * @function create
-         * @memberof eraftpb.ConfChangeV2
-         * @static
-         * @param {eraftpb.ConfChangeV2.$Properties=} [properties] Properties to set
-         * @returns {eraftpb.ConfChangeV2} ConfChangeV2 instance
-         * @type {{
-         *   (properties: eraftpb.ConfChangeV2.$Shape): eraftpb.ConfChangeV2 & eraftpb.ConfChangeV2.$Shape;
-         *   (properties?: eraftpb.ConfChangeV2.$Properties): eraftpb.ConfChangeV2;
-         * }}
-         */
-        ConfChangeV2.create = function(properties) {
-            return new ConfChangeV2(properties);
-        };
 
         /**
          * Encodes the specified ConfChangeV2 message. Does not implicitly {@link eraftpb.ConfChangeV2.verify|verify} messages.
@@ -2303,20 +2047,6 @@ export const eraftpb = $root.eraftpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ConfChangeV2
-         * @function getTypeUrl
-         * @memberof eraftpb.ConfChangeV2
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ConfChangeV2.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/eraftpb.ConfChangeV2";
-        };
-
         return ConfChangeV2;
     })();
 
@@ -2331,738 +2061,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
      * @namespace
      */
     const etcdserverpb = {};
-
-    etcdserverpb.Auth = (function() {
-
-        /**
-         * Constructs a new Auth service.
-         * @memberof etcdserverpb
-         * @classdesc Represents an Auth
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const Auth = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(Auth.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Auth, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new Auth service using the specified rpc implementation.
-         * @function create
-         * @memberof etcdserverpb.Auth
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {Auth} RPC service. Useful where requests and/or responses are streamed.
-         */
-        Auth.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authEnable}.
-         * @memberof etcdserverpb.Auth
-         * @typedef AuthEnableCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthEnableResponse} [response] AuthEnableResponse
-         */
-
-        /**
-         * Calls AuthEnable.
-         * @memberof etcdserverpb.Auth
-         * @typedef AuthEnable
-         * @type {{
-         *   (request: etcdserverpb.IAuthEnableRequest, callback: etcdserverpb.Auth.AuthEnableCallback): void;
-         *   (request: etcdserverpb.IAuthEnableRequest): Promise<etcdserverpb.AuthEnableResponse>;
-         *   readonly name: "AuthEnable";
-         *   readonly path: "/etcdserverpb.Auth/AuthEnable";
-         *   readonly requestType: "AuthEnableRequest";
-         *   readonly responseType: "AuthEnableResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls AuthEnable.
-         * @name etcdserverpb.Auth#authEnable
-         * @type {etcdserverpb.Auth.AuthEnable}
-         */
-        $Object.defineProperties(Auth.prototype.authEnable = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.authEnable, $root.etcdserverpb.AuthEnableRequest, $root.etcdserverpb.AuthEnableResponse, request, callback);
-        }, {
-            name: { value: "AuthEnable" },
-            path: { value: "/etcdserverpb.Auth/AuthEnable" },
-            requestType: { value: "AuthEnableRequest" },
-            responseType: { value: "AuthEnableResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authDisable}.
-         * @memberof etcdserverpb.Auth
-         * @typedef AuthDisableCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthDisableResponse} [response] AuthDisableResponse
-         */
-
-        /**
-         * Calls AuthDisable.
-         * @memberof etcdserverpb.Auth
-         * @typedef AuthDisable
-         * @type {{
-         *   (request: etcdserverpb.IAuthDisableRequest, callback: etcdserverpb.Auth.AuthDisableCallback): void;
-         *   (request: etcdserverpb.IAuthDisableRequest): Promise<etcdserverpb.AuthDisableResponse>;
-         *   readonly name: "AuthDisable";
-         *   readonly path: "/etcdserverpb.Auth/AuthDisable";
-         *   readonly requestType: "AuthDisableRequest";
-         *   readonly responseType: "AuthDisableResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls AuthDisable.
-         * @name etcdserverpb.Auth#authDisable
-         * @type {etcdserverpb.Auth.AuthDisable}
-         */
-        $Object.defineProperties(Auth.prototype.authDisable = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.authDisable, $root.etcdserverpb.AuthDisableRequest, $root.etcdserverpb.AuthDisableResponse, request, callback);
-        }, {
-            name: { value: "AuthDisable" },
-            path: { value: "/etcdserverpb.Auth/AuthDisable" },
-            requestType: { value: "AuthDisableRequest" },
-            responseType: { value: "AuthDisableResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authStatus}.
-         * @memberof etcdserverpb.Auth
-         * @typedef AuthStatusCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthStatusResponse} [response] AuthStatusResponse
-         */
-
-        /**
-         * Calls AuthStatus.
-         * @memberof etcdserverpb.Auth
-         * @typedef AuthStatus
-         * @type {{
-         *   (request: etcdserverpb.IAuthStatusRequest, callback: etcdserverpb.Auth.AuthStatusCallback): void;
-         *   (request: etcdserverpb.IAuthStatusRequest): Promise<etcdserverpb.AuthStatusResponse>;
-         *   readonly name: "AuthStatus";
-         *   readonly path: "/etcdserverpb.Auth/AuthStatus";
-         *   readonly requestType: "AuthStatusRequest";
-         *   readonly responseType: "AuthStatusResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls AuthStatus.
-         * @name etcdserverpb.Auth#authStatus
-         * @type {etcdserverpb.Auth.AuthStatus}
-         */
-        $Object.defineProperties(Auth.prototype.authStatus = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.authStatus, $root.etcdserverpb.AuthStatusRequest, $root.etcdserverpb.AuthStatusResponse, request, callback);
-        }, {
-            name: { value: "AuthStatus" },
-            path: { value: "/etcdserverpb.Auth/AuthStatus" },
-            requestType: { value: "AuthStatusRequest" },
-            responseType: { value: "AuthStatusResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#authenticate}.
-         * @memberof etcdserverpb.Auth
-         * @typedef AuthenticateCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthenticateResponse} [response] AuthenticateResponse
-         */
-
-        /**
-         * Calls Authenticate.
-         * @memberof etcdserverpb.Auth
-         * @typedef Authenticate
-         * @type {{
-         *   (request: etcdserverpb.IAuthenticateRequest, callback: etcdserverpb.Auth.AuthenticateCallback): void;
-         *   (request: etcdserverpb.IAuthenticateRequest): Promise<etcdserverpb.AuthenticateResponse>;
-         *   readonly name: "Authenticate";
-         *   readonly path: "/etcdserverpb.Auth/Authenticate";
-         *   readonly requestType: "AuthenticateRequest";
-         *   readonly responseType: "AuthenticateResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Authenticate.
-         * @name etcdserverpb.Auth#authenticate
-         * @type {etcdserverpb.Auth.Authenticate}
-         */
-        $Object.defineProperties(Auth.prototype.authenticate = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.authenticate, $root.etcdserverpb.AuthenticateRequest, $root.etcdserverpb.AuthenticateResponse, request, callback);
-        }, {
-            name: { value: "Authenticate" },
-            path: { value: "/etcdserverpb.Auth/Authenticate" },
-            requestType: { value: "AuthenticateRequest" },
-            responseType: { value: "AuthenticateResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userAdd}.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserAddCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthUserAddResponse} [response] AuthUserAddResponse
-         */
-
-        /**
-         * Calls UserAdd.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserAdd
-         * @type {{
-         *   (request: etcdserverpb.IAuthUserAddRequest, callback: etcdserverpb.Auth.UserAddCallback): void;
-         *   (request: etcdserverpb.IAuthUserAddRequest): Promise<etcdserverpb.AuthUserAddResponse>;
-         *   readonly name: "UserAdd";
-         *   readonly path: "/etcdserverpb.Auth/UserAdd";
-         *   readonly requestType: "AuthUserAddRequest";
-         *   readonly responseType: "AuthUserAddResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls UserAdd.
-         * @name etcdserverpb.Auth#userAdd
-         * @type {etcdserverpb.Auth.UserAdd}
-         */
-        $Object.defineProperties(Auth.prototype.userAdd = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.userAdd, $root.etcdserverpb.AuthUserAddRequest, $root.etcdserverpb.AuthUserAddResponse, request, callback);
-        }, {
-            name: { value: "UserAdd" },
-            path: { value: "/etcdserverpb.Auth/UserAdd" },
-            requestType: { value: "AuthUserAddRequest" },
-            responseType: { value: "AuthUserAddResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userGet}.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserGetCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthUserGetResponse} [response] AuthUserGetResponse
-         */
-
-        /**
-         * Calls UserGet.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserGet
-         * @type {{
-         *   (request: etcdserverpb.IAuthUserGetRequest, callback: etcdserverpb.Auth.UserGetCallback): void;
-         *   (request: etcdserverpb.IAuthUserGetRequest): Promise<etcdserverpb.AuthUserGetResponse>;
-         *   readonly name: "UserGet";
-         *   readonly path: "/etcdserverpb.Auth/UserGet";
-         *   readonly requestType: "AuthUserGetRequest";
-         *   readonly responseType: "AuthUserGetResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls UserGet.
-         * @name etcdserverpb.Auth#userGet
-         * @type {etcdserverpb.Auth.UserGet}
-         */
-        $Object.defineProperties(Auth.prototype.userGet = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.userGet, $root.etcdserverpb.AuthUserGetRequest, $root.etcdserverpb.AuthUserGetResponse, request, callback);
-        }, {
-            name: { value: "UserGet" },
-            path: { value: "/etcdserverpb.Auth/UserGet" },
-            requestType: { value: "AuthUserGetRequest" },
-            responseType: { value: "AuthUserGetResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userList}.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserListCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthUserListResponse} [response] AuthUserListResponse
-         */
-
-        /**
-         * Calls UserList.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserList
-         * @type {{
-         *   (request: etcdserverpb.IAuthUserListRequest, callback: etcdserverpb.Auth.UserListCallback): void;
-         *   (request: etcdserverpb.IAuthUserListRequest): Promise<etcdserverpb.AuthUserListResponse>;
-         *   readonly name: "UserList";
-         *   readonly path: "/etcdserverpb.Auth/UserList";
-         *   readonly requestType: "AuthUserListRequest";
-         *   readonly responseType: "AuthUserListResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls UserList.
-         * @name etcdserverpb.Auth#userList
-         * @type {etcdserverpb.Auth.UserList}
-         */
-        $Object.defineProperties(Auth.prototype.userList = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.userList, $root.etcdserverpb.AuthUserListRequest, $root.etcdserverpb.AuthUserListResponse, request, callback);
-        }, {
-            name: { value: "UserList" },
-            path: { value: "/etcdserverpb.Auth/UserList" },
-            requestType: { value: "AuthUserListRequest" },
-            responseType: { value: "AuthUserListResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userDelete}.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserDeleteCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthUserDeleteResponse} [response] AuthUserDeleteResponse
-         */
-
-        /**
-         * Calls UserDelete.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserDelete
-         * @type {{
-         *   (request: etcdserverpb.IAuthUserDeleteRequest, callback: etcdserverpb.Auth.UserDeleteCallback): void;
-         *   (request: etcdserverpb.IAuthUserDeleteRequest): Promise<etcdserverpb.AuthUserDeleteResponse>;
-         *   readonly name: "UserDelete";
-         *   readonly path: "/etcdserverpb.Auth/UserDelete";
-         *   readonly requestType: "AuthUserDeleteRequest";
-         *   readonly responseType: "AuthUserDeleteResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls UserDelete.
-         * @name etcdserverpb.Auth#userDelete
-         * @type {etcdserverpb.Auth.UserDelete}
-         */
-        $Object.defineProperties(Auth.prototype.userDelete = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.userDelete, $root.etcdserverpb.AuthUserDeleteRequest, $root.etcdserverpb.AuthUserDeleteResponse, request, callback);
-        }, {
-            name: { value: "UserDelete" },
-            path: { value: "/etcdserverpb.Auth/UserDelete" },
-            requestType: { value: "AuthUserDeleteRequest" },
-            responseType: { value: "AuthUserDeleteResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userChangePassword}.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserChangePasswordCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthUserChangePasswordResponse} [response] AuthUserChangePasswordResponse
-         */
-
-        /**
-         * Calls UserChangePassword.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserChangePassword
-         * @type {{
-         *   (request: etcdserverpb.IAuthUserChangePasswordRequest, callback: etcdserverpb.Auth.UserChangePasswordCallback): void;
-         *   (request: etcdserverpb.IAuthUserChangePasswordRequest): Promise<etcdserverpb.AuthUserChangePasswordResponse>;
-         *   readonly name: "UserChangePassword";
-         *   readonly path: "/etcdserverpb.Auth/UserChangePassword";
-         *   readonly requestType: "AuthUserChangePasswordRequest";
-         *   readonly responseType: "AuthUserChangePasswordResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls UserChangePassword.
-         * @name etcdserverpb.Auth#userChangePassword
-         * @type {etcdserverpb.Auth.UserChangePassword}
-         */
-        $Object.defineProperties(Auth.prototype.userChangePassword = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.userChangePassword, $root.etcdserverpb.AuthUserChangePasswordRequest, $root.etcdserverpb.AuthUserChangePasswordResponse, request, callback);
-        }, {
-            name: { value: "UserChangePassword" },
-            path: { value: "/etcdserverpb.Auth/UserChangePassword" },
-            requestType: { value: "AuthUserChangePasswordRequest" },
-            responseType: { value: "AuthUserChangePasswordResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userGrantRole}.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserGrantRoleCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthUserGrantRoleResponse} [response] AuthUserGrantRoleResponse
-         */
-
-        /**
-         * Calls UserGrantRole.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserGrantRole
-         * @type {{
-         *   (request: etcdserverpb.IAuthUserGrantRoleRequest, callback: etcdserverpb.Auth.UserGrantRoleCallback): void;
-         *   (request: etcdserverpb.IAuthUserGrantRoleRequest): Promise<etcdserverpb.AuthUserGrantRoleResponse>;
-         *   readonly name: "UserGrantRole";
-         *   readonly path: "/etcdserverpb.Auth/UserGrantRole";
-         *   readonly requestType: "AuthUserGrantRoleRequest";
-         *   readonly responseType: "AuthUserGrantRoleResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls UserGrantRole.
-         * @name etcdserverpb.Auth#userGrantRole
-         * @type {etcdserverpb.Auth.UserGrantRole}
-         */
-        $Object.defineProperties(Auth.prototype.userGrantRole = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.userGrantRole, $root.etcdserverpb.AuthUserGrantRoleRequest, $root.etcdserverpb.AuthUserGrantRoleResponse, request, callback);
-        }, {
-            name: { value: "UserGrantRole" },
-            path: { value: "/etcdserverpb.Auth/UserGrantRole" },
-            requestType: { value: "AuthUserGrantRoleRequest" },
-            responseType: { value: "AuthUserGrantRoleResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#userRevokeRole}.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserRevokeRoleCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthUserRevokeRoleResponse} [response] AuthUserRevokeRoleResponse
-         */
-
-        /**
-         * Calls UserRevokeRole.
-         * @memberof etcdserverpb.Auth
-         * @typedef UserRevokeRole
-         * @type {{
-         *   (request: etcdserverpb.IAuthUserRevokeRoleRequest, callback: etcdserverpb.Auth.UserRevokeRoleCallback): void;
-         *   (request: etcdserverpb.IAuthUserRevokeRoleRequest): Promise<etcdserverpb.AuthUserRevokeRoleResponse>;
-         *   readonly name: "UserRevokeRole";
-         *   readonly path: "/etcdserverpb.Auth/UserRevokeRole";
-         *   readonly requestType: "AuthUserRevokeRoleRequest";
-         *   readonly responseType: "AuthUserRevokeRoleResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls UserRevokeRole.
-         * @name etcdserverpb.Auth#userRevokeRole
-         * @type {etcdserverpb.Auth.UserRevokeRole}
-         */
-        $Object.defineProperties(Auth.prototype.userRevokeRole = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.userRevokeRole, $root.etcdserverpb.AuthUserRevokeRoleRequest, $root.etcdserverpb.AuthUserRevokeRoleResponse, request, callback);
-        }, {
-            name: { value: "UserRevokeRole" },
-            path: { value: "/etcdserverpb.Auth/UserRevokeRole" },
-            requestType: { value: "AuthUserRevokeRoleRequest" },
-            responseType: { value: "AuthUserRevokeRoleResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleAdd}.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleAddCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthRoleAddResponse} [response] AuthRoleAddResponse
-         */
-
-        /**
-         * Calls RoleAdd.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleAdd
-         * @type {{
-         *   (request: etcdserverpb.IAuthRoleAddRequest, callback: etcdserverpb.Auth.RoleAddCallback): void;
-         *   (request: etcdserverpb.IAuthRoleAddRequest): Promise<etcdserverpb.AuthRoleAddResponse>;
-         *   readonly name: "RoleAdd";
-         *   readonly path: "/etcdserverpb.Auth/RoleAdd";
-         *   readonly requestType: "AuthRoleAddRequest";
-         *   readonly responseType: "AuthRoleAddResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls RoleAdd.
-         * @name etcdserverpb.Auth#roleAdd
-         * @type {etcdserverpb.Auth.RoleAdd}
-         */
-        $Object.defineProperties(Auth.prototype.roleAdd = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.roleAdd, $root.etcdserverpb.AuthRoleAddRequest, $root.etcdserverpb.AuthRoleAddResponse, request, callback);
-        }, {
-            name: { value: "RoleAdd" },
-            path: { value: "/etcdserverpb.Auth/RoleAdd" },
-            requestType: { value: "AuthRoleAddRequest" },
-            responseType: { value: "AuthRoleAddResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleGet}.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleGetCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthRoleGetResponse} [response] AuthRoleGetResponse
-         */
-
-        /**
-         * Calls RoleGet.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleGet
-         * @type {{
-         *   (request: etcdserverpb.IAuthRoleGetRequest, callback: etcdserverpb.Auth.RoleGetCallback): void;
-         *   (request: etcdserverpb.IAuthRoleGetRequest): Promise<etcdserverpb.AuthRoleGetResponse>;
-         *   readonly name: "RoleGet";
-         *   readonly path: "/etcdserverpb.Auth/RoleGet";
-         *   readonly requestType: "AuthRoleGetRequest";
-         *   readonly responseType: "AuthRoleGetResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls RoleGet.
-         * @name etcdserverpb.Auth#roleGet
-         * @type {etcdserverpb.Auth.RoleGet}
-         */
-        $Object.defineProperties(Auth.prototype.roleGet = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.roleGet, $root.etcdserverpb.AuthRoleGetRequest, $root.etcdserverpb.AuthRoleGetResponse, request, callback);
-        }, {
-            name: { value: "RoleGet" },
-            path: { value: "/etcdserverpb.Auth/RoleGet" },
-            requestType: { value: "AuthRoleGetRequest" },
-            responseType: { value: "AuthRoleGetResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleList}.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleListCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthRoleListResponse} [response] AuthRoleListResponse
-         */
-
-        /**
-         * Calls RoleList.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleList
-         * @type {{
-         *   (request: etcdserverpb.IAuthRoleListRequest, callback: etcdserverpb.Auth.RoleListCallback): void;
-         *   (request: etcdserverpb.IAuthRoleListRequest): Promise<etcdserverpb.AuthRoleListResponse>;
-         *   readonly name: "RoleList";
-         *   readonly path: "/etcdserverpb.Auth/RoleList";
-         *   readonly requestType: "AuthRoleListRequest";
-         *   readonly responseType: "AuthRoleListResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls RoleList.
-         * @name etcdserverpb.Auth#roleList
-         * @type {etcdserverpb.Auth.RoleList}
-         */
-        $Object.defineProperties(Auth.prototype.roleList = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.roleList, $root.etcdserverpb.AuthRoleListRequest, $root.etcdserverpb.AuthRoleListResponse, request, callback);
-        }, {
-            name: { value: "RoleList" },
-            path: { value: "/etcdserverpb.Auth/RoleList" },
-            requestType: { value: "AuthRoleListRequest" },
-            responseType: { value: "AuthRoleListResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleDelete}.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleDeleteCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthRoleDeleteResponse} [response] AuthRoleDeleteResponse
-         */
-
-        /**
-         * Calls RoleDelete.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleDelete
-         * @type {{
-         *   (request: etcdserverpb.IAuthRoleDeleteRequest, callback: etcdserverpb.Auth.RoleDeleteCallback): void;
-         *   (request: etcdserverpb.IAuthRoleDeleteRequest): Promise<etcdserverpb.AuthRoleDeleteResponse>;
-         *   readonly name: "RoleDelete";
-         *   readonly path: "/etcdserverpb.Auth/RoleDelete";
-         *   readonly requestType: "AuthRoleDeleteRequest";
-         *   readonly responseType: "AuthRoleDeleteResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls RoleDelete.
-         * @name etcdserverpb.Auth#roleDelete
-         * @type {etcdserverpb.Auth.RoleDelete}
-         */
-        $Object.defineProperties(Auth.prototype.roleDelete = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.roleDelete, $root.etcdserverpb.AuthRoleDeleteRequest, $root.etcdserverpb.AuthRoleDeleteResponse, request, callback);
-        }, {
-            name: { value: "RoleDelete" },
-            path: { value: "/etcdserverpb.Auth/RoleDelete" },
-            requestType: { value: "AuthRoleDeleteRequest" },
-            responseType: { value: "AuthRoleDeleteResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleGrantPermission}.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleGrantPermissionCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthRoleGrantPermissionResponse} [response] AuthRoleGrantPermissionResponse
-         */
-
-        /**
-         * Calls RoleGrantPermission.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleGrantPermission
-         * @type {{
-         *   (request: etcdserverpb.IAuthRoleGrantPermissionRequest, callback: etcdserverpb.Auth.RoleGrantPermissionCallback): void;
-         *   (request: etcdserverpb.IAuthRoleGrantPermissionRequest): Promise<etcdserverpb.AuthRoleGrantPermissionResponse>;
-         *   readonly name: "RoleGrantPermission";
-         *   readonly path: "/etcdserverpb.Auth/RoleGrantPermission";
-         *   readonly requestType: "AuthRoleGrantPermissionRequest";
-         *   readonly responseType: "AuthRoleGrantPermissionResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls RoleGrantPermission.
-         * @name etcdserverpb.Auth#roleGrantPermission
-         * @type {etcdserverpb.Auth.RoleGrantPermission}
-         */
-        $Object.defineProperties(Auth.prototype.roleGrantPermission = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.roleGrantPermission, $root.etcdserverpb.AuthRoleGrantPermissionRequest, $root.etcdserverpb.AuthRoleGrantPermissionResponse, request, callback);
-        }, {
-            name: { value: "RoleGrantPermission" },
-            path: { value: "/etcdserverpb.Auth/RoleGrantPermission" },
-            requestType: { value: "AuthRoleGrantPermissionRequest" },
-            responseType: { value: "AuthRoleGrantPermissionResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Auth#roleRevokePermission}.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleRevokePermissionCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AuthRoleRevokePermissionResponse} [response] AuthRoleRevokePermissionResponse
-         */
-
-        /**
-         * Calls RoleRevokePermission.
-         * @memberof etcdserverpb.Auth
-         * @typedef RoleRevokePermission
-         * @type {{
-         *   (request: etcdserverpb.IAuthRoleRevokePermissionRequest, callback: etcdserverpb.Auth.RoleRevokePermissionCallback): void;
-         *   (request: etcdserverpb.IAuthRoleRevokePermissionRequest): Promise<etcdserverpb.AuthRoleRevokePermissionResponse>;
-         *   readonly name: "RoleRevokePermission";
-         *   readonly path: "/etcdserverpb.Auth/RoleRevokePermission";
-         *   readonly requestType: "AuthRoleRevokePermissionRequest";
-         *   readonly responseType: "AuthRoleRevokePermissionResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls RoleRevokePermission.
-         * @name etcdserverpb.Auth#roleRevokePermission
-         * @type {etcdserverpb.Auth.RoleRevokePermission}
-         */
-        $Object.defineProperties(Auth.prototype.roleRevokePermission = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Auth.prototype.roleRevokePermission, $root.etcdserverpb.AuthRoleRevokePermissionRequest, $root.etcdserverpb.AuthRoleRevokePermissionResponse, request, callback);
-        }, {
-            name: { value: "RoleRevokePermission" },
-            path: { value: "/etcdserverpb.Auth/RoleRevokePermission" },
-            requestType: { value: "AuthRoleRevokePermissionRequest" },
-            responseType: { value: "AuthRoleRevokePermissionResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        return Auth;
-    })();
 
     etcdserverpb.AuthEnableRequest = (function() {
 
@@ -3098,22 +2096,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new AuthEnableRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthEnableRequest
-         * @static
-         * @param {etcdserverpb.AuthEnableRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthEnableRequest} AuthEnableRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthEnableRequest.$Shape): etcdserverpb.AuthEnableRequest & etcdserverpb.AuthEnableRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthEnableRequest.$Properties): etcdserverpb.AuthEnableRequest;
-         * }}
-         */
-        AuthEnableRequest.create = function(properties) {
-            return new AuthEnableRequest(properties);
         };
 
         /**
@@ -3190,20 +2172,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthEnableRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthEnableRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthEnableRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthEnableRequest";
-        };
-
         return AuthEnableRequest;
     })();
 
@@ -3251,22 +2219,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthEnableResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthEnableResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthEnableResponse
-         * @static
-         * @param {etcdserverpb.AuthEnableResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthEnableResponse} AuthEnableResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthEnableResponse.$Shape): etcdserverpb.AuthEnableResponse & etcdserverpb.AuthEnableResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthEnableResponse.$Properties): etcdserverpb.AuthEnableResponse;
-         * }}
-         */
-        AuthEnableResponse.create = function(properties) {
-            return new AuthEnableResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthEnableResponse message. Does not implicitly {@link etcdserverpb.AuthEnableResponse.verify|verify} messages.
@@ -3353,20 +2305,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthEnableResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthEnableResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthEnableResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthEnableResponse";
-        };
-
         return AuthEnableResponse;
     })();
 
@@ -3404,22 +2342,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new AuthDisableRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthDisableRequest
-         * @static
-         * @param {etcdserverpb.AuthDisableRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthDisableRequest} AuthDisableRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthDisableRequest.$Shape): etcdserverpb.AuthDisableRequest & etcdserverpb.AuthDisableRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthDisableRequest.$Properties): etcdserverpb.AuthDisableRequest;
-         * }}
-         */
-        AuthDisableRequest.create = function(properties) {
-            return new AuthDisableRequest(properties);
         };
 
         /**
@@ -3496,20 +2418,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthDisableRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthDisableRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthDisableRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthDisableRequest";
-        };
-
         return AuthDisableRequest;
     })();
 
@@ -3557,22 +2465,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthDisableResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthDisableResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthDisableResponse
-         * @static
-         * @param {etcdserverpb.AuthDisableResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthDisableResponse} AuthDisableResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthDisableResponse.$Shape): etcdserverpb.AuthDisableResponse & etcdserverpb.AuthDisableResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthDisableResponse.$Properties): etcdserverpb.AuthDisableResponse;
-         * }}
-         */
-        AuthDisableResponse.create = function(properties) {
-            return new AuthDisableResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthDisableResponse message. Does not implicitly {@link etcdserverpb.AuthDisableResponse.verify|verify} messages.
@@ -3659,20 +2551,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthDisableResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthDisableResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthDisableResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthDisableResponse";
-        };
-
         return AuthDisableResponse;
     })();
 
@@ -3710,22 +2588,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new AuthStatusRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthStatusRequest
-         * @static
-         * @param {etcdserverpb.AuthStatusRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthStatusRequest} AuthStatusRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthStatusRequest.$Shape): etcdserverpb.AuthStatusRequest & etcdserverpb.AuthStatusRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthStatusRequest.$Properties): etcdserverpb.AuthStatusRequest;
-         * }}
-         */
-        AuthStatusRequest.create = function(properties) {
-            return new AuthStatusRequest(properties);
         };
 
         /**
@@ -3802,20 +2664,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthStatusRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthStatusRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthStatusRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthStatusRequest";
-        };
-
         return AuthStatusRequest;
     })();
 
@@ -3881,22 +2729,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthStatusResponse.prototype.authRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new AuthStatusResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthStatusResponse
-         * @static
-         * @param {etcdserverpb.AuthStatusResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthStatusResponse} AuthStatusResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthStatusResponse.$Shape): etcdserverpb.AuthStatusResponse & etcdserverpb.AuthStatusResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthStatusResponse.$Properties): etcdserverpb.AuthStatusResponse;
-         * }}
-         */
-        AuthStatusResponse.create = function(properties) {
-            return new AuthStatusResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthStatusResponse message. Does not implicitly {@link etcdserverpb.AuthStatusResponse.verify|verify} messages.
@@ -4005,20 +2837,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthStatusResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthStatusResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthStatusResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthStatusResponse";
-        };
-
         return AuthStatusResponse;
     })();
 
@@ -4075,22 +2893,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthenticateRequest.prototype.password = "";
-
-        /**
-         * Creates a new AuthenticateRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthenticateRequest
-         * @static
-         * @param {etcdserverpb.AuthenticateRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthenticateRequest} AuthenticateRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthenticateRequest.$Shape): etcdserverpb.AuthenticateRequest & etcdserverpb.AuthenticateRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthenticateRequest.$Properties): etcdserverpb.AuthenticateRequest;
-         * }}
-         */
-        AuthenticateRequest.create = function(properties) {
-            return new AuthenticateRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthenticateRequest message. Does not implicitly {@link etcdserverpb.AuthenticateRequest.verify|verify} messages.
@@ -4191,20 +2993,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthenticateRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthenticateRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthenticateRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthenticateRequest";
-        };
-
         return AuthenticateRequest;
     })();
 
@@ -4261,22 +3049,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthenticateResponse.prototype.token = "";
-
-        /**
-         * Creates a new AuthenticateResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthenticateResponse
-         * @static
-         * @param {etcdserverpb.AuthenticateResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthenticateResponse} AuthenticateResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthenticateResponse.$Shape): etcdserverpb.AuthenticateResponse & etcdserverpb.AuthenticateResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthenticateResponse.$Properties): etcdserverpb.AuthenticateResponse;
-         * }}
-         */
-        AuthenticateResponse.create = function(properties) {
-            return new AuthenticateResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthenticateResponse message. Does not implicitly {@link etcdserverpb.AuthenticateResponse.verify|verify} messages.
@@ -4374,20 +3146,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthenticateResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthenticateResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthenticateResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthenticateResponse";
-        };
-
         return AuthenticateResponse;
     })();
 
@@ -4462,22 +3220,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserAddRequest.prototype.hashedPassword = "";
-
-        /**
-         * Creates a new AuthUserAddRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserAddRequest
-         * @static
-         * @param {etcdserverpb.AuthUserAddRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserAddRequest} AuthUserAddRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserAddRequest.$Shape): etcdserverpb.AuthUserAddRequest & etcdserverpb.AuthUserAddRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthUserAddRequest.$Properties): etcdserverpb.AuthUserAddRequest;
-         * }}
-         */
-        AuthUserAddRequest.create = function(properties) {
-            return new AuthUserAddRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthUserAddRequest message. Does not implicitly {@link etcdserverpb.AuthUserAddRequest.verify|verify} messages.
@@ -4597,20 +3339,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserAddRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserAddRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserAddRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserAddRequest";
-        };
-
         return AuthUserAddRequest;
     })();
 
@@ -4658,22 +3386,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserAddResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthUserAddResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserAddResponse
-         * @static
-         * @param {etcdserverpb.AuthUserAddResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserAddResponse} AuthUserAddResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserAddResponse.$Shape): etcdserverpb.AuthUserAddResponse & etcdserverpb.AuthUserAddResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthUserAddResponse.$Properties): etcdserverpb.AuthUserAddResponse;
-         * }}
-         */
-        AuthUserAddResponse.create = function(properties) {
-            return new AuthUserAddResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthUserAddResponse message. Does not implicitly {@link etcdserverpb.AuthUserAddResponse.verify|verify} messages.
@@ -4760,20 +3472,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserAddResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserAddResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserAddResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserAddResponse";
-        };
-
         return AuthUserAddResponse;
     })();
 
@@ -4821,22 +3519,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserGetRequest.prototype.name = "";
-
-        /**
-         * Creates a new AuthUserGetRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserGetRequest
-         * @static
-         * @param {etcdserverpb.AuthUserGetRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserGetRequest} AuthUserGetRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserGetRequest.$Shape): etcdserverpb.AuthUserGetRequest & etcdserverpb.AuthUserGetRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthUserGetRequest.$Properties): etcdserverpb.AuthUserGetRequest;
-         * }}
-         */
-        AuthUserGetRequest.create = function(properties) {
-            return new AuthUserGetRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthUserGetRequest message. Does not implicitly {@link etcdserverpb.AuthUserGetRequest.verify|verify} messages.
@@ -4926,20 +3608,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserGetRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserGetRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserGetRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserGetRequest";
-        };
-
         return AuthUserGetRequest;
     })();
 
@@ -4997,22 +3665,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserGetResponse.prototype.roles = $util.emptyArray;
-
-        /**
-         * Creates a new AuthUserGetResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserGetResponse
-         * @static
-         * @param {etcdserverpb.AuthUserGetResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserGetResponse} AuthUserGetResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserGetResponse.$Shape): etcdserverpb.AuthUserGetResponse & etcdserverpb.AuthUserGetResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthUserGetResponse.$Properties): etcdserverpb.AuthUserGetResponse;
-         * }}
-         */
-        AuthUserGetResponse.create = function(properties) {
-            return new AuthUserGetResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthUserGetResponse message. Does not implicitly {@link etcdserverpb.AuthUserGetResponse.verify|verify} messages.
@@ -5110,20 +3762,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserGetResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserGetResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserGetResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserGetResponse";
-        };
-
         return AuthUserGetResponse;
     })();
 
@@ -5161,22 +3799,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new AuthUserListRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserListRequest
-         * @static
-         * @param {etcdserverpb.AuthUserListRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserListRequest} AuthUserListRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserListRequest.$Shape): etcdserverpb.AuthUserListRequest & etcdserverpb.AuthUserListRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthUserListRequest.$Properties): etcdserverpb.AuthUserListRequest;
-         * }}
-         */
-        AuthUserListRequest.create = function(properties) {
-            return new AuthUserListRequest(properties);
         };
 
         /**
@@ -5253,20 +3875,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserListRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserListRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserListRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserListRequest";
-        };
-
         return AuthUserListRequest;
     })();
 
@@ -5324,22 +3932,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserListResponse.prototype.users = $util.emptyArray;
-
-        /**
-         * Creates a new AuthUserListResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserListResponse
-         * @static
-         * @param {etcdserverpb.AuthUserListResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserListResponse} AuthUserListResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserListResponse.$Shape): etcdserverpb.AuthUserListResponse & etcdserverpb.AuthUserListResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthUserListResponse.$Properties): etcdserverpb.AuthUserListResponse;
-         * }}
-         */
-        AuthUserListResponse.create = function(properties) {
-            return new AuthUserListResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthUserListResponse message. Does not implicitly {@link etcdserverpb.AuthUserListResponse.verify|verify} messages.
@@ -5437,20 +4029,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserListResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserListResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserListResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserListResponse";
-        };
-
         return AuthUserListResponse;
     })();
 
@@ -5498,22 +4076,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserDeleteRequest.prototype.name = "";
-
-        /**
-         * Creates a new AuthUserDeleteRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserDeleteRequest
-         * @static
-         * @param {etcdserverpb.AuthUserDeleteRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserDeleteRequest} AuthUserDeleteRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserDeleteRequest.$Shape): etcdserverpb.AuthUserDeleteRequest & etcdserverpb.AuthUserDeleteRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthUserDeleteRequest.$Properties): etcdserverpb.AuthUserDeleteRequest;
-         * }}
-         */
-        AuthUserDeleteRequest.create = function(properties) {
-            return new AuthUserDeleteRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthUserDeleteRequest message. Does not implicitly {@link etcdserverpb.AuthUserDeleteRequest.verify|verify} messages.
@@ -5603,20 +4165,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserDeleteRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserDeleteRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserDeleteRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserDeleteRequest";
-        };
-
         return AuthUserDeleteRequest;
     })();
 
@@ -5664,22 +4212,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserDeleteResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthUserDeleteResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserDeleteResponse
-         * @static
-         * @param {etcdserverpb.AuthUserDeleteResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserDeleteResponse} AuthUserDeleteResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserDeleteResponse.$Shape): etcdserverpb.AuthUserDeleteResponse & etcdserverpb.AuthUserDeleteResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthUserDeleteResponse.$Properties): etcdserverpb.AuthUserDeleteResponse;
-         * }}
-         */
-        AuthUserDeleteResponse.create = function(properties) {
-            return new AuthUserDeleteResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthUserDeleteResponse message. Does not implicitly {@link etcdserverpb.AuthUserDeleteResponse.verify|verify} messages.
@@ -5766,20 +4298,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserDeleteResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserDeleteResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserDeleteResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserDeleteResponse";
-        };
-
         return AuthUserDeleteResponse;
     })();
 
@@ -5845,22 +4363,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserChangePasswordRequest.prototype.hashedPassword = "";
-
-        /**
-         * Creates a new AuthUserChangePasswordRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserChangePasswordRequest
-         * @static
-         * @param {etcdserverpb.AuthUserChangePasswordRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserChangePasswordRequest} AuthUserChangePasswordRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserChangePasswordRequest.$Shape): etcdserverpb.AuthUserChangePasswordRequest & etcdserverpb.AuthUserChangePasswordRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthUserChangePasswordRequest.$Properties): etcdserverpb.AuthUserChangePasswordRequest;
-         * }}
-         */
-        AuthUserChangePasswordRequest.create = function(properties) {
-            return new AuthUserChangePasswordRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthUserChangePasswordRequest message. Does not implicitly {@link etcdserverpb.AuthUserChangePasswordRequest.verify|verify} messages.
@@ -5972,20 +4474,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserChangePasswordRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserChangePasswordRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserChangePasswordRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserChangePasswordRequest";
-        };
-
         return AuthUserChangePasswordRequest;
     })();
 
@@ -6033,22 +4521,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserChangePasswordResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthUserChangePasswordResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserChangePasswordResponse
-         * @static
-         * @param {etcdserverpb.AuthUserChangePasswordResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserChangePasswordResponse} AuthUserChangePasswordResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserChangePasswordResponse.$Shape): etcdserverpb.AuthUserChangePasswordResponse & etcdserverpb.AuthUserChangePasswordResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthUserChangePasswordResponse.$Properties): etcdserverpb.AuthUserChangePasswordResponse;
-         * }}
-         */
-        AuthUserChangePasswordResponse.create = function(properties) {
-            return new AuthUserChangePasswordResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthUserChangePasswordResponse message. Does not implicitly {@link etcdserverpb.AuthUserChangePasswordResponse.verify|verify} messages.
@@ -6135,20 +4607,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserChangePasswordResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserChangePasswordResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserChangePasswordResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserChangePasswordResponse";
-        };
-
         return AuthUserChangePasswordResponse;
     })();
 
@@ -6205,22 +4663,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserGrantRoleRequest.prototype.role = "";
-
-        /**
-         * Creates a new AuthUserGrantRoleRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserGrantRoleRequest
-         * @static
-         * @param {etcdserverpb.AuthUserGrantRoleRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserGrantRoleRequest} AuthUserGrantRoleRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserGrantRoleRequest.$Shape): etcdserverpb.AuthUserGrantRoleRequest & etcdserverpb.AuthUserGrantRoleRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthUserGrantRoleRequest.$Properties): etcdserverpb.AuthUserGrantRoleRequest;
-         * }}
-         */
-        AuthUserGrantRoleRequest.create = function(properties) {
-            return new AuthUserGrantRoleRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthUserGrantRoleRequest message. Does not implicitly {@link etcdserverpb.AuthUserGrantRoleRequest.verify|verify} messages.
@@ -6321,20 +4763,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserGrantRoleRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserGrantRoleRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserGrantRoleRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserGrantRoleRequest";
-        };
-
         return AuthUserGrantRoleRequest;
     })();
 
@@ -6382,22 +4810,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserGrantRoleResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthUserGrantRoleResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserGrantRoleResponse
-         * @static
-         * @param {etcdserverpb.AuthUserGrantRoleResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserGrantRoleResponse} AuthUserGrantRoleResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserGrantRoleResponse.$Shape): etcdserverpb.AuthUserGrantRoleResponse & etcdserverpb.AuthUserGrantRoleResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthUserGrantRoleResponse.$Properties): etcdserverpb.AuthUserGrantRoleResponse;
-         * }}
-         */
-        AuthUserGrantRoleResponse.create = function(properties) {
-            return new AuthUserGrantRoleResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthUserGrantRoleResponse message. Does not implicitly {@link etcdserverpb.AuthUserGrantRoleResponse.verify|verify} messages.
@@ -6484,20 +4896,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserGrantRoleResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserGrantRoleResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserGrantRoleResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserGrantRoleResponse";
-        };
-
         return AuthUserGrantRoleResponse;
     })();
 
@@ -6554,22 +4952,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserRevokeRoleRequest.prototype.role = "";
-
-        /**
-         * Creates a new AuthUserRevokeRoleRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserRevokeRoleRequest
-         * @static
-         * @param {etcdserverpb.AuthUserRevokeRoleRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserRevokeRoleRequest} AuthUserRevokeRoleRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserRevokeRoleRequest.$Shape): etcdserverpb.AuthUserRevokeRoleRequest & etcdserverpb.AuthUserRevokeRoleRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthUserRevokeRoleRequest.$Properties): etcdserverpb.AuthUserRevokeRoleRequest;
-         * }}
-         */
-        AuthUserRevokeRoleRequest.create = function(properties) {
-            return new AuthUserRevokeRoleRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthUserRevokeRoleRequest message. Does not implicitly {@link etcdserverpb.AuthUserRevokeRoleRequest.verify|verify} messages.
@@ -6670,20 +5052,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserRevokeRoleRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserRevokeRoleRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserRevokeRoleRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserRevokeRoleRequest";
-        };
-
         return AuthUserRevokeRoleRequest;
     })();
 
@@ -6731,22 +5099,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthUserRevokeRoleResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthUserRevokeRoleResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthUserRevokeRoleResponse
-         * @static
-         * @param {etcdserverpb.AuthUserRevokeRoleResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthUserRevokeRoleResponse} AuthUserRevokeRoleResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthUserRevokeRoleResponse.$Shape): etcdserverpb.AuthUserRevokeRoleResponse & etcdserverpb.AuthUserRevokeRoleResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthUserRevokeRoleResponse.$Properties): etcdserverpb.AuthUserRevokeRoleResponse;
-         * }}
-         */
-        AuthUserRevokeRoleResponse.create = function(properties) {
-            return new AuthUserRevokeRoleResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthUserRevokeRoleResponse message. Does not implicitly {@link etcdserverpb.AuthUserRevokeRoleResponse.verify|verify} messages.
@@ -6833,20 +5185,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthUserRevokeRoleResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthUserRevokeRoleResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthUserRevokeRoleResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthUserRevokeRoleResponse";
-        };
-
         return AuthUserRevokeRoleResponse;
     })();
 
@@ -6894,22 +5232,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleAddRequest.prototype.name = "";
-
-        /**
-         * Creates a new AuthRoleAddRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleAddRequest
-         * @static
-         * @param {etcdserverpb.AuthRoleAddRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleAddRequest} AuthRoleAddRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleAddRequest.$Shape): etcdserverpb.AuthRoleAddRequest & etcdserverpb.AuthRoleAddRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleAddRequest.$Properties): etcdserverpb.AuthRoleAddRequest;
-         * }}
-         */
-        AuthRoleAddRequest.create = function(properties) {
-            return new AuthRoleAddRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleAddRequest message. Does not implicitly {@link etcdserverpb.AuthRoleAddRequest.verify|verify} messages.
@@ -6999,20 +5321,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleAddRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleAddRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleAddRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleAddRequest";
-        };
-
         return AuthRoleAddRequest;
     })();
 
@@ -7060,22 +5368,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleAddResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthRoleAddResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleAddResponse
-         * @static
-         * @param {etcdserverpb.AuthRoleAddResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleAddResponse} AuthRoleAddResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleAddResponse.$Shape): etcdserverpb.AuthRoleAddResponse & etcdserverpb.AuthRoleAddResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleAddResponse.$Properties): etcdserverpb.AuthRoleAddResponse;
-         * }}
-         */
-        AuthRoleAddResponse.create = function(properties) {
-            return new AuthRoleAddResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleAddResponse message. Does not implicitly {@link etcdserverpb.AuthRoleAddResponse.verify|verify} messages.
@@ -7162,20 +5454,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleAddResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleAddResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleAddResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleAddResponse";
-        };
-
         return AuthRoleAddResponse;
     })();
 
@@ -7223,22 +5501,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleGetRequest.prototype.role = "";
-
-        /**
-         * Creates a new AuthRoleGetRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleGetRequest
-         * @static
-         * @param {etcdserverpb.AuthRoleGetRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleGetRequest} AuthRoleGetRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleGetRequest.$Shape): etcdserverpb.AuthRoleGetRequest & etcdserverpb.AuthRoleGetRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleGetRequest.$Properties): etcdserverpb.AuthRoleGetRequest;
-         * }}
-         */
-        AuthRoleGetRequest.create = function(properties) {
-            return new AuthRoleGetRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleGetRequest message. Does not implicitly {@link etcdserverpb.AuthRoleGetRequest.verify|verify} messages.
@@ -7328,20 +5590,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleGetRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleGetRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleGetRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleGetRequest";
-        };
-
         return AuthRoleGetRequest;
     })();
 
@@ -7399,22 +5647,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleGetResponse.prototype.perm = $util.emptyArray;
-
-        /**
-         * Creates a new AuthRoleGetResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleGetResponse
-         * @static
-         * @param {etcdserverpb.AuthRoleGetResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleGetResponse} AuthRoleGetResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleGetResponse.$Shape): etcdserverpb.AuthRoleGetResponse & etcdserverpb.AuthRoleGetResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleGetResponse.$Properties): etcdserverpb.AuthRoleGetResponse;
-         * }}
-         */
-        AuthRoleGetResponse.create = function(properties) {
-            return new AuthRoleGetResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleGetResponse message. Does not implicitly {@link etcdserverpb.AuthRoleGetResponse.verify|verify} messages.
@@ -7512,20 +5744,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleGetResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleGetResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleGetResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleGetResponse";
-        };
-
         return AuthRoleGetResponse;
     })();
 
@@ -7563,22 +5781,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new AuthRoleListRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleListRequest
-         * @static
-         * @param {etcdserverpb.AuthRoleListRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleListRequest} AuthRoleListRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleListRequest.$Shape): etcdserverpb.AuthRoleListRequest & etcdserverpb.AuthRoleListRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleListRequest.$Properties): etcdserverpb.AuthRoleListRequest;
-         * }}
-         */
-        AuthRoleListRequest.create = function(properties) {
-            return new AuthRoleListRequest(properties);
         };
 
         /**
@@ -7655,20 +5857,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleListRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleListRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleListRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleListRequest";
-        };
-
         return AuthRoleListRequest;
     })();
 
@@ -7726,22 +5914,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleListResponse.prototype.roles = $util.emptyArray;
-
-        /**
-         * Creates a new AuthRoleListResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleListResponse
-         * @static
-         * @param {etcdserverpb.AuthRoleListResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleListResponse} AuthRoleListResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleListResponse.$Shape): etcdserverpb.AuthRoleListResponse & etcdserverpb.AuthRoleListResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleListResponse.$Properties): etcdserverpb.AuthRoleListResponse;
-         * }}
-         */
-        AuthRoleListResponse.create = function(properties) {
-            return new AuthRoleListResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleListResponse message. Does not implicitly {@link etcdserverpb.AuthRoleListResponse.verify|verify} messages.
@@ -7839,20 +6011,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleListResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleListResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleListResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleListResponse";
-        };
-
         return AuthRoleListResponse;
     })();
 
@@ -7900,22 +6058,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleDeleteRequest.prototype.role = "";
-
-        /**
-         * Creates a new AuthRoleDeleteRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleDeleteRequest
-         * @static
-         * @param {etcdserverpb.AuthRoleDeleteRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleDeleteRequest} AuthRoleDeleteRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleDeleteRequest.$Shape): etcdserverpb.AuthRoleDeleteRequest & etcdserverpb.AuthRoleDeleteRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleDeleteRequest.$Properties): etcdserverpb.AuthRoleDeleteRequest;
-         * }}
-         */
-        AuthRoleDeleteRequest.create = function(properties) {
-            return new AuthRoleDeleteRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleDeleteRequest message. Does not implicitly {@link etcdserverpb.AuthRoleDeleteRequest.verify|verify} messages.
@@ -8005,20 +6147,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleDeleteRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleDeleteRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleDeleteRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleDeleteRequest";
-        };
-
         return AuthRoleDeleteRequest;
     })();
 
@@ -8066,22 +6194,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleDeleteResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthRoleDeleteResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleDeleteResponse
-         * @static
-         * @param {etcdserverpb.AuthRoleDeleteResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleDeleteResponse} AuthRoleDeleteResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleDeleteResponse.$Shape): etcdserverpb.AuthRoleDeleteResponse & etcdserverpb.AuthRoleDeleteResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleDeleteResponse.$Properties): etcdserverpb.AuthRoleDeleteResponse;
-         * }}
-         */
-        AuthRoleDeleteResponse.create = function(properties) {
-            return new AuthRoleDeleteResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleDeleteResponse message. Does not implicitly {@link etcdserverpb.AuthRoleDeleteResponse.verify|verify} messages.
@@ -8168,20 +6280,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleDeleteResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleDeleteResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleDeleteResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleDeleteResponse";
-        };
-
         return AuthRoleDeleteResponse;
     })();
 
@@ -8238,22 +6336,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleGrantPermissionRequest.prototype.perm = null;
-
-        /**
-         * Creates a new AuthRoleGrantPermissionRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleGrantPermissionRequest
-         * @static
-         * @param {etcdserverpb.AuthRoleGrantPermissionRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleGrantPermissionRequest} AuthRoleGrantPermissionRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleGrantPermissionRequest.$Shape): etcdserverpb.AuthRoleGrantPermissionRequest & etcdserverpb.AuthRoleGrantPermissionRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleGrantPermissionRequest.$Properties): etcdserverpb.AuthRoleGrantPermissionRequest;
-         * }}
-         */
-        AuthRoleGrantPermissionRequest.create = function(properties) {
-            return new AuthRoleGrantPermissionRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleGrantPermissionRequest message. Does not implicitly {@link etcdserverpb.AuthRoleGrantPermissionRequest.verify|verify} messages.
@@ -8351,20 +6433,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleGrantPermissionRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleGrantPermissionRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleGrantPermissionRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleGrantPermissionRequest";
-        };
-
         return AuthRoleGrantPermissionRequest;
     })();
 
@@ -8412,22 +6480,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleGrantPermissionResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthRoleGrantPermissionResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleGrantPermissionResponse
-         * @static
-         * @param {etcdserverpb.AuthRoleGrantPermissionResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleGrantPermissionResponse} AuthRoleGrantPermissionResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleGrantPermissionResponse.$Shape): etcdserverpb.AuthRoleGrantPermissionResponse & etcdserverpb.AuthRoleGrantPermissionResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleGrantPermissionResponse.$Properties): etcdserverpb.AuthRoleGrantPermissionResponse;
-         * }}
-         */
-        AuthRoleGrantPermissionResponse.create = function(properties) {
-            return new AuthRoleGrantPermissionResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleGrantPermissionResponse message. Does not implicitly {@link etcdserverpb.AuthRoleGrantPermissionResponse.verify|verify} messages.
@@ -8514,20 +6566,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleGrantPermissionResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleGrantPermissionResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleGrantPermissionResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleGrantPermissionResponse";
-        };
-
         return AuthRoleGrantPermissionResponse;
     })();
 
@@ -8593,22 +6631,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleRevokePermissionRequest.prototype.rangeEnd = $util.newBuffer([]);
-
-        /**
-         * Creates a new AuthRoleRevokePermissionRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleRevokePermissionRequest
-         * @static
-         * @param {etcdserverpb.AuthRoleRevokePermissionRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleRevokePermissionRequest} AuthRoleRevokePermissionRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleRevokePermissionRequest.$Shape): etcdserverpb.AuthRoleRevokePermissionRequest & etcdserverpb.AuthRoleRevokePermissionRequest.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleRevokePermissionRequest.$Properties): etcdserverpb.AuthRoleRevokePermissionRequest;
-         * }}
-         */
-        AuthRoleRevokePermissionRequest.create = function(properties) {
-            return new AuthRoleRevokePermissionRequest(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleRevokePermissionRequest message. Does not implicitly {@link etcdserverpb.AuthRoleRevokePermissionRequest.verify|verify} messages.
@@ -8720,20 +6742,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleRevokePermissionRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleRevokePermissionRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleRevokePermissionRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleRevokePermissionRequest";
-        };
-
         return AuthRoleRevokePermissionRequest;
     })();
 
@@ -8781,22 +6789,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AuthRoleRevokePermissionResponse.prototype.header = null;
-
-        /**
-         * Creates a new AuthRoleRevokePermissionResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AuthRoleRevokePermissionResponse
-         * @static
-         * @param {etcdserverpb.AuthRoleRevokePermissionResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AuthRoleRevokePermissionResponse} AuthRoleRevokePermissionResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AuthRoleRevokePermissionResponse.$Shape): etcdserverpb.AuthRoleRevokePermissionResponse & etcdserverpb.AuthRoleRevokePermissionResponse.$Shape;
-         *   (properties?: etcdserverpb.AuthRoleRevokePermissionResponse.$Properties): etcdserverpb.AuthRoleRevokePermissionResponse;
-         * }}
-         */
-        AuthRoleRevokePermissionResponse.create = function(properties) {
-            return new AuthRoleRevokePermissionResponse(properties);
-        };
 
         /**
          * Encodes the specified AuthRoleRevokePermissionResponse message. Does not implicitly {@link etcdserverpb.AuthRoleRevokePermissionResponse.verify|verify} messages.
@@ -8883,618 +6875,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AuthRoleRevokePermissionResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AuthRoleRevokePermissionResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AuthRoleRevokePermissionResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AuthRoleRevokePermissionResponse";
-        };
-
         return AuthRoleRevokePermissionResponse;
-    })();
-
-    etcdserverpb.KV = (function() {
-
-        /**
-         * Constructs a new KV service.
-         * @memberof etcdserverpb
-         * @classdesc Represents a KV
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const KV = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(KV.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: KV, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new KV service using the specified rpc implementation.
-         * @function create
-         * @memberof etcdserverpb.KV
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {KV} RPC service. Useful where requests and/or responses are streamed.
-         */
-        KV.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#range}.
-         * @memberof etcdserverpb.KV
-         * @typedef RangeCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.RangeResponse} [response] RangeResponse
-         */
-
-        /**
-         * Calls Range.
-         * @memberof etcdserverpb.KV
-         * @typedef Range
-         * @type {{
-         *   (request: etcdserverpb.IRangeRequest, callback: etcdserverpb.KV.RangeCallback): void;
-         *   (request: etcdserverpb.IRangeRequest): Promise<etcdserverpb.RangeResponse>;
-         *   readonly name: "Range";
-         *   readonly path: "/etcdserverpb.KV/Range";
-         *   readonly requestType: "RangeRequest";
-         *   readonly responseType: "RangeResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Range.
-         * @name etcdserverpb.KV#range
-         * @type {etcdserverpb.KV.Range}
-         */
-        $Object.defineProperties(KV.prototype.range = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, KV.prototype.range, $root.etcdserverpb.RangeRequest, $root.etcdserverpb.RangeResponse, request, callback);
-        }, {
-            name: { value: "Range" },
-            path: { value: "/etcdserverpb.KV/Range" },
-            requestType: { value: "RangeRequest" },
-            responseType: { value: "RangeResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#rangeStream}.
-         * @memberof etcdserverpb.KV
-         * @typedef RangeStreamCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.RangeStreamResponse} [response] RangeStreamResponse
-         */
-
-        /**
-         * Calls RangeStream.
-         * @memberof etcdserverpb.KV
-         * @typedef RangeStream
-         * @type {{
-         *   (request: etcdserverpb.IRangeRequest, callback: etcdserverpb.KV.RangeStreamCallback): void;
-         *   (request: etcdserverpb.IRangeRequest): Promise<etcdserverpb.RangeStreamResponse>;
-         *   readonly name: "RangeStream";
-         *   readonly path: "/etcdserverpb.KV/RangeStream";
-         *   readonly requestType: "RangeRequest";
-         *   readonly responseType: "RangeStreamResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: true;
-         * }}
-         */
-
-        /**
-         * Calls RangeStream.
-         * @name etcdserverpb.KV#rangeStream
-         * @type {etcdserverpb.KV.RangeStream}
-         */
-        $Object.defineProperties(KV.prototype.rangeStream = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, KV.prototype.rangeStream, $root.etcdserverpb.RangeRequest, $root.etcdserverpb.RangeStreamResponse, request, callback);
-        }, {
-            name: { value: "RangeStream" },
-            path: { value: "/etcdserverpb.KV/RangeStream" },
-            requestType: { value: "RangeRequest" },
-            responseType: { value: "RangeStreamResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: true }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#put}.
-         * @memberof etcdserverpb.KV
-         * @typedef PutCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.PutResponse} [response] PutResponse
-         */
-
-        /**
-         * Calls Put.
-         * @memberof etcdserverpb.KV
-         * @typedef Put
-         * @type {{
-         *   (request: etcdserverpb.IPutRequest, callback: etcdserverpb.KV.PutCallback): void;
-         *   (request: etcdserverpb.IPutRequest): Promise<etcdserverpb.PutResponse>;
-         *   readonly name: "Put";
-         *   readonly path: "/etcdserverpb.KV/Put";
-         *   readonly requestType: "PutRequest";
-         *   readonly responseType: "PutResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Put.
-         * @name etcdserverpb.KV#put
-         * @type {etcdserverpb.KV.Put}
-         */
-        $Object.defineProperties(KV.prototype.put = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, KV.prototype.put, $root.etcdserverpb.PutRequest, $root.etcdserverpb.PutResponse, request, callback);
-        }, {
-            name: { value: "Put" },
-            path: { value: "/etcdserverpb.KV/Put" },
-            requestType: { value: "PutRequest" },
-            responseType: { value: "PutResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#deleteRange}.
-         * @memberof etcdserverpb.KV
-         * @typedef DeleteRangeCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.DeleteRangeResponse} [response] DeleteRangeResponse
-         */
-
-        /**
-         * Calls DeleteRange.
-         * @memberof etcdserverpb.KV
-         * @typedef DeleteRange
-         * @type {{
-         *   (request: etcdserverpb.IDeleteRangeRequest, callback: etcdserverpb.KV.DeleteRangeCallback): void;
-         *   (request: etcdserverpb.IDeleteRangeRequest): Promise<etcdserverpb.DeleteRangeResponse>;
-         *   readonly name: "DeleteRange";
-         *   readonly path: "/etcdserverpb.KV/DeleteRange";
-         *   readonly requestType: "DeleteRangeRequest";
-         *   readonly responseType: "DeleteRangeResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls DeleteRange.
-         * @name etcdserverpb.KV#deleteRange
-         * @type {etcdserverpb.KV.DeleteRange}
-         */
-        $Object.defineProperties(KV.prototype.deleteRange = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, KV.prototype.deleteRange, $root.etcdserverpb.DeleteRangeRequest, $root.etcdserverpb.DeleteRangeResponse, request, callback);
-        }, {
-            name: { value: "DeleteRange" },
-            path: { value: "/etcdserverpb.KV/DeleteRange" },
-            requestType: { value: "DeleteRangeRequest" },
-            responseType: { value: "DeleteRangeResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#txn}.
-         * @memberof etcdserverpb.KV
-         * @typedef TxnCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.TxnResponse} [response] TxnResponse
-         */
-
-        /**
-         * Calls Txn.
-         * @memberof etcdserverpb.KV
-         * @typedef Txn
-         * @type {{
-         *   (request: etcdserverpb.ITxnRequest, callback: etcdserverpb.KV.TxnCallback): void;
-         *   (request: etcdserverpb.ITxnRequest): Promise<etcdserverpb.TxnResponse>;
-         *   readonly name: "Txn";
-         *   readonly path: "/etcdserverpb.KV/Txn";
-         *   readonly requestType: "TxnRequest";
-         *   readonly responseType: "TxnResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Txn.
-         * @name etcdserverpb.KV#txn
-         * @type {etcdserverpb.KV.Txn}
-         */
-        $Object.defineProperties(KV.prototype.txn = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, KV.prototype.txn, $root.etcdserverpb.TxnRequest, $root.etcdserverpb.TxnResponse, request, callback);
-        }, {
-            name: { value: "Txn" },
-            path: { value: "/etcdserverpb.KV/Txn" },
-            requestType: { value: "TxnRequest" },
-            responseType: { value: "TxnResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.KV#compact}.
-         * @memberof etcdserverpb.KV
-         * @typedef CompactCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.CompactionResponse} [response] CompactionResponse
-         */
-
-        /**
-         * Calls Compact.
-         * @memberof etcdserverpb.KV
-         * @typedef Compact
-         * @type {{
-         *   (request: etcdserverpb.ICompactionRequest, callback: etcdserverpb.KV.CompactCallback): void;
-         *   (request: etcdserverpb.ICompactionRequest): Promise<etcdserverpb.CompactionResponse>;
-         *   readonly name: "Compact";
-         *   readonly path: "/etcdserverpb.KV/Compact";
-         *   readonly requestType: "CompactionRequest";
-         *   readonly responseType: "CompactionResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Compact.
-         * @name etcdserverpb.KV#compact
-         * @type {etcdserverpb.KV.Compact}
-         */
-        $Object.defineProperties(KV.prototype.compact = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, KV.prototype.compact, $root.etcdserverpb.CompactionRequest, $root.etcdserverpb.CompactionResponse, request, callback);
-        }, {
-            name: { value: "Compact" },
-            path: { value: "/etcdserverpb.KV/Compact" },
-            requestType: { value: "CompactionRequest" },
-            responseType: { value: "CompactionResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        return KV;
-    })();
-
-    etcdserverpb.Lease = (function() {
-
-        /**
-         * Constructs a new Lease service.
-         * @memberof etcdserverpb
-         * @classdesc Represents a Lease
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const Lease = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(Lease.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Lease, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new Lease service using the specified rpc implementation.
-         * @function create
-         * @memberof etcdserverpb.Lease
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {Lease} RPC service. Useful where requests and/or responses are streamed.
-         */
-        Lease.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseGrant}.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseGrantCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.LeaseGrantResponse} [response] LeaseGrantResponse
-         */
-
-        /**
-         * Calls LeaseGrant.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseGrant
-         * @type {{
-         *   (request: etcdserverpb.ILeaseGrantRequest, callback: etcdserverpb.Lease.LeaseGrantCallback): void;
-         *   (request: etcdserverpb.ILeaseGrantRequest): Promise<etcdserverpb.LeaseGrantResponse>;
-         *   readonly name: "LeaseGrant";
-         *   readonly path: "/etcdserverpb.Lease/LeaseGrant";
-         *   readonly requestType: "LeaseGrantRequest";
-         *   readonly responseType: "LeaseGrantResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls LeaseGrant.
-         * @name etcdserverpb.Lease#leaseGrant
-         * @type {etcdserverpb.Lease.LeaseGrant}
-         */
-        $Object.defineProperties(Lease.prototype.leaseGrant = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Lease.prototype.leaseGrant, $root.etcdserverpb.LeaseGrantRequest, $root.etcdserverpb.LeaseGrantResponse, request, callback);
-        }, {
-            name: { value: "LeaseGrant" },
-            path: { value: "/etcdserverpb.Lease/LeaseGrant" },
-            requestType: { value: "LeaseGrantRequest" },
-            responseType: { value: "LeaseGrantResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseRevoke}.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseRevokeCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.LeaseRevokeResponse} [response] LeaseRevokeResponse
-         */
-
-        /**
-         * Calls LeaseRevoke.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseRevoke
-         * @type {{
-         *   (request: etcdserverpb.ILeaseRevokeRequest, callback: etcdserverpb.Lease.LeaseRevokeCallback): void;
-         *   (request: etcdserverpb.ILeaseRevokeRequest): Promise<etcdserverpb.LeaseRevokeResponse>;
-         *   readonly name: "LeaseRevoke";
-         *   readonly path: "/etcdserverpb.Lease/LeaseRevoke";
-         *   readonly requestType: "LeaseRevokeRequest";
-         *   readonly responseType: "LeaseRevokeResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls LeaseRevoke.
-         * @name etcdserverpb.Lease#leaseRevoke
-         * @type {etcdserverpb.Lease.LeaseRevoke}
-         */
-        $Object.defineProperties(Lease.prototype.leaseRevoke = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Lease.prototype.leaseRevoke, $root.etcdserverpb.LeaseRevokeRequest, $root.etcdserverpb.LeaseRevokeResponse, request, callback);
-        }, {
-            name: { value: "LeaseRevoke" },
-            path: { value: "/etcdserverpb.Lease/LeaseRevoke" },
-            requestType: { value: "LeaseRevokeRequest" },
-            responseType: { value: "LeaseRevokeResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseKeepAlive}.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseKeepAliveCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.LeaseKeepAliveResponse} [response] LeaseKeepAliveResponse
-         */
-
-        /**
-         * Calls LeaseKeepAlive.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseKeepAlive
-         * @type {{
-         *   (request: etcdserverpb.ILeaseKeepAliveRequest, callback: etcdserverpb.Lease.LeaseKeepAliveCallback): void;
-         *   (request: etcdserverpb.ILeaseKeepAliveRequest): Promise<etcdserverpb.LeaseKeepAliveResponse>;
-         *   readonly name: "LeaseKeepAlive";
-         *   readonly path: "/etcdserverpb.Lease/LeaseKeepAlive";
-         *   readonly requestType: "LeaseKeepAliveRequest";
-         *   readonly responseType: "LeaseKeepAliveResponse";
-         *   readonly requestStream: true;
-         *   readonly responseStream: true;
-         * }}
-         */
-
-        /**
-         * Calls LeaseKeepAlive.
-         * @name etcdserverpb.Lease#leaseKeepAlive
-         * @type {etcdserverpb.Lease.LeaseKeepAlive}
-         */
-        $Object.defineProperties(Lease.prototype.leaseKeepAlive = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Lease.prototype.leaseKeepAlive, $root.etcdserverpb.LeaseKeepAliveRequest, $root.etcdserverpb.LeaseKeepAliveResponse, request, callback);
-        }, {
-            name: { value: "LeaseKeepAlive" },
-            path: { value: "/etcdserverpb.Lease/LeaseKeepAlive" },
-            requestType: { value: "LeaseKeepAliveRequest" },
-            responseType: { value: "LeaseKeepAliveResponse" },
-            requestStream: { value: true },
-            responseStream: { value: true }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseTimeToLive}.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseTimeToLiveCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.LeaseTimeToLiveResponse} [response] LeaseTimeToLiveResponse
-         */
-
-        /**
-         * Calls LeaseTimeToLive.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseTimeToLive
-         * @type {{
-         *   (request: etcdserverpb.ILeaseTimeToLiveRequest, callback: etcdserverpb.Lease.LeaseTimeToLiveCallback): void;
-         *   (request: etcdserverpb.ILeaseTimeToLiveRequest): Promise<etcdserverpb.LeaseTimeToLiveResponse>;
-         *   readonly name: "LeaseTimeToLive";
-         *   readonly path: "/etcdserverpb.Lease/LeaseTimeToLive";
-         *   readonly requestType: "LeaseTimeToLiveRequest";
-         *   readonly responseType: "LeaseTimeToLiveResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls LeaseTimeToLive.
-         * @name etcdserverpb.Lease#leaseTimeToLive
-         * @type {etcdserverpb.Lease.LeaseTimeToLive}
-         */
-        $Object.defineProperties(Lease.prototype.leaseTimeToLive = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Lease.prototype.leaseTimeToLive, $root.etcdserverpb.LeaseTimeToLiveRequest, $root.etcdserverpb.LeaseTimeToLiveResponse, request, callback);
-        }, {
-            name: { value: "LeaseTimeToLive" },
-            path: { value: "/etcdserverpb.Lease/LeaseTimeToLive" },
-            requestType: { value: "LeaseTimeToLiveRequest" },
-            responseType: { value: "LeaseTimeToLiveResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Lease#leaseLeases}.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseLeasesCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.LeaseLeasesResponse} [response] LeaseLeasesResponse
-         */
-
-        /**
-         * Calls LeaseLeases.
-         * @memberof etcdserverpb.Lease
-         * @typedef LeaseLeases
-         * @type {{
-         *   (request: etcdserverpb.ILeaseLeasesRequest, callback: etcdserverpb.Lease.LeaseLeasesCallback): void;
-         *   (request: etcdserverpb.ILeaseLeasesRequest): Promise<etcdserverpb.LeaseLeasesResponse>;
-         *   readonly name: "LeaseLeases";
-         *   readonly path: "/etcdserverpb.Lease/LeaseLeases";
-         *   readonly requestType: "LeaseLeasesRequest";
-         *   readonly responseType: "LeaseLeasesResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls LeaseLeases.
-         * @name etcdserverpb.Lease#leaseLeases
-         * @type {etcdserverpb.Lease.LeaseLeases}
-         */
-        $Object.defineProperties(Lease.prototype.leaseLeases = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Lease.prototype.leaseLeases, $root.etcdserverpb.LeaseLeasesRequest, $root.etcdserverpb.LeaseLeasesResponse, request, callback);
-        }, {
-            name: { value: "LeaseLeases" },
-            path: { value: "/etcdserverpb.Lease/LeaseLeases" },
-            requestType: { value: "LeaseLeasesRequest" },
-            responseType: { value: "LeaseLeasesResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        return Lease;
-    })();
-
-    etcdserverpb.Watch = (function() {
-
-        /**
-         * Constructs a new Watch service.
-         * @memberof etcdserverpb
-         * @classdesc Represents a Watch
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const Watch = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(Watch.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Watch, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new Watch service using the specified rpc implementation.
-         * @function create
-         * @memberof etcdserverpb.Watch
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {Watch} RPC service. Useful where requests and/or responses are streamed.
-         */
-        Watch.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Watch#watch}.
-         * @memberof etcdserverpb.Watch
-         * @typedef WatchCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.WatchResponse} [response] WatchResponse
-         */
-
-        /**
-         * Calls Watch.
-         * @memberof etcdserverpb.Watch
-         * @typedef Watch
-         * @type {{
-         *   (request: etcdserverpb.IWatchRequest, callback: etcdserverpb.Watch.WatchCallback): void;
-         *   (request: etcdserverpb.IWatchRequest): Promise<etcdserverpb.WatchResponse>;
-         *   readonly name: "Watch";
-         *   readonly path: "/etcdserverpb.Watch/Watch";
-         *   readonly requestType: "WatchRequest";
-         *   readonly responseType: "WatchResponse";
-         *   readonly requestStream: true;
-         *   readonly responseStream: true;
-         * }}
-         */
-
-        /**
-         * Calls Watch.
-         * @name etcdserverpb.Watch#watch
-         * @type {etcdserverpb.Watch.Watch}
-         */
-        $Object.defineProperties(Watch.prototype.watch = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Watch.prototype.watch, $root.etcdserverpb.WatchRequest, $root.etcdserverpb.WatchResponse, request, callback);
-        }, {
-            name: { value: "Watch" },
-            path: { value: "/etcdserverpb.Watch/Watch" },
-            requestType: { value: "WatchRequest" },
-            responseType: { value: "WatchResponse" },
-            requestStream: { value: true },
-            responseStream: { value: true }
-        });
-
-        return Watch;
     })();
 
     etcdserverpb.ResponseHeader = (function() {
@@ -9568,22 +6949,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         ResponseHeader.prototype.raftTerm = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new ResponseHeader instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.ResponseHeader
-         * @static
-         * @param {etcdserverpb.ResponseHeader.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.ResponseHeader} ResponseHeader instance
-         * @type {{
-         *   (properties: etcdserverpb.ResponseHeader.$Shape): etcdserverpb.ResponseHeader & etcdserverpb.ResponseHeader.$Shape;
-         *   (properties?: etcdserverpb.ResponseHeader.$Properties): etcdserverpb.ResponseHeader;
-         * }}
-         */
-        ResponseHeader.create = function(properties) {
-            return new ResponseHeader(properties);
-        };
 
         /**
          * Encodes the specified ResponseHeader message. Does not implicitly {@link etcdserverpb.ResponseHeader.verify|verify} messages.
@@ -9704,20 +7069,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for ResponseHeader
-         * @function getTypeUrl
-         * @memberof etcdserverpb.ResponseHeader
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ResponseHeader.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.ResponseHeader";
         };
 
         return ResponseHeader;
@@ -9875,22 +7226,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         RangeRequest.prototype.maxCreateRevision = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new RangeRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.RangeRequest
-         * @static
-         * @param {etcdserverpb.RangeRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.RangeRequest} RangeRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.RangeRequest.$Shape): etcdserverpb.RangeRequest & etcdserverpb.RangeRequest.$Shape;
-         *   (properties?: etcdserverpb.RangeRequest.$Properties): etcdserverpb.RangeRequest;
-         * }}
-         */
-        RangeRequest.create = function(properties) {
-            return new RangeRequest(properties);
-        };
 
         /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcdserverpb.RangeRequest.verify|verify} messages.
@@ -10113,20 +7448,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         };
 
         /**
-         * Gets the type url for RangeRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.RangeRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        RangeRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.RangeRequest";
-        };
-
-        /**
          * SortOrder enum.
          * @name etcdserverpb.RangeRequest.SortOrder
          * @enum {number}
@@ -10237,22 +7558,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         RangeResponse.prototype.count = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new RangeResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.RangeResponse
-         * @static
-         * @param {etcdserverpb.RangeResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.RangeResponse} RangeResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.RangeResponse.$Shape): etcdserverpb.RangeResponse & etcdserverpb.RangeResponse.$Shape;
-         *   (properties?: etcdserverpb.RangeResponse.$Properties): etcdserverpb.RangeResponse;
-         * }}
-         */
-        RangeResponse.create = function(properties) {
-            return new RangeResponse(properties);
-        };
 
         /**
          * Encodes the specified RangeResponse message. Does not implicitly {@link etcdserverpb.RangeResponse.verify|verify} messages.
@@ -10372,20 +7677,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for RangeResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.RangeResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        RangeResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.RangeResponse";
-        };
-
         return RangeResponse;
     })();
 
@@ -10433,22 +7724,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         RangeStreamResponse.prototype.rangeResponse = null;
-
-        /**
-         * Creates a new RangeStreamResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.RangeStreamResponse
-         * @static
-         * @param {etcdserverpb.RangeStreamResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.RangeStreamResponse} RangeStreamResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.RangeStreamResponse.$Shape): etcdserverpb.RangeStreamResponse & etcdserverpb.RangeStreamResponse.$Shape;
-         *   (properties?: etcdserverpb.RangeStreamResponse.$Properties): etcdserverpb.RangeStreamResponse;
-         * }}
-         */
-        RangeStreamResponse.create = function(properties) {
-            return new RangeStreamResponse(properties);
-        };
 
         /**
          * Encodes the specified RangeStreamResponse message. Does not implicitly {@link etcdserverpb.RangeStreamResponse.verify|verify} messages.
@@ -10533,20 +7808,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for RangeStreamResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.RangeStreamResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        RangeStreamResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.RangeStreamResponse";
         };
 
         return RangeStreamResponse;
@@ -10641,22 +7902,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         PutRequest.prototype.ignoreLease = false;
-
-        /**
-         * Creates a new PutRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.PutRequest
-         * @static
-         * @param {etcdserverpb.PutRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.PutRequest} PutRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.PutRequest.$Shape): etcdserverpb.PutRequest & etcdserverpb.PutRequest.$Shape;
-         *   (properties?: etcdserverpb.PutRequest.$Properties): etcdserverpb.PutRequest;
-         * }}
-         */
-        PutRequest.create = function(properties) {
-            return new PutRequest(properties);
-        };
 
         /**
          * Encodes the specified PutRequest message. Does not implicitly {@link etcdserverpb.PutRequest.verify|verify} messages.
@@ -10801,20 +8046,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for PutRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.PutRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        PutRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.PutRequest";
-        };
-
         return PutRequest;
     })();
 
@@ -10871,22 +8102,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         PutResponse.prototype.prevKv = null;
-
-        /**
-         * Creates a new PutResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.PutResponse
-         * @static
-         * @param {etcdserverpb.PutResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.PutResponse} PutResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.PutResponse.$Shape): etcdserverpb.PutResponse & etcdserverpb.PutResponse.$Shape;
-         *   (properties?: etcdserverpb.PutResponse.$Properties): etcdserverpb.PutResponse;
-         * }}
-         */
-        PutResponse.create = function(properties) {
-            return new PutResponse(properties);
-        };
 
         /**
          * Encodes the specified PutResponse message. Does not implicitly {@link etcdserverpb.PutResponse.verify|verify} messages.
@@ -10981,20 +8196,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for PutResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.PutResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        PutResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.PutResponse";
-        };
-
         return PutResponse;
     })();
 
@@ -11060,22 +8261,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         DeleteRangeRequest.prototype.prevKv = false;
-
-        /**
-         * Creates a new DeleteRangeRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.DeleteRangeRequest
-         * @static
-         * @param {etcdserverpb.DeleteRangeRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.DeleteRangeRequest} DeleteRangeRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.DeleteRangeRequest.$Shape): etcdserverpb.DeleteRangeRequest & etcdserverpb.DeleteRangeRequest.$Shape;
-         *   (properties?: etcdserverpb.DeleteRangeRequest.$Properties): etcdserverpb.DeleteRangeRequest;
-         * }}
-         */
-        DeleteRangeRequest.create = function(properties) {
-            return new DeleteRangeRequest(properties);
-        };
 
         /**
          * Encodes the specified DeleteRangeRequest message. Does not implicitly {@link etcdserverpb.DeleteRangeRequest.verify|verify} messages.
@@ -11187,20 +8372,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for DeleteRangeRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.DeleteRangeRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        DeleteRangeRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.DeleteRangeRequest";
-        };
-
         return DeleteRangeRequest;
     })();
 
@@ -11267,22 +8438,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         DeleteRangeResponse.prototype.prevKvs = $util.emptyArray;
-
-        /**
-         * Creates a new DeleteRangeResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.DeleteRangeResponse
-         * @static
-         * @param {etcdserverpb.DeleteRangeResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.DeleteRangeResponse} DeleteRangeResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.DeleteRangeResponse.$Shape): etcdserverpb.DeleteRangeResponse & etcdserverpb.DeleteRangeResponse.$Shape;
-         *   (properties?: etcdserverpb.DeleteRangeResponse.$Properties): etcdserverpb.DeleteRangeResponse;
-         * }}
-         */
-        DeleteRangeResponse.create = function(properties) {
-            return new DeleteRangeResponse(properties);
-        };
 
         /**
          * Encodes the specified DeleteRangeResponse message. Does not implicitly {@link etcdserverpb.DeleteRangeResponse.verify|verify} messages.
@@ -11391,20 +8546,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for DeleteRangeResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.DeleteRangeResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        DeleteRangeResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.DeleteRangeResponse";
-        };
-
         return DeleteRangeResponse;
     })();
 
@@ -11502,22 +8643,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             get: $util.oneOfGetter($oneOfFields = ["requestRange", "requestPut", "requestDeleteRange", "requestTxn"]),
             set: $util.oneOfSetter($oneOfFields)
         });
-
-        /**
-         * Creates a new RequestOp instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.RequestOp
-         * @static
-         * @param {etcdserverpb.RequestOp.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.RequestOp} RequestOp instance
-         * @type {{
-         *   (properties: etcdserverpb.RequestOp.$Shape): etcdserverpb.RequestOp & etcdserverpb.RequestOp.$Shape;
-         *   (properties?: etcdserverpb.RequestOp.$Properties): etcdserverpb.RequestOp;
-         * }}
-         */
-        RequestOp.create = function(properties) {
-            return new RequestOp(properties);
-        };
 
         /**
          * Encodes the specified RequestOp message. Does not implicitly {@link etcdserverpb.RequestOp.verify|verify} messages.
@@ -11632,20 +8757,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for RequestOp
-         * @function getTypeUrl
-         * @memberof etcdserverpb.RequestOp
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        RequestOp.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.RequestOp";
-        };
-
         return RequestOp;
     })();
 
@@ -11743,22 +8854,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             get: $util.oneOfGetter($oneOfFields = ["responseRange", "responsePut", "responseDeleteRange", "responseTxn"]),
             set: $util.oneOfSetter($oneOfFields)
         });
-
-        /**
-         * Creates a new ResponseOp instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.ResponseOp
-         * @static
-         * @param {etcdserverpb.ResponseOp.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.ResponseOp} ResponseOp instance
-         * @type {{
-         *   (properties: etcdserverpb.ResponseOp.$Shape): etcdserverpb.ResponseOp & etcdserverpb.ResponseOp.$Shape;
-         *   (properties?: etcdserverpb.ResponseOp.$Properties): etcdserverpb.ResponseOp;
-         * }}
-         */
-        ResponseOp.create = function(properties) {
-            return new ResponseOp(properties);
-        };
 
         /**
          * Encodes the specified ResponseOp message. Does not implicitly {@link etcdserverpb.ResponseOp.verify|verify} messages.
@@ -11871,20 +8966,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for ResponseOp
-         * @function getTypeUrl
-         * @memberof etcdserverpb.ResponseOp
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ResponseOp.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.ResponseOp";
         };
 
         return ResponseOp;
@@ -12034,22 +9115,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             get: $util.oneOfGetter($oneOfFields = ["version", "createRevision", "modRevision", "value", "lease"]),
             set: $util.oneOfSetter($oneOfFields)
         });
-
-        /**
-         * Creates a new Compare instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.Compare
-         * @static
-         * @param {etcdserverpb.Compare.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.Compare} Compare instance
-         * @type {{
-         *   (properties: etcdserverpb.Compare.$Shape): etcdserverpb.Compare & etcdserverpb.Compare.$Shape;
-         *   (properties?: etcdserverpb.Compare.$Properties): etcdserverpb.Compare;
-         * }}
-         */
-        Compare.create = function(properties) {
-            return new Compare(properties);
-        };
 
         /**
          * Encodes the specified Compare message. Does not implicitly {@link etcdserverpb.Compare.verify|verify} messages.
@@ -12218,20 +9283,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         };
 
         /**
-         * Gets the type url for Compare
-         * @function getTypeUrl
-         * @memberof etcdserverpb.Compare
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        Compare.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.Compare";
-        };
-
-        /**
          * CompareResult enum.
          * @name etcdserverpb.Compare.CompareResult
          * @enum {number}
@@ -12344,22 +9395,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         TxnRequest.prototype.failure = $util.emptyArray;
 
         /**
-         * Creates a new TxnRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.TxnRequest
-         * @static
-         * @param {etcdserverpb.TxnRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.TxnRequest} TxnRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.TxnRequest.$Shape): etcdserverpb.TxnRequest & etcdserverpb.TxnRequest.$Shape;
-         *   (properties?: etcdserverpb.TxnRequest.$Properties): etcdserverpb.TxnRequest;
-         * }}
-         */
-        TxnRequest.create = function(properties) {
-            return new TxnRequest(properties);
-        };
-
-        /**
          * Encodes the specified TxnRequest message. Does not implicitly {@link etcdserverpb.TxnRequest.verify|verify} messages.
          * @function encode
          * @memberof etcdserverpb.TxnRequest
@@ -12469,20 +9504,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for TxnRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.TxnRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        TxnRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.TxnRequest";
-        };
-
         return TxnRequest;
     })();
 
@@ -12554,22 +9575,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         TxnResponse.prototype.responses = $util.emptyArray;
-
-        /**
-         * Creates a new TxnResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.TxnResponse
-         * @static
-         * @param {etcdserverpb.TxnResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.TxnResponse} TxnResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.TxnResponse.$Shape): etcdserverpb.TxnResponse & etcdserverpb.TxnResponse.$Shape;
-         *   (properties?: etcdserverpb.TxnResponse.$Properties): etcdserverpb.TxnResponse;
-         * }}
-         */
-        TxnResponse.create = function(properties) {
-            return new TxnResponse(properties);
-        };
 
         /**
          * Encodes the specified TxnResponse message. Does not implicitly {@link etcdserverpb.TxnResponse.verify|verify} messages.
@@ -12678,20 +9683,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for TxnResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.TxnResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        TxnResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.TxnResponse";
-        };
-
         return TxnResponse;
     })();
 
@@ -12748,22 +9739,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         CompactionRequest.prototype.physical = false;
-
-        /**
-         * Creates a new CompactionRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.CompactionRequest
-         * @static
-         * @param {etcdserverpb.CompactionRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.CompactionRequest} CompactionRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.CompactionRequest.$Shape): etcdserverpb.CompactionRequest & etcdserverpb.CompactionRequest.$Shape;
-         *   (properties?: etcdserverpb.CompactionRequest.$Properties): etcdserverpb.CompactionRequest;
-         * }}
-         */
-        CompactionRequest.create = function(properties) {
-            return new CompactionRequest(properties);
-        };
 
         /**
          * Encodes the specified CompactionRequest message. Does not implicitly {@link etcdserverpb.CompactionRequest.verify|verify} messages.
@@ -12864,20 +9839,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for CompactionRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.CompactionRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        CompactionRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.CompactionRequest";
-        };
-
         return CompactionRequest;
     })();
 
@@ -12925,22 +9886,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         CompactionResponse.prototype.header = null;
-
-        /**
-         * Creates a new CompactionResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.CompactionResponse
-         * @static
-         * @param {etcdserverpb.CompactionResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.CompactionResponse} CompactionResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.CompactionResponse.$Shape): etcdserverpb.CompactionResponse & etcdserverpb.CompactionResponse.$Shape;
-         *   (properties?: etcdserverpb.CompactionResponse.$Properties): etcdserverpb.CompactionResponse;
-         * }}
-         */
-        CompactionResponse.create = function(properties) {
-            return new CompactionResponse(properties);
-        };
 
         /**
          * Encodes the specified CompactionResponse message. Does not implicitly {@link etcdserverpb.CompactionResponse.verify|verify} messages.
@@ -13027,20 +9972,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for CompactionResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.CompactionResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        CompactionResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.CompactionResponse";
-        };
-
         return CompactionResponse;
     })();
 
@@ -13097,22 +10028,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseGrantRequest.prototype.ID = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new LeaseGrantRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseGrantRequest
-         * @static
-         * @param {etcdserverpb.LeaseGrantRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseGrantRequest} LeaseGrantRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseGrantRequest.$Shape): etcdserverpb.LeaseGrantRequest & etcdserverpb.LeaseGrantRequest.$Shape;
-         *   (properties?: etcdserverpb.LeaseGrantRequest.$Properties): etcdserverpb.LeaseGrantRequest;
-         * }}
-         */
-        LeaseGrantRequest.create = function(properties) {
-            return new LeaseGrantRequest(properties);
-        };
 
         /**
          * Encodes the specified LeaseGrantRequest message. Does not implicitly {@link etcdserverpb.LeaseGrantRequest.verify|verify} messages.
@@ -13213,20 +10128,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseGrantRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseGrantRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseGrantRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseGrantRequest";
-        };
-
         return LeaseGrantRequest;
     })();
 
@@ -13301,22 +10202,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseGrantResponse.prototype.error = "";
-
-        /**
-         * Creates a new LeaseGrantResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseGrantResponse
-         * @static
-         * @param {etcdserverpb.LeaseGrantResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseGrantResponse} LeaseGrantResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseGrantResponse.$Shape): etcdserverpb.LeaseGrantResponse & etcdserverpb.LeaseGrantResponse.$Shape;
-         *   (properties?: etcdserverpb.LeaseGrantResponse.$Properties): etcdserverpb.LeaseGrantResponse;
-         * }}
-         */
-        LeaseGrantResponse.create = function(properties) {
-            return new LeaseGrantResponse(properties);
-        };
 
         /**
          * Encodes the specified LeaseGrantResponse message. Does not implicitly {@link etcdserverpb.LeaseGrantResponse.verify|verify} messages.
@@ -13436,20 +10321,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseGrantResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseGrantResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseGrantResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseGrantResponse";
-        };
-
         return LeaseGrantResponse;
     })();
 
@@ -13497,22 +10368,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseRevokeRequest.prototype.ID = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new LeaseRevokeRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseRevokeRequest
-         * @static
-         * @param {etcdserverpb.LeaseRevokeRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseRevokeRequest} LeaseRevokeRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseRevokeRequest.$Shape): etcdserverpb.LeaseRevokeRequest & etcdserverpb.LeaseRevokeRequest.$Shape;
-         *   (properties?: etcdserverpb.LeaseRevokeRequest.$Properties): etcdserverpb.LeaseRevokeRequest;
-         * }}
-         */
-        LeaseRevokeRequest.create = function(properties) {
-            return new LeaseRevokeRequest(properties);
-        };
 
         /**
          * Encodes the specified LeaseRevokeRequest message. Does not implicitly {@link etcdserverpb.LeaseRevokeRequest.verify|verify} messages.
@@ -13602,20 +10457,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseRevokeRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseRevokeRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseRevokeRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseRevokeRequest";
-        };
-
         return LeaseRevokeRequest;
     })();
 
@@ -13663,22 +10504,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseRevokeResponse.prototype.header = null;
-
-        /**
-         * Creates a new LeaseRevokeResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseRevokeResponse
-         * @static
-         * @param {etcdserverpb.LeaseRevokeResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseRevokeResponse} LeaseRevokeResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseRevokeResponse.$Shape): etcdserverpb.LeaseRevokeResponse & etcdserverpb.LeaseRevokeResponse.$Shape;
-         *   (properties?: etcdserverpb.LeaseRevokeResponse.$Properties): etcdserverpb.LeaseRevokeResponse;
-         * }}
-         */
-        LeaseRevokeResponse.create = function(properties) {
-            return new LeaseRevokeResponse(properties);
-        };
 
         /**
          * Encodes the specified LeaseRevokeResponse message. Does not implicitly {@link etcdserverpb.LeaseRevokeResponse.verify|verify} messages.
@@ -13765,20 +10590,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseRevokeResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseRevokeResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseRevokeResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseRevokeResponse";
-        };
-
         return LeaseRevokeResponse;
     })();
 
@@ -13826,22 +10637,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseKeepAliveRequest.prototype.ID = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new LeaseKeepAliveRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseKeepAliveRequest
-         * @static
-         * @param {etcdserverpb.LeaseKeepAliveRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseKeepAliveRequest} LeaseKeepAliveRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseKeepAliveRequest.$Shape): etcdserverpb.LeaseKeepAliveRequest & etcdserverpb.LeaseKeepAliveRequest.$Shape;
-         *   (properties?: etcdserverpb.LeaseKeepAliveRequest.$Properties): etcdserverpb.LeaseKeepAliveRequest;
-         * }}
-         */
-        LeaseKeepAliveRequest.create = function(properties) {
-            return new LeaseKeepAliveRequest(properties);
-        };
 
         /**
          * Encodes the specified LeaseKeepAliveRequest message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveRequest.verify|verify} messages.
@@ -13931,20 +10726,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseKeepAliveRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseKeepAliveRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseKeepAliveRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseKeepAliveRequest";
-        };
-
         return LeaseKeepAliveRequest;
     })();
 
@@ -14010,22 +10791,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseKeepAliveResponse.prototype.TTL = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new LeaseKeepAliveResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseKeepAliveResponse
-         * @static
-         * @param {etcdserverpb.LeaseKeepAliveResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseKeepAliveResponse} LeaseKeepAliveResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseKeepAliveResponse.$Shape): etcdserverpb.LeaseKeepAliveResponse & etcdserverpb.LeaseKeepAliveResponse.$Shape;
-         *   (properties?: etcdserverpb.LeaseKeepAliveResponse.$Properties): etcdserverpb.LeaseKeepAliveResponse;
-         * }}
-         */
-        LeaseKeepAliveResponse.create = function(properties) {
-            return new LeaseKeepAliveResponse(properties);
-        };
 
         /**
          * Encodes the specified LeaseKeepAliveResponse message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveResponse.verify|verify} messages.
@@ -14134,20 +10899,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseKeepAliveResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseKeepAliveResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseKeepAliveResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseKeepAliveResponse";
-        };
-
         return LeaseKeepAliveResponse;
     })();
 
@@ -14204,22 +10955,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseTimeToLiveRequest.prototype.keys = false;
-
-        /**
-         * Creates a new LeaseTimeToLiveRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseTimeToLiveRequest
-         * @static
-         * @param {etcdserverpb.LeaseTimeToLiveRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseTimeToLiveRequest} LeaseTimeToLiveRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseTimeToLiveRequest.$Shape): etcdserverpb.LeaseTimeToLiveRequest & etcdserverpb.LeaseTimeToLiveRequest.$Shape;
-         *   (properties?: etcdserverpb.LeaseTimeToLiveRequest.$Properties): etcdserverpb.LeaseTimeToLiveRequest;
-         * }}
-         */
-        LeaseTimeToLiveRequest.create = function(properties) {
-            return new LeaseTimeToLiveRequest(properties);
-        };
 
         /**
          * Encodes the specified LeaseTimeToLiveRequest message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveRequest.verify|verify} messages.
@@ -14320,20 +11055,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseTimeToLiveRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseTimeToLiveRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseTimeToLiveRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseTimeToLiveRequest";
-        };
-
         return LeaseTimeToLiveRequest;
     })();
 
@@ -14418,22 +11139,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseTimeToLiveResponse.prototype.keys = $util.emptyArray;
-
-        /**
-         * Creates a new LeaseTimeToLiveResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseTimeToLiveResponse
-         * @static
-         * @param {etcdserverpb.LeaseTimeToLiveResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseTimeToLiveResponse} LeaseTimeToLiveResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseTimeToLiveResponse.$Shape): etcdserverpb.LeaseTimeToLiveResponse & etcdserverpb.LeaseTimeToLiveResponse.$Shape;
-         *   (properties?: etcdserverpb.LeaseTimeToLiveResponse.$Properties): etcdserverpb.LeaseTimeToLiveResponse;
-         * }}
-         */
-        LeaseTimeToLiveResponse.create = function(properties) {
-            return new LeaseTimeToLiveResponse(properties);
-        };
 
         /**
          * Encodes the specified LeaseTimeToLiveResponse message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveResponse.verify|verify} messages.
@@ -14564,20 +11269,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseTimeToLiveResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseTimeToLiveResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseTimeToLiveResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseTimeToLiveResponse";
-        };
-
         return LeaseTimeToLiveResponse;
     })();
 
@@ -14615,22 +11306,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new LeaseLeasesRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseLeasesRequest
-         * @static
-         * @param {etcdserverpb.LeaseLeasesRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseLeasesRequest} LeaseLeasesRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseLeasesRequest.$Shape): etcdserverpb.LeaseLeasesRequest & etcdserverpb.LeaseLeasesRequest.$Shape;
-         *   (properties?: etcdserverpb.LeaseLeasesRequest.$Properties): etcdserverpb.LeaseLeasesRequest;
-         * }}
-         */
-        LeaseLeasesRequest.create = function(properties) {
-            return new LeaseLeasesRequest(properties);
         };
 
         /**
@@ -14707,20 +11382,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseLeasesRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseLeasesRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseLeasesRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseLeasesRequest";
-        };
-
         return LeaseLeasesRequest;
     })();
 
@@ -14768,22 +11429,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseStatus.prototype.ID = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new LeaseStatus instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseStatus
-         * @static
-         * @param {etcdserverpb.LeaseStatus.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseStatus} LeaseStatus instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseStatus.$Shape): etcdserverpb.LeaseStatus & etcdserverpb.LeaseStatus.$Shape;
-         *   (properties?: etcdserverpb.LeaseStatus.$Properties): etcdserverpb.LeaseStatus;
-         * }}
-         */
-        LeaseStatus.create = function(properties) {
-            return new LeaseStatus(properties);
-        };
 
         /**
          * Encodes the specified LeaseStatus message. Does not implicitly {@link etcdserverpb.LeaseStatus.verify|verify} messages.
@@ -14873,20 +11518,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseStatus
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseStatus
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseStatus.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseStatus";
-        };
-
         return LeaseStatus;
     })();
 
@@ -14944,22 +11575,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         LeaseLeasesResponse.prototype.leases = $util.emptyArray;
-
-        /**
-         * Creates a new LeaseLeasesResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.LeaseLeasesResponse
-         * @static
-         * @param {etcdserverpb.LeaseLeasesResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.LeaseLeasesResponse} LeaseLeasesResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.LeaseLeasesResponse.$Shape): etcdserverpb.LeaseLeasesResponse & etcdserverpb.LeaseLeasesResponse.$Shape;
-         *   (properties?: etcdserverpb.LeaseLeasesResponse.$Properties): etcdserverpb.LeaseLeasesResponse;
-         * }}
-         */
-        LeaseLeasesResponse.create = function(properties) {
-            return new LeaseLeasesResponse(properties);
-        };
 
         /**
          * Encodes the specified LeaseLeasesResponse message. Does not implicitly {@link etcdserverpb.LeaseLeasesResponse.verify|verify} messages.
@@ -15057,20 +11672,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaseLeasesResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.LeaseLeasesResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaseLeasesResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.LeaseLeasesResponse";
-        };
-
         return LeaseLeasesResponse;
     })();
 
@@ -15158,22 +11759,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             get: $util.oneOfGetter($oneOfFields = ["createRequest", "cancelRequest", "progressRequest"]),
             set: $util.oneOfSetter($oneOfFields)
         });
-
-        /**
-         * Creates a new WatchRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.WatchRequest
-         * @static
-         * @param {etcdserverpb.WatchRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.WatchRequest} WatchRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.WatchRequest.$Shape): etcdserverpb.WatchRequest & etcdserverpb.WatchRequest.$Shape;
-         *   (properties?: etcdserverpb.WatchRequest.$Properties): etcdserverpb.WatchRequest;
-         * }}
-         */
-        WatchRequest.create = function(properties) {
-            return new WatchRequest(properties);
-        };
 
         /**
          * Encodes the specified WatchRequest message. Does not implicitly {@link etcdserverpb.WatchRequest.verify|verify} messages.
@@ -15277,20 +11862,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for WatchRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.WatchRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        WatchRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.WatchRequest";
         };
 
         return WatchRequest;
@@ -15404,22 +11975,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         WatchCreateRequest.prototype.fragment = false;
-
-        /**
-         * Creates a new WatchCreateRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.WatchCreateRequest
-         * @static
-         * @param {etcdserverpb.WatchCreateRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.WatchCreateRequest} WatchCreateRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.WatchCreateRequest.$Shape): etcdserverpb.WatchCreateRequest & etcdserverpb.WatchCreateRequest.$Shape;
-         *   (properties?: etcdserverpb.WatchCreateRequest.$Properties): etcdserverpb.WatchCreateRequest;
-         * }}
-         */
-        WatchCreateRequest.create = function(properties) {
-            return new WatchCreateRequest(properties);
-        };
 
         /**
          * Encodes the specified WatchCreateRequest message. Does not implicitly {@link etcdserverpb.WatchCreateRequest.verify|verify} messages.
@@ -15592,20 +12147,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         };
 
         /**
-         * Gets the type url for WatchCreateRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.WatchCreateRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        WatchCreateRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.WatchCreateRequest";
-        };
-
-        /**
          * FilterType enum.
          * @name etcdserverpb.WatchCreateRequest.FilterType
          * @enum {number}
@@ -15666,22 +12207,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         WatchCancelRequest.prototype.watchId = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new WatchCancelRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.WatchCancelRequest
-         * @static
-         * @param {etcdserverpb.WatchCancelRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.WatchCancelRequest} WatchCancelRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.WatchCancelRequest.$Shape): etcdserverpb.WatchCancelRequest & etcdserverpb.WatchCancelRequest.$Shape;
-         *   (properties?: etcdserverpb.WatchCancelRequest.$Properties): etcdserverpb.WatchCancelRequest;
-         * }}
-         */
-        WatchCancelRequest.create = function(properties) {
-            return new WatchCancelRequest(properties);
-        };
 
         /**
          * Encodes the specified WatchCancelRequest message. Does not implicitly {@link etcdserverpb.WatchCancelRequest.verify|verify} messages.
@@ -15771,20 +12296,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for WatchCancelRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.WatchCancelRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        WatchCancelRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.WatchCancelRequest";
-        };
-
         return WatchCancelRequest;
     })();
 
@@ -15822,22 +12333,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new WatchProgressRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.WatchProgressRequest
-         * @static
-         * @param {etcdserverpb.WatchProgressRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.WatchProgressRequest} WatchProgressRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.WatchProgressRequest.$Shape): etcdserverpb.WatchProgressRequest & etcdserverpb.WatchProgressRequest.$Shape;
-         *   (properties?: etcdserverpb.WatchProgressRequest.$Properties): etcdserverpb.WatchProgressRequest;
-         * }}
-         */
-        WatchProgressRequest.create = function(properties) {
-            return new WatchProgressRequest(properties);
         };
 
         /**
@@ -15912,20 +12407,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for WatchProgressRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.WatchProgressRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        WatchProgressRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.WatchProgressRequest";
         };
 
         return WatchProgressRequest;
@@ -16039,22 +12520,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         WatchResponse.prototype.events = $util.emptyArray;
-
-        /**
-         * Creates a new WatchResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.WatchResponse
-         * @static
-         * @param {etcdserverpb.WatchResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.WatchResponse} WatchResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.WatchResponse.$Shape): etcdserverpb.WatchResponse & etcdserverpb.WatchResponse.$Shape;
-         *   (properties?: etcdserverpb.WatchResponse.$Properties): etcdserverpb.WatchResponse;
-         * }}
-         */
-        WatchResponse.create = function(properties) {
-            return new WatchResponse(properties);
-        };
 
         /**
          * Encodes the specified WatchResponse message. Does not implicitly {@link etcdserverpb.WatchResponse.verify|verify} messages.
@@ -16218,261 +12683,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for WatchResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.WatchResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        WatchResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.WatchResponse";
-        };
-
         return WatchResponse;
-    })();
-
-    etcdserverpb.Cluster = (function() {
-
-        /**
-         * Constructs a new Cluster service.
-         * @memberof etcdserverpb
-         * @classdesc Represents a Cluster
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const Cluster = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(Cluster.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Cluster, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new Cluster service using the specified rpc implementation.
-         * @function create
-         * @memberof etcdserverpb.Cluster
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {Cluster} RPC service. Useful where requests and/or responses are streamed.
-         */
-        Cluster.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberAdd}.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberAddCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.MemberAddResponse} [response] MemberAddResponse
-         */
-
-        /**
-         * Calls MemberAdd.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberAdd
-         * @type {{
-         *   (request: etcdserverpb.IMemberAddRequest, callback: etcdserverpb.Cluster.MemberAddCallback): void;
-         *   (request: etcdserverpb.IMemberAddRequest): Promise<etcdserverpb.MemberAddResponse>;
-         *   readonly name: "MemberAdd";
-         *   readonly path: "/etcdserverpb.Cluster/MemberAdd";
-         *   readonly requestType: "MemberAddRequest";
-         *   readonly responseType: "MemberAddResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls MemberAdd.
-         * @name etcdserverpb.Cluster#memberAdd
-         * @type {etcdserverpb.Cluster.MemberAdd}
-         */
-        $Object.defineProperties(Cluster.prototype.memberAdd = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Cluster.prototype.memberAdd, $root.etcdserverpb.MemberAddRequest, $root.etcdserverpb.MemberAddResponse, request, callback);
-        }, {
-            name: { value: "MemberAdd" },
-            path: { value: "/etcdserverpb.Cluster/MemberAdd" },
-            requestType: { value: "MemberAddRequest" },
-            responseType: { value: "MemberAddResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberRemove}.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberRemoveCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.MemberRemoveResponse} [response] MemberRemoveResponse
-         */
-
-        /**
-         * Calls MemberRemove.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberRemove
-         * @type {{
-         *   (request: etcdserverpb.IMemberRemoveRequest, callback: etcdserverpb.Cluster.MemberRemoveCallback): void;
-         *   (request: etcdserverpb.IMemberRemoveRequest): Promise<etcdserverpb.MemberRemoveResponse>;
-         *   readonly name: "MemberRemove";
-         *   readonly path: "/etcdserverpb.Cluster/MemberRemove";
-         *   readonly requestType: "MemberRemoveRequest";
-         *   readonly responseType: "MemberRemoveResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls MemberRemove.
-         * @name etcdserverpb.Cluster#memberRemove
-         * @type {etcdserverpb.Cluster.MemberRemove}
-         */
-        $Object.defineProperties(Cluster.prototype.memberRemove = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Cluster.prototype.memberRemove, $root.etcdserverpb.MemberRemoveRequest, $root.etcdserverpb.MemberRemoveResponse, request, callback);
-        }, {
-            name: { value: "MemberRemove" },
-            path: { value: "/etcdserverpb.Cluster/MemberRemove" },
-            requestType: { value: "MemberRemoveRequest" },
-            responseType: { value: "MemberRemoveResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberUpdate}.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberUpdateCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.MemberUpdateResponse} [response] MemberUpdateResponse
-         */
-
-        /**
-         * Calls MemberUpdate.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberUpdate
-         * @type {{
-         *   (request: etcdserverpb.IMemberUpdateRequest, callback: etcdserverpb.Cluster.MemberUpdateCallback): void;
-         *   (request: etcdserverpb.IMemberUpdateRequest): Promise<etcdserverpb.MemberUpdateResponse>;
-         *   readonly name: "MemberUpdate";
-         *   readonly path: "/etcdserverpb.Cluster/MemberUpdate";
-         *   readonly requestType: "MemberUpdateRequest";
-         *   readonly responseType: "MemberUpdateResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls MemberUpdate.
-         * @name etcdserverpb.Cluster#memberUpdate
-         * @type {etcdserverpb.Cluster.MemberUpdate}
-         */
-        $Object.defineProperties(Cluster.prototype.memberUpdate = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Cluster.prototype.memberUpdate, $root.etcdserverpb.MemberUpdateRequest, $root.etcdserverpb.MemberUpdateResponse, request, callback);
-        }, {
-            name: { value: "MemberUpdate" },
-            path: { value: "/etcdserverpb.Cluster/MemberUpdate" },
-            requestType: { value: "MemberUpdateRequest" },
-            responseType: { value: "MemberUpdateResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberPromote}.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberPromoteCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.MemberPromoteResponse} [response] MemberPromoteResponse
-         */
-
-        /**
-         * Calls MemberPromote.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberPromote
-         * @type {{
-         *   (request: etcdserverpb.IMemberPromoteRequest, callback: etcdserverpb.Cluster.MemberPromoteCallback): void;
-         *   (request: etcdserverpb.IMemberPromoteRequest): Promise<etcdserverpb.MemberPromoteResponse>;
-         *   readonly name: "MemberPromote";
-         *   readonly path: "/etcdserverpb.Cluster/MemberPromote";
-         *   readonly requestType: "MemberPromoteRequest";
-         *   readonly responseType: "MemberPromoteResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls MemberPromote.
-         * @name etcdserverpb.Cluster#memberPromote
-         * @type {etcdserverpb.Cluster.MemberPromote}
-         */
-        $Object.defineProperties(Cluster.prototype.memberPromote = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Cluster.prototype.memberPromote, $root.etcdserverpb.MemberPromoteRequest, $root.etcdserverpb.MemberPromoteResponse, request, callback);
-        }, {
-            name: { value: "MemberPromote" },
-            path: { value: "/etcdserverpb.Cluster/MemberPromote" },
-            requestType: { value: "MemberPromoteRequest" },
-            responseType: { value: "MemberPromoteResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Cluster#memberList}.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberListCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.MemberListResponse} [response] MemberListResponse
-         */
-
-        /**
-         * Calls MemberList.
-         * @memberof etcdserverpb.Cluster
-         * @typedef MemberList
-         * @type {{
-         *   (request: etcdserverpb.IMemberListRequest, callback: etcdserverpb.Cluster.MemberListCallback): void;
-         *   (request: etcdserverpb.IMemberListRequest): Promise<etcdserverpb.MemberListResponse>;
-         *   readonly name: "MemberList";
-         *   readonly path: "/etcdserverpb.Cluster/MemberList";
-         *   readonly requestType: "MemberListRequest";
-         *   readonly responseType: "MemberListResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls MemberList.
-         * @name etcdserverpb.Cluster#memberList
-         * @type {etcdserverpb.Cluster.MemberList}
-         */
-        $Object.defineProperties(Cluster.prototype.memberList = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Cluster.prototype.memberList, $root.etcdserverpb.MemberListRequest, $root.etcdserverpb.MemberListResponse, request, callback);
-        }, {
-            name: { value: "MemberList" },
-            path: { value: "/etcdserverpb.Cluster/MemberList" },
-            requestType: { value: "MemberListRequest" },
-            responseType: { value: "MemberListResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        return Cluster;
     })();
 
     etcdserverpb.Member = (function() {
@@ -16557,22 +12768,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         Member.prototype.isLearner = false;
-
-        /**
-         * Creates a new Member instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.Member
-         * @static
-         * @param {etcdserverpb.Member.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.Member} Member instance
-         * @type {{
-         *   (properties: etcdserverpb.Member.$Shape): etcdserverpb.Member & etcdserverpb.Member.$Shape;
-         *   (properties?: etcdserverpb.Member.$Properties): etcdserverpb.Member;
-         * }}
-         */
-        Member.create = function(properties) {
-            return new Member(properties);
-        };
 
         /**
          * Encodes the specified Member message. Does not implicitly {@link etcdserverpb.Member.verify|verify} messages.
@@ -16706,20 +12901,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for Member
-         * @function getTypeUrl
-         * @memberof etcdserverpb.Member
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        Member.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.Member";
-        };
-
         return Member;
     })();
 
@@ -16777,22 +12958,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberAddRequest.prototype.isLearner = false;
-
-        /**
-         * Creates a new MemberAddRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberAddRequest
-         * @static
-         * @param {etcdserverpb.MemberAddRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberAddRequest} MemberAddRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberAddRequest.$Shape): etcdserverpb.MemberAddRequest & etcdserverpb.MemberAddRequest.$Shape;
-         *   (properties?: etcdserverpb.MemberAddRequest.$Properties): etcdserverpb.MemberAddRequest;
-         * }}
-         */
-        MemberAddRequest.create = function(properties) {
-            return new MemberAddRequest(properties);
-        };
 
         /**
          * Encodes the specified MemberAddRequest message. Does not implicitly {@link etcdserverpb.MemberAddRequest.verify|verify} messages.
@@ -16893,20 +13058,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberAddRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberAddRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberAddRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberAddRequest";
-        };
-
         return MemberAddRequest;
     })();
 
@@ -16973,22 +13124,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberAddResponse.prototype.members = $util.emptyArray;
-
-        /**
-         * Creates a new MemberAddResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberAddResponse
-         * @static
-         * @param {etcdserverpb.MemberAddResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberAddResponse} MemberAddResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberAddResponse.$Shape): etcdserverpb.MemberAddResponse & etcdserverpb.MemberAddResponse.$Shape;
-         *   (properties?: etcdserverpb.MemberAddResponse.$Properties): etcdserverpb.MemberAddResponse;
-         * }}
-         */
-        MemberAddResponse.create = function(properties) {
-            return new MemberAddResponse(properties);
-        };
 
         /**
          * Encodes the specified MemberAddResponse message. Does not implicitly {@link etcdserverpb.MemberAddResponse.verify|verify} messages.
@@ -17094,20 +13229,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberAddResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberAddResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberAddResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberAddResponse";
-        };
-
         return MemberAddResponse;
     })();
 
@@ -17155,22 +13276,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberRemoveRequest.prototype.ID = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new MemberRemoveRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberRemoveRequest
-         * @static
-         * @param {etcdserverpb.MemberRemoveRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberRemoveRequest} MemberRemoveRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberRemoveRequest.$Shape): etcdserverpb.MemberRemoveRequest & etcdserverpb.MemberRemoveRequest.$Shape;
-         *   (properties?: etcdserverpb.MemberRemoveRequest.$Properties): etcdserverpb.MemberRemoveRequest;
-         * }}
-         */
-        MemberRemoveRequest.create = function(properties) {
-            return new MemberRemoveRequest(properties);
-        };
 
         /**
          * Encodes the specified MemberRemoveRequest message. Does not implicitly {@link etcdserverpb.MemberRemoveRequest.verify|verify} messages.
@@ -17260,20 +13365,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberRemoveRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberRemoveRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberRemoveRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberRemoveRequest";
-        };
-
         return MemberRemoveRequest;
     })();
 
@@ -17331,22 +13422,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberRemoveResponse.prototype.members = $util.emptyArray;
-
-        /**
-         * Creates a new MemberRemoveResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberRemoveResponse
-         * @static
-         * @param {etcdserverpb.MemberRemoveResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberRemoveResponse} MemberRemoveResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberRemoveResponse.$Shape): etcdserverpb.MemberRemoveResponse & etcdserverpb.MemberRemoveResponse.$Shape;
-         *   (properties?: etcdserverpb.MemberRemoveResponse.$Properties): etcdserverpb.MemberRemoveResponse;
-         * }}
-         */
-        MemberRemoveResponse.create = function(properties) {
-            return new MemberRemoveResponse(properties);
-        };
 
         /**
          * Encodes the specified MemberRemoveResponse message. Does not implicitly {@link etcdserverpb.MemberRemoveResponse.verify|verify} messages.
@@ -17444,20 +13519,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberRemoveResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberRemoveResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberRemoveResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberRemoveResponse";
-        };
-
         return MemberRemoveResponse;
     })();
 
@@ -17515,22 +13576,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberUpdateRequest.prototype.peerURLs = $util.emptyArray;
-
-        /**
-         * Creates a new MemberUpdateRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberUpdateRequest
-         * @static
-         * @param {etcdserverpb.MemberUpdateRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberUpdateRequest} MemberUpdateRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberUpdateRequest.$Shape): etcdserverpb.MemberUpdateRequest & etcdserverpb.MemberUpdateRequest.$Shape;
-         *   (properties?: etcdserverpb.MemberUpdateRequest.$Properties): etcdserverpb.MemberUpdateRequest;
-         * }}
-         */
-        MemberUpdateRequest.create = function(properties) {
-            return new MemberUpdateRequest(properties);
-        };
 
         /**
          * Encodes the specified MemberUpdateRequest message. Does not implicitly {@link etcdserverpb.MemberUpdateRequest.verify|verify} messages.
@@ -17631,20 +13676,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberUpdateRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberUpdateRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberUpdateRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberUpdateRequest";
-        };
-
         return MemberUpdateRequest;
     })();
 
@@ -17702,22 +13733,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberUpdateResponse.prototype.members = $util.emptyArray;
-
-        /**
-         * Creates a new MemberUpdateResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberUpdateResponse
-         * @static
-         * @param {etcdserverpb.MemberUpdateResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberUpdateResponse} MemberUpdateResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberUpdateResponse.$Shape): etcdserverpb.MemberUpdateResponse & etcdserverpb.MemberUpdateResponse.$Shape;
-         *   (properties?: etcdserverpb.MemberUpdateResponse.$Properties): etcdserverpb.MemberUpdateResponse;
-         * }}
-         */
-        MemberUpdateResponse.create = function(properties) {
-            return new MemberUpdateResponse(properties);
-        };
 
         /**
          * Encodes the specified MemberUpdateResponse message. Does not implicitly {@link etcdserverpb.MemberUpdateResponse.verify|verify} messages.
@@ -17815,20 +13830,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberUpdateResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberUpdateResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberUpdateResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberUpdateResponse";
-        };
-
         return MemberUpdateResponse;
     })();
 
@@ -17876,22 +13877,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberListRequest.prototype.linearizable = false;
-
-        /**
-         * Creates a new MemberListRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberListRequest
-         * @static
-         * @param {etcdserverpb.MemberListRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberListRequest} MemberListRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberListRequest.$Shape): etcdserverpb.MemberListRequest & etcdserverpb.MemberListRequest.$Shape;
-         *   (properties?: etcdserverpb.MemberListRequest.$Properties): etcdserverpb.MemberListRequest;
-         * }}
-         */
-        MemberListRequest.create = function(properties) {
-            return new MemberListRequest(properties);
-        };
 
         /**
          * Encodes the specified MemberListRequest message. Does not implicitly {@link etcdserverpb.MemberListRequest.verify|verify} messages.
@@ -17981,20 +13966,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberListRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberListRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberListRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberListRequest";
-        };
-
         return MemberListRequest;
     })();
 
@@ -18052,22 +14023,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberListResponse.prototype.members = $util.emptyArray;
-
-        /**
-         * Creates a new MemberListResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberListResponse
-         * @static
-         * @param {etcdserverpb.MemberListResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberListResponse} MemberListResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberListResponse.$Shape): etcdserverpb.MemberListResponse & etcdserverpb.MemberListResponse.$Shape;
-         *   (properties?: etcdserverpb.MemberListResponse.$Properties): etcdserverpb.MemberListResponse;
-         * }}
-         */
-        MemberListResponse.create = function(properties) {
-            return new MemberListResponse(properties);
-        };
 
         /**
          * Encodes the specified MemberListResponse message. Does not implicitly {@link etcdserverpb.MemberListResponse.verify|verify} messages.
@@ -18165,20 +14120,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberListResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberListResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberListResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberListResponse";
-        };
-
         return MemberListResponse;
     })();
 
@@ -18226,22 +14167,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberPromoteRequest.prototype.ID = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new MemberPromoteRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberPromoteRequest
-         * @static
-         * @param {etcdserverpb.MemberPromoteRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberPromoteRequest} MemberPromoteRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberPromoteRequest.$Shape): etcdserverpb.MemberPromoteRequest & etcdserverpb.MemberPromoteRequest.$Shape;
-         *   (properties?: etcdserverpb.MemberPromoteRequest.$Properties): etcdserverpb.MemberPromoteRequest;
-         * }}
-         */
-        MemberPromoteRequest.create = function(properties) {
-            return new MemberPromoteRequest(properties);
-        };
 
         /**
          * Encodes the specified MemberPromoteRequest message. Does not implicitly {@link etcdserverpb.MemberPromoteRequest.verify|verify} messages.
@@ -18331,20 +14256,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberPromoteRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberPromoteRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberPromoteRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberPromoteRequest";
-        };
-
         return MemberPromoteRequest;
     })();
 
@@ -18402,22 +14313,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MemberPromoteResponse.prototype.members = $util.emptyArray;
-
-        /**
-         * Creates a new MemberPromoteResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MemberPromoteResponse
-         * @static
-         * @param {etcdserverpb.MemberPromoteResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MemberPromoteResponse} MemberPromoteResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.MemberPromoteResponse.$Shape): etcdserverpb.MemberPromoteResponse & etcdserverpb.MemberPromoteResponse.$Shape;
-         *   (properties?: etcdserverpb.MemberPromoteResponse.$Properties): etcdserverpb.MemberPromoteResponse;
-         * }}
-         */
-        MemberPromoteResponse.create = function(properties) {
-            return new MemberPromoteResponse(properties);
-        };
 
         /**
          * Encodes the specified MemberPromoteResponse message. Does not implicitly {@link etcdserverpb.MemberPromoteResponse.verify|verify} messages.
@@ -18515,384 +14410,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MemberPromoteResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MemberPromoteResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MemberPromoteResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MemberPromoteResponse";
-        };
-
         return MemberPromoteResponse;
-    })();
-
-    etcdserverpb.Maintenance = (function() {
-
-        /**
-         * Constructs a new Maintenance service.
-         * @memberof etcdserverpb
-         * @classdesc Represents a Maintenance
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const Maintenance = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(Maintenance.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Maintenance, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new Maintenance service using the specified rpc implementation.
-         * @function create
-         * @memberof etcdserverpb.Maintenance
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {Maintenance} RPC service. Useful where requests and/or responses are streamed.
-         */
-        Maintenance.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#alarm}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef AlarmCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.AlarmResponse} [response] AlarmResponse
-         */
-
-        /**
-         * Calls Alarm.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef Alarm
-         * @type {{
-         *   (request: etcdserverpb.IAlarmRequest, callback: etcdserverpb.Maintenance.AlarmCallback): void;
-         *   (request: etcdserverpb.IAlarmRequest): Promise<etcdserverpb.AlarmResponse>;
-         *   readonly name: "Alarm";
-         *   readonly path: "/etcdserverpb.Maintenance/Alarm";
-         *   readonly requestType: "AlarmRequest";
-         *   readonly responseType: "AlarmResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Alarm.
-         * @name etcdserverpb.Maintenance#alarm
-         * @type {etcdserverpb.Maintenance.Alarm}
-         */
-        $Object.defineProperties(Maintenance.prototype.alarm = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.alarm, $root.etcdserverpb.AlarmRequest, $root.etcdserverpb.AlarmResponse, request, callback);
-        }, {
-            name: { value: "Alarm" },
-            path: { value: "/etcdserverpb.Maintenance/Alarm" },
-            requestType: { value: "AlarmRequest" },
-            responseType: { value: "AlarmResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#status}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef StatusCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.StatusResponse} [response] StatusResponse
-         */
-
-        /**
-         * Calls Status.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef Status
-         * @type {{
-         *   (request: etcdserverpb.IStatusRequest, callback: etcdserverpb.Maintenance.StatusCallback): void;
-         *   (request: etcdserverpb.IStatusRequest): Promise<etcdserverpb.StatusResponse>;
-         *   readonly name: "Status";
-         *   readonly path: "/etcdserverpb.Maintenance/Status";
-         *   readonly requestType: "StatusRequest";
-         *   readonly responseType: "StatusResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Status.
-         * @name etcdserverpb.Maintenance#status
-         * @type {etcdserverpb.Maintenance.Status}
-         */
-        $Object.defineProperties(Maintenance.prototype.status = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.status, $root.etcdserverpb.StatusRequest, $root.etcdserverpb.StatusResponse, request, callback);
-        }, {
-            name: { value: "Status" },
-            path: { value: "/etcdserverpb.Maintenance/Status" },
-            requestType: { value: "StatusRequest" },
-            responseType: { value: "StatusResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#defragment}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef DefragmentCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.DefragmentResponse} [response] DefragmentResponse
-         */
-
-        /**
-         * Calls Defragment.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef Defragment
-         * @type {{
-         *   (request: etcdserverpb.IDefragmentRequest, callback: etcdserverpb.Maintenance.DefragmentCallback): void;
-         *   (request: etcdserverpb.IDefragmentRequest): Promise<etcdserverpb.DefragmentResponse>;
-         *   readonly name: "Defragment";
-         *   readonly path: "/etcdserverpb.Maintenance/Defragment";
-         *   readonly requestType: "DefragmentRequest";
-         *   readonly responseType: "DefragmentResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Defragment.
-         * @name etcdserverpb.Maintenance#defragment
-         * @type {etcdserverpb.Maintenance.Defragment}
-         */
-        $Object.defineProperties(Maintenance.prototype.defragment = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.defragment, $root.etcdserverpb.DefragmentRequest, $root.etcdserverpb.DefragmentResponse, request, callback);
-        }, {
-            name: { value: "Defragment" },
-            path: { value: "/etcdserverpb.Maintenance/Defragment" },
-            requestType: { value: "DefragmentRequest" },
-            responseType: { value: "DefragmentResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#hash}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef HashCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.HashResponse} [response] HashResponse
-         */
-
-        /**
-         * Calls Hash.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef Hash
-         * @type {{
-         *   (request: etcdserverpb.IHashRequest, callback: etcdserverpb.Maintenance.HashCallback): void;
-         *   (request: etcdserverpb.IHashRequest): Promise<etcdserverpb.HashResponse>;
-         *   readonly name: "Hash";
-         *   readonly path: "/etcdserverpb.Maintenance/Hash";
-         *   readonly requestType: "HashRequest";
-         *   readonly responseType: "HashResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Hash.
-         * @name etcdserverpb.Maintenance#hash
-         * @type {etcdserverpb.Maintenance.Hash}
-         */
-        $Object.defineProperties(Maintenance.prototype.hash = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.hash, $root.etcdserverpb.HashRequest, $root.etcdserverpb.HashResponse, request, callback);
-        }, {
-            name: { value: "Hash" },
-            path: { value: "/etcdserverpb.Maintenance/Hash" },
-            requestType: { value: "HashRequest" },
-            responseType: { value: "HashResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#hashKV}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef HashKVCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.HashKVResponse} [response] HashKVResponse
-         */
-
-        /**
-         * Calls HashKV.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef HashKV
-         * @type {{
-         *   (request: etcdserverpb.IHashKVRequest, callback: etcdserverpb.Maintenance.HashKVCallback): void;
-         *   (request: etcdserverpb.IHashKVRequest): Promise<etcdserverpb.HashKVResponse>;
-         *   readonly name: "HashKV";
-         *   readonly path: "/etcdserverpb.Maintenance/HashKV";
-         *   readonly requestType: "HashKVRequest";
-         *   readonly responseType: "HashKVResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls HashKV.
-         * @name etcdserverpb.Maintenance#hashKV
-         * @type {etcdserverpb.Maintenance.HashKV}
-         */
-        $Object.defineProperties(Maintenance.prototype.hashKV = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.hashKV, $root.etcdserverpb.HashKVRequest, $root.etcdserverpb.HashKVResponse, request, callback);
-        }, {
-            name: { value: "HashKV" },
-            path: { value: "/etcdserverpb.Maintenance/HashKV" },
-            requestType: { value: "HashKVRequest" },
-            responseType: { value: "HashKVResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#snapshot}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef SnapshotCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.SnapshotResponse} [response] SnapshotResponse
-         */
-
-        /**
-         * Calls Snapshot.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef Snapshot
-         * @type {{
-         *   (request: etcdserverpb.ISnapshotRequest, callback: etcdserverpb.Maintenance.SnapshotCallback): void;
-         *   (request: etcdserverpb.ISnapshotRequest): Promise<etcdserverpb.SnapshotResponse>;
-         *   readonly name: "Snapshot";
-         *   readonly path: "/etcdserverpb.Maintenance/Snapshot";
-         *   readonly requestType: "SnapshotRequest";
-         *   readonly responseType: "SnapshotResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: true;
-         * }}
-         */
-
-        /**
-         * Calls Snapshot.
-         * @name etcdserverpb.Maintenance#snapshot
-         * @type {etcdserverpb.Maintenance.Snapshot}
-         */
-        $Object.defineProperties(Maintenance.prototype.snapshot = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.snapshot, $root.etcdserverpb.SnapshotRequest, $root.etcdserverpb.SnapshotResponse, request, callback);
-        }, {
-            name: { value: "Snapshot" },
-            path: { value: "/etcdserverpb.Maintenance/Snapshot" },
-            requestType: { value: "SnapshotRequest" },
-            responseType: { value: "SnapshotResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: true }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#moveLeader}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef MoveLeaderCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.MoveLeaderResponse} [response] MoveLeaderResponse
-         */
-
-        /**
-         * Calls MoveLeader.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef MoveLeader
-         * @type {{
-         *   (request: etcdserverpb.IMoveLeaderRequest, callback: etcdserverpb.Maintenance.MoveLeaderCallback): void;
-         *   (request: etcdserverpb.IMoveLeaderRequest): Promise<etcdserverpb.MoveLeaderResponse>;
-         *   readonly name: "MoveLeader";
-         *   readonly path: "/etcdserverpb.Maintenance/MoveLeader";
-         *   readonly requestType: "MoveLeaderRequest";
-         *   readonly responseType: "MoveLeaderResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls MoveLeader.
-         * @name etcdserverpb.Maintenance#moveLeader
-         * @type {etcdserverpb.Maintenance.MoveLeader}
-         */
-        $Object.defineProperties(Maintenance.prototype.moveLeader = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.moveLeader, $root.etcdserverpb.MoveLeaderRequest, $root.etcdserverpb.MoveLeaderResponse, request, callback);
-        }, {
-            name: { value: "MoveLeader" },
-            path: { value: "/etcdserverpb.Maintenance/MoveLeader" },
-            requestType: { value: "MoveLeaderRequest" },
-            responseType: { value: "MoveLeaderResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link etcdserverpb.Maintenance#downgrade}.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef DowngradeCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {etcdserverpb.DowngradeResponse} [response] DowngradeResponse
-         */
-
-        /**
-         * Calls Downgrade.
-         * @memberof etcdserverpb.Maintenance
-         * @typedef Downgrade
-         * @type {{
-         *   (request: etcdserverpb.IDowngradeRequest, callback: etcdserverpb.Maintenance.DowngradeCallback): void;
-         *   (request: etcdserverpb.IDowngradeRequest): Promise<etcdserverpb.DowngradeResponse>;
-         *   readonly name: "Downgrade";
-         *   readonly path: "/etcdserverpb.Maintenance/Downgrade";
-         *   readonly requestType: "DowngradeRequest";
-         *   readonly responseType: "DowngradeResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Downgrade.
-         * @name etcdserverpb.Maintenance#downgrade
-         * @type {etcdserverpb.Maintenance.Downgrade}
-         */
-        $Object.defineProperties(Maintenance.prototype.downgrade = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Maintenance.prototype.downgrade, $root.etcdserverpb.DowngradeRequest, $root.etcdserverpb.DowngradeResponse, request, callback);
-        }, {
-            name: { value: "Downgrade" },
-            path: { value: "/etcdserverpb.Maintenance/Downgrade" },
-            requestType: { value: "DowngradeRequest" },
-            responseType: { value: "DowngradeResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        return Maintenance;
     })();
 
     /**
@@ -18973,22 +14491,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AlarmRequest.prototype.alarm = 0;
-
-        /**
-         * Creates a new AlarmRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AlarmRequest
-         * @static
-         * @param {etcdserverpb.AlarmRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AlarmRequest} AlarmRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.AlarmRequest.$Shape): etcdserverpb.AlarmRequest & etcdserverpb.AlarmRequest.$Shape;
-         *   (properties?: etcdserverpb.AlarmRequest.$Properties): etcdserverpb.AlarmRequest;
-         * }}
-         */
-        AlarmRequest.create = function(properties) {
-            return new AlarmRequest(properties);
-        };
 
         /**
          * Encodes the specified AlarmRequest message. Does not implicitly {@link etcdserverpb.AlarmRequest.verify|verify} messages.
@@ -19101,20 +14603,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         };
 
         /**
-         * Gets the type url for AlarmRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AlarmRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AlarmRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AlarmRequest";
-        };
-
-        /**
          * AlarmAction enum.
          * @name etcdserverpb.AlarmRequest.AlarmAction
          * @enum {number}
@@ -19186,22 +14674,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AlarmMember.prototype.alarm = 0;
-
-        /**
-         * Creates a new AlarmMember instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AlarmMember
-         * @static
-         * @param {etcdserverpb.AlarmMember.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AlarmMember} AlarmMember instance
-         * @type {{
-         *   (properties: etcdserverpb.AlarmMember.$Shape): etcdserverpb.AlarmMember & etcdserverpb.AlarmMember.$Shape;
-         *   (properties?: etcdserverpb.AlarmMember.$Properties): etcdserverpb.AlarmMember;
-         * }}
-         */
-        AlarmMember.create = function(properties) {
-            return new AlarmMember(properties);
-        };
 
         /**
          * Encodes the specified AlarmMember message. Does not implicitly {@link etcdserverpb.AlarmMember.verify|verify} messages.
@@ -19302,20 +14774,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AlarmMember
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AlarmMember
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AlarmMember.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AlarmMember";
-        };
-
         return AlarmMember;
     })();
 
@@ -19373,22 +14831,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         AlarmResponse.prototype.alarms = $util.emptyArray;
-
-        /**
-         * Creates a new AlarmResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.AlarmResponse
-         * @static
-         * @param {etcdserverpb.AlarmResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.AlarmResponse} AlarmResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.AlarmResponse.$Shape): etcdserverpb.AlarmResponse & etcdserverpb.AlarmResponse.$Shape;
-         *   (properties?: etcdserverpb.AlarmResponse.$Properties): etcdserverpb.AlarmResponse;
-         * }}
-         */
-        AlarmResponse.create = function(properties) {
-            return new AlarmResponse(properties);
-        };
 
         /**
          * Encodes the specified AlarmResponse message. Does not implicitly {@link etcdserverpb.AlarmResponse.verify|verify} messages.
@@ -19486,20 +14928,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for AlarmResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.AlarmResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        AlarmResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.AlarmResponse";
-        };
-
         return AlarmResponse;
     })();
 
@@ -19537,22 +14965,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new StatusRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.StatusRequest
-         * @static
-         * @param {etcdserverpb.StatusRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.StatusRequest} StatusRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.StatusRequest.$Shape): etcdserverpb.StatusRequest & etcdserverpb.StatusRequest.$Shape;
-         *   (properties?: etcdserverpb.StatusRequest.$Properties): etcdserverpb.StatusRequest;
-         * }}
-         */
-        StatusRequest.create = function(properties) {
-            return new StatusRequest(properties);
         };
 
         /**
@@ -19627,20 +15039,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for StatusRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.StatusRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        StatusRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.StatusRequest";
         };
 
         return StatusRequest;
@@ -19799,22 +15197,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         StatusResponse.prototype.downgradeInfo = null;
-
-        /**
-         * Creates a new StatusResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.StatusResponse
-         * @static
-         * @param {etcdserverpb.StatusResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.StatusResponse} StatusResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.StatusResponse.$Shape): etcdserverpb.StatusResponse & etcdserverpb.StatusResponse.$Shape;
-         *   (properties?: etcdserverpb.StatusResponse.$Properties): etcdserverpb.StatusResponse;
-         * }}
-         */
-        StatusResponse.create = function(properties) {
-            return new StatusResponse(properties);
-        };
 
         /**
          * Encodes the specified StatusResponse message. Does not implicitly {@link etcdserverpb.StatusResponse.verify|verify} messages.
@@ -20030,20 +15412,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for StatusResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.StatusResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        StatusResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.StatusResponse";
-        };
-
         return StatusResponse;
     })();
 
@@ -20100,22 +15468,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         DowngradeInfo.prototype.targetVersion = "";
-
-        /**
-         * Creates a new DowngradeInfo instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.DowngradeInfo
-         * @static
-         * @param {etcdserverpb.DowngradeInfo.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.DowngradeInfo} DowngradeInfo instance
-         * @type {{
-         *   (properties: etcdserverpb.DowngradeInfo.$Shape): etcdserverpb.DowngradeInfo & etcdserverpb.DowngradeInfo.$Shape;
-         *   (properties?: etcdserverpb.DowngradeInfo.$Properties): etcdserverpb.DowngradeInfo;
-         * }}
-         */
-        DowngradeInfo.create = function(properties) {
-            return new DowngradeInfo(properties);
-        };
 
         /**
          * Encodes the specified DowngradeInfo message. Does not implicitly {@link etcdserverpb.DowngradeInfo.verify|verify} messages.
@@ -20216,20 +15568,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for DowngradeInfo
-         * @function getTypeUrl
-         * @memberof etcdserverpb.DowngradeInfo
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        DowngradeInfo.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.DowngradeInfo";
-        };
-
         return DowngradeInfo;
     })();
 
@@ -20267,22 +15605,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new DefragmentRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.DefragmentRequest
-         * @static
-         * @param {etcdserverpb.DefragmentRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.DefragmentRequest} DefragmentRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.DefragmentRequest.$Shape): etcdserverpb.DefragmentRequest & etcdserverpb.DefragmentRequest.$Shape;
-         *   (properties?: etcdserverpb.DefragmentRequest.$Properties): etcdserverpb.DefragmentRequest;
-         * }}
-         */
-        DefragmentRequest.create = function(properties) {
-            return new DefragmentRequest(properties);
         };
 
         /**
@@ -20359,20 +15681,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for DefragmentRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.DefragmentRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        DefragmentRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.DefragmentRequest";
-        };
-
         return DefragmentRequest;
     })();
 
@@ -20420,22 +15728,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         DefragmentResponse.prototype.header = null;
-
-        /**
-         * Creates a new DefragmentResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.DefragmentResponse
-         * @static
-         * @param {etcdserverpb.DefragmentResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.DefragmentResponse} DefragmentResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.DefragmentResponse.$Shape): etcdserverpb.DefragmentResponse & etcdserverpb.DefragmentResponse.$Shape;
-         *   (properties?: etcdserverpb.DefragmentResponse.$Properties): etcdserverpb.DefragmentResponse;
-         * }}
-         */
-        DefragmentResponse.create = function(properties) {
-            return new DefragmentResponse(properties);
-        };
 
         /**
          * Encodes the specified DefragmentResponse message. Does not implicitly {@link etcdserverpb.DefragmentResponse.verify|verify} messages.
@@ -20522,20 +15814,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for DefragmentResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.DefragmentResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        DefragmentResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.DefragmentResponse";
-        };
-
         return DefragmentResponse;
     })();
 
@@ -20573,22 +15851,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new HashRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.HashRequest
-         * @static
-         * @param {etcdserverpb.HashRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.HashRequest} HashRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.HashRequest.$Shape): etcdserverpb.HashRequest & etcdserverpb.HashRequest.$Shape;
-         *   (properties?: etcdserverpb.HashRequest.$Properties): etcdserverpb.HashRequest;
-         * }}
-         */
-        HashRequest.create = function(properties) {
-            return new HashRequest(properties);
         };
 
         /**
@@ -20665,20 +15927,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for HashRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.HashRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        HashRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.HashRequest";
-        };
-
         return HashRequest;
     })();
 
@@ -20735,22 +15983,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         HashResponse.prototype.hash = 0;
-
-        /**
-         * Creates a new HashResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.HashResponse
-         * @static
-         * @param {etcdserverpb.HashResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.HashResponse} HashResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.HashResponse.$Shape): etcdserverpb.HashResponse & etcdserverpb.HashResponse.$Shape;
-         *   (properties?: etcdserverpb.HashResponse.$Properties): etcdserverpb.HashResponse;
-         * }}
-         */
-        HashResponse.create = function(properties) {
-            return new HashResponse(properties);
-        };
 
         /**
          * Encodes the specified HashResponse message. Does not implicitly {@link etcdserverpb.HashResponse.verify|verify} messages.
@@ -20848,20 +16080,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for HashResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.HashResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        HashResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.HashResponse";
-        };
-
         return HashResponse;
     })();
 
@@ -20909,22 +16127,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         HashKVRequest.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new HashKVRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.HashKVRequest
-         * @static
-         * @param {etcdserverpb.HashKVRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.HashKVRequest} HashKVRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.HashKVRequest.$Shape): etcdserverpb.HashKVRequest & etcdserverpb.HashKVRequest.$Shape;
-         *   (properties?: etcdserverpb.HashKVRequest.$Properties): etcdserverpb.HashKVRequest;
-         * }}
-         */
-        HashKVRequest.create = function(properties) {
-            return new HashKVRequest(properties);
-        };
 
         /**
          * Encodes the specified HashKVRequest message. Does not implicitly {@link etcdserverpb.HashKVRequest.verify|verify} messages.
@@ -21014,20 +16216,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for HashKVRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.HashKVRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        HashKVRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.HashKVRequest";
-        };
-
         return HashKVRequest;
     })();
 
@@ -21102,22 +16290,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         HashKVResponse.prototype.hashRevision = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new HashKVResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.HashKVResponse
-         * @static
-         * @param {etcdserverpb.HashKVResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.HashKVResponse} HashKVResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.HashKVResponse.$Shape): etcdserverpb.HashKVResponse & etcdserverpb.HashKVResponse.$Shape;
-         *   (properties?: etcdserverpb.HashKVResponse.$Properties): etcdserverpb.HashKVResponse;
-         * }}
-         */
-        HashKVResponse.create = function(properties) {
-            return new HashKVResponse(properties);
-        };
 
         /**
          * Encodes the specified HashKVResponse message. Does not implicitly {@link etcdserverpb.HashKVResponse.verify|verify} messages.
@@ -21237,20 +16409,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for HashKVResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.HashKVResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        HashKVResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.HashKVResponse";
-        };
-
         return HashKVResponse;
     })();
 
@@ -21288,22 +16446,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
                         this[keys[i]] = properties[keys[i]];
-        };
-
-        /**
-         * Creates a new SnapshotRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.SnapshotRequest
-         * @static
-         * @param {etcdserverpb.SnapshotRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.SnapshotRequest} SnapshotRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.SnapshotRequest.$Shape): etcdserverpb.SnapshotRequest & etcdserverpb.SnapshotRequest.$Shape;
-         *   (properties?: etcdserverpb.SnapshotRequest.$Properties): etcdserverpb.SnapshotRequest;
-         * }}
-         */
-        SnapshotRequest.create = function(properties) {
-            return new SnapshotRequest(properties);
         };
 
         /**
@@ -21380,20 +16522,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for SnapshotRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.SnapshotRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        SnapshotRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.SnapshotRequest";
-        };
-
         return SnapshotRequest;
     })();
 
@@ -21468,22 +16596,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         SnapshotResponse.prototype.version = "";
-
-        /**
-         * Creates a new SnapshotResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.SnapshotResponse
-         * @static
-         * @param {etcdserverpb.SnapshotResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.SnapshotResponse} SnapshotResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.SnapshotResponse.$Shape): etcdserverpb.SnapshotResponse & etcdserverpb.SnapshotResponse.$Shape;
-         *   (properties?: etcdserverpb.SnapshotResponse.$Properties): etcdserverpb.SnapshotResponse;
-         * }}
-         */
-        SnapshotResponse.create = function(properties) {
-            return new SnapshotResponse(properties);
-        };
 
         /**
          * Encodes the specified SnapshotResponse message. Does not implicitly {@link etcdserverpb.SnapshotResponse.verify|verify} messages.
@@ -21603,20 +16715,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for SnapshotResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.SnapshotResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        SnapshotResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.SnapshotResponse";
-        };
-
         return SnapshotResponse;
     })();
 
@@ -21664,22 +16762,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MoveLeaderRequest.prototype.targetID = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-        /**
-         * Creates a new MoveLeaderRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MoveLeaderRequest
-         * @static
-         * @param {etcdserverpb.MoveLeaderRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MoveLeaderRequest} MoveLeaderRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.MoveLeaderRequest.$Shape): etcdserverpb.MoveLeaderRequest & etcdserverpb.MoveLeaderRequest.$Shape;
-         *   (properties?: etcdserverpb.MoveLeaderRequest.$Properties): etcdserverpb.MoveLeaderRequest;
-         * }}
-         */
-        MoveLeaderRequest.create = function(properties) {
-            return new MoveLeaderRequest(properties);
-        };
 
         /**
          * Encodes the specified MoveLeaderRequest message. Does not implicitly {@link etcdserverpb.MoveLeaderRequest.verify|verify} messages.
@@ -21769,20 +16851,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MoveLeaderRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MoveLeaderRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MoveLeaderRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MoveLeaderRequest";
-        };
-
         return MoveLeaderRequest;
     })();
 
@@ -21830,22 +16898,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         MoveLeaderResponse.prototype.header = null;
-
-        /**
-         * Creates a new MoveLeaderResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.MoveLeaderResponse
-         * @static
-         * @param {etcdserverpb.MoveLeaderResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.MoveLeaderResponse} MoveLeaderResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.MoveLeaderResponse.$Shape): etcdserverpb.MoveLeaderResponse & etcdserverpb.MoveLeaderResponse.$Shape;
-         *   (properties?: etcdserverpb.MoveLeaderResponse.$Properties): etcdserverpb.MoveLeaderResponse;
-         * }}
-         */
-        MoveLeaderResponse.create = function(properties) {
-            return new MoveLeaderResponse(properties);
-        };
 
         /**
          * Encodes the specified MoveLeaderResponse message. Does not implicitly {@link etcdserverpb.MoveLeaderResponse.verify|verify} messages.
@@ -21932,20 +16984,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for MoveLeaderResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.MoveLeaderResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        MoveLeaderResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.MoveLeaderResponse";
-        };
-
         return MoveLeaderResponse;
     })();
 
@@ -22002,22 +17040,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         DowngradeRequest.prototype.version = "";
-
-        /**
-         * Creates a new DowngradeRequest instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.DowngradeRequest
-         * @static
-         * @param {etcdserverpb.DowngradeRequest.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.DowngradeRequest} DowngradeRequest instance
-         * @type {{
-         *   (properties: etcdserverpb.DowngradeRequest.$Shape): etcdserverpb.DowngradeRequest & etcdserverpb.DowngradeRequest.$Shape;
-         *   (properties?: etcdserverpb.DowngradeRequest.$Properties): etcdserverpb.DowngradeRequest;
-         * }}
-         */
-        DowngradeRequest.create = function(properties) {
-            return new DowngradeRequest(properties);
-        };
 
         /**
          * Encodes the specified DowngradeRequest message. Does not implicitly {@link etcdserverpb.DowngradeRequest.verify|verify} messages.
@@ -22119,20 +17141,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         };
 
         /**
-         * Gets the type url for DowngradeRequest
-         * @function getTypeUrl
-         * @memberof etcdserverpb.DowngradeRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        DowngradeRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.DowngradeRequest";
-        };
-
-        /**
          * DowngradeAction enum.
          * @name etcdserverpb.DowngradeRequest.DowngradeAction
          * @enum {number}
@@ -22204,22 +17212,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @instance
          */
         DowngradeResponse.prototype.version = "";
-
-        /**
-         * Creates a new DowngradeResponse instance using the specified properties.
-         * @function create
-         * @memberof etcdserverpb.DowngradeResponse
-         * @static
-         * @param {etcdserverpb.DowngradeResponse.$Properties=} [properties] Properties to set
-         * @returns {etcdserverpb.DowngradeResponse} DowngradeResponse instance
-         * @type {{
-         *   (properties: etcdserverpb.DowngradeResponse.$Shape): etcdserverpb.DowngradeResponse & etcdserverpb.DowngradeResponse.$Shape;
-         *   (properties?: etcdserverpb.DowngradeResponse.$Properties): etcdserverpb.DowngradeResponse;
-         * }}
-         */
-        DowngradeResponse.create = function(properties) {
-            return new DowngradeResponse(properties);
-        };
 
         /**
          * Encodes the specified DowngradeResponse message. Does not implicitly {@link etcdserverpb.DowngradeResponse.verify|verify} messages.
@@ -22317,20 +17309,6 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for DowngradeResponse
-         * @function getTypeUrl
-         * @memberof etcdserverpb.DowngradeResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        DowngradeResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/etcdserverpb.DowngradeResponse";
-        };
-
         return DowngradeResponse;
     })();
 
@@ -22390,22 +17368,6 @@ export const authpb = $root.authpb = (() => {
          * @instance
          */
         UserAddOptions.prototype.noPassword = false;
-
-        /**
-         * Creates a new UserAddOptions instance using the specified properties.
-         * @function create
-         * @memberof authpb.UserAddOptions
-         * @static
-         * @param {authpb.UserAddOptions.$Properties=} [properties] Properties to set
-         * @returns {authpb.UserAddOptions} UserAddOptions instance
-         * @type {{
-         *   (properties: authpb.UserAddOptions.$Shape): authpb.UserAddOptions & authpb.UserAddOptions.$Shape;
-         *   (properties?: authpb.UserAddOptions.$Properties): authpb.UserAddOptions;
-         * }}
-         */
-        UserAddOptions.create = function(properties) {
-            return new UserAddOptions(properties);
-        };
 
         /**
          * Encodes the specified UserAddOptions message. Does not implicitly {@link authpb.UserAddOptions.verify|verify} messages.
@@ -22495,20 +17457,6 @@ export const authpb = $root.authpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for UserAddOptions
-         * @function getTypeUrl
-         * @memberof authpb.UserAddOptions
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        UserAddOptions.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/authpb.UserAddOptions";
-        };
-
         return UserAddOptions;
     })();
 
@@ -22574,22 +17522,6 @@ export const authpb = $root.authpb = (() => {
          * @instance
          */
         Permission.prototype.rangeEnd = $util.newBuffer([]);
-
-        /**
-         * Creates a new Permission instance using the specified properties.
-         * @function create
-         * @memberof authpb.Permission
-         * @static
-         * @param {authpb.Permission.$Properties=} [properties] Properties to set
-         * @returns {authpb.Permission} Permission instance
-         * @type {{
-         *   (properties: authpb.Permission.$Shape): authpb.Permission & authpb.Permission.$Shape;
-         *   (properties?: authpb.Permission.$Properties): authpb.Permission;
-         * }}
-         */
-        Permission.create = function(properties) {
-            return new Permission(properties);
-        };
 
         /**
          * Encodes the specified Permission message. Does not implicitly {@link authpb.Permission.verify|verify} messages.
@@ -22699,20 +17631,6 @@ export const authpb = $root.authpb = (() => {
             if (_end !== $undefined)
                 throw $Error("missing end group");
             return message;
-        };
-
-        /**
-         * Gets the type url for Permission
-         * @function getTypeUrl
-         * @memberof authpb.Permission
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        Permission.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/authpb.Permission";
         };
 
         /**
@@ -22835,22 +17753,6 @@ export const mvccpb = $root.mvccpb = (() => {
          * @instance
          */
         KeyValue.prototype.lease = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new KeyValue instance using the specified properties.
-         * @function create
-         * @memberof mvccpb.KeyValue
-         * @static
-         * @param {mvccpb.KeyValue.$Properties=} [properties] Properties to set
-         * @returns {mvccpb.KeyValue} KeyValue instance
-         * @type {{
-         *   (properties: mvccpb.KeyValue.$Shape): mvccpb.KeyValue & mvccpb.KeyValue.$Shape;
-         *   (properties?: mvccpb.KeyValue.$Properties): mvccpb.KeyValue;
-         * }}
-         */
-        KeyValue.create = function(properties) {
-            return new KeyValue(properties);
-        };
 
         /**
          * Encodes the specified KeyValue message. Does not implicitly {@link mvccpb.KeyValue.verify|verify} messages.
@@ -22995,20 +17897,6 @@ export const mvccpb = $root.mvccpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for KeyValue
-         * @function getTypeUrl
-         * @memberof mvccpb.KeyValue
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        KeyValue.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/mvccpb.KeyValue";
-        };
-
         return KeyValue;
     })();
 
@@ -23074,22 +17962,6 @@ export const mvccpb = $root.mvccpb = (() => {
          * @instance
          */
         Event.prototype.prevKv = null;
-
-        /**
-         * Creates a new Event instance using the specified properties.
-         * @function create
-         * @memberof mvccpb.Event
-         * @static
-         * @param {mvccpb.Event.$Properties=} [properties] Properties to set
-         * @returns {mvccpb.Event} Event instance
-         * @type {{
-         *   (properties: mvccpb.Event.$Shape): mvccpb.Event & mvccpb.Event.$Shape;
-         *   (properties?: mvccpb.Event.$Properties): mvccpb.Event;
-         * }}
-         */
-        Event.create = function(properties) {
-            return new Event(properties);
-        };
 
         /**
          * Encodes the specified Event message. Does not implicitly {@link mvccpb.Event.verify|verify} messages.
@@ -23196,20 +18068,6 @@ export const mvccpb = $root.mvccpb = (() => {
         };
 
         /**
-         * Gets the type url for Event
-         * @function getTypeUrl
-         * @memberof mvccpb.Event
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        Event.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/mvccpb.Event";
-        };
-
-        /**
          * EventType enum.
          * @name mvccpb.Event.EventType
          * @enum {number}
@@ -23237,246 +18095,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
      * @namespace
      */
     const v3electionpb = {};
-
-    v3electionpb.Election = (function() {
-
-        /**
-         * Constructs a new Election service.
-         * @memberof v3electionpb
-         * @classdesc Represents an Election
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const Election = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(Election.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Election, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new Election service using the specified rpc implementation.
-         * @function create
-         * @memberof v3electionpb.Election
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {Election} RPC service. Useful where requests and/or responses are streamed.
-         */
-        Election.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#campaign}.
-         * @memberof v3electionpb.Election
-         * @typedef CampaignCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {v3electionpb.CampaignResponse} [response] CampaignResponse
-         */
-
-        /**
-         * Calls Campaign.
-         * @memberof v3electionpb.Election
-         * @typedef Campaign
-         * @type {{
-         *   (request: v3electionpb.ICampaignRequest, callback: v3electionpb.Election.CampaignCallback): void;
-         *   (request: v3electionpb.ICampaignRequest): Promise<v3electionpb.CampaignResponse>;
-         *   readonly name: "Campaign";
-         *   readonly path: "/v3electionpb.Election/Campaign";
-         *   readonly requestType: "CampaignRequest";
-         *   readonly responseType: "CampaignResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Campaign.
-         * @name v3electionpb.Election#campaign
-         * @type {v3electionpb.Election.Campaign}
-         */
-        $Object.defineProperties(Election.prototype.campaign = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Election.prototype.campaign, $root.v3electionpb.CampaignRequest, $root.v3electionpb.CampaignResponse, request, callback);
-        }, {
-            name: { value: "Campaign" },
-            path: { value: "/v3electionpb.Election/Campaign" },
-            requestType: { value: "CampaignRequest" },
-            responseType: { value: "CampaignResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#proclaim}.
-         * @memberof v3electionpb.Election
-         * @typedef ProclaimCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {v3electionpb.ProclaimResponse} [response] ProclaimResponse
-         */
-
-        /**
-         * Calls Proclaim.
-         * @memberof v3electionpb.Election
-         * @typedef Proclaim
-         * @type {{
-         *   (request: v3electionpb.IProclaimRequest, callback: v3electionpb.Election.ProclaimCallback): void;
-         *   (request: v3electionpb.IProclaimRequest): Promise<v3electionpb.ProclaimResponse>;
-         *   readonly name: "Proclaim";
-         *   readonly path: "/v3electionpb.Election/Proclaim";
-         *   readonly requestType: "ProclaimRequest";
-         *   readonly responseType: "ProclaimResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Proclaim.
-         * @name v3electionpb.Election#proclaim
-         * @type {v3electionpb.Election.Proclaim}
-         */
-        $Object.defineProperties(Election.prototype.proclaim = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Election.prototype.proclaim, $root.v3electionpb.ProclaimRequest, $root.v3electionpb.ProclaimResponse, request, callback);
-        }, {
-            name: { value: "Proclaim" },
-            path: { value: "/v3electionpb.Election/Proclaim" },
-            requestType: { value: "ProclaimRequest" },
-            responseType: { value: "ProclaimResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#leader}.
-         * @memberof v3electionpb.Election
-         * @typedef LeaderCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {v3electionpb.LeaderResponse} [response] LeaderResponse
-         */
-
-        /**
-         * Calls Leader.
-         * @memberof v3electionpb.Election
-         * @typedef Leader
-         * @type {{
-         *   (request: v3electionpb.ILeaderRequest, callback: v3electionpb.Election.LeaderCallback): void;
-         *   (request: v3electionpb.ILeaderRequest): Promise<v3electionpb.LeaderResponse>;
-         *   readonly name: "Leader";
-         *   readonly path: "/v3electionpb.Election/Leader";
-         *   readonly requestType: "LeaderRequest";
-         *   readonly responseType: "LeaderResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Leader.
-         * @name v3electionpb.Election#leader
-         * @type {v3electionpb.Election.Leader}
-         */
-        $Object.defineProperties(Election.prototype.leader = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Election.prototype.leader, $root.v3electionpb.LeaderRequest, $root.v3electionpb.LeaderResponse, request, callback);
-        }, {
-            name: { value: "Leader" },
-            path: { value: "/v3electionpb.Election/Leader" },
-            requestType: { value: "LeaderRequest" },
-            responseType: { value: "LeaderResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#observe}.
-         * @memberof v3electionpb.Election
-         * @typedef ObserveCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {v3electionpb.LeaderResponse} [response] LeaderResponse
-         */
-
-        /**
-         * Calls Observe.
-         * @memberof v3electionpb.Election
-         * @typedef Observe
-         * @type {{
-         *   (request: v3electionpb.ILeaderRequest, callback: v3electionpb.Election.ObserveCallback): void;
-         *   (request: v3electionpb.ILeaderRequest): Promise<v3electionpb.LeaderResponse>;
-         *   readonly name: "Observe";
-         *   readonly path: "/v3electionpb.Election/Observe";
-         *   readonly requestType: "LeaderRequest";
-         *   readonly responseType: "LeaderResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: true;
-         * }}
-         */
-
-        /**
-         * Calls Observe.
-         * @name v3electionpb.Election#observe
-         * @type {v3electionpb.Election.Observe}
-         */
-        $Object.defineProperties(Election.prototype.observe = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Election.prototype.observe, $root.v3electionpb.LeaderRequest, $root.v3electionpb.LeaderResponse, request, callback);
-        }, {
-            name: { value: "Observe" },
-            path: { value: "/v3electionpb.Election/Observe" },
-            requestType: { value: "LeaderRequest" },
-            responseType: { value: "LeaderResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: true }
-        });
-
-        /**
-         * Callback as used by {@link v3electionpb.Election#resign}.
-         * @memberof v3electionpb.Election
-         * @typedef ResignCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {v3electionpb.ResignResponse} [response] ResignResponse
-         */
-
-        /**
-         * Calls Resign.
-         * @memberof v3electionpb.Election
-         * @typedef Resign
-         * @type {{
-         *   (request: v3electionpb.IResignRequest, callback: v3electionpb.Election.ResignCallback): void;
-         *   (request: v3electionpb.IResignRequest): Promise<v3electionpb.ResignResponse>;
-         *   readonly name: "Resign";
-         *   readonly path: "/v3electionpb.Election/Resign";
-         *   readonly requestType: "ResignRequest";
-         *   readonly responseType: "ResignResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Resign.
-         * @name v3electionpb.Election#resign
-         * @type {v3electionpb.Election.Resign}
-         */
-        $Object.defineProperties(Election.prototype.resign = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Election.prototype.resign, $root.v3electionpb.ResignRequest, $root.v3electionpb.ResignResponse, request, callback);
-        }, {
-            name: { value: "Resign" },
-            path: { value: "/v3electionpb.Election/Resign" },
-            requestType: { value: "ResignRequest" },
-            responseType: { value: "ResignResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        return Election;
-    })();
 
     v3electionpb.CampaignRequest = (function() {
 
@@ -23540,22 +18158,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         CampaignRequest.prototype.value = $util.newBuffer([]);
-
-        /**
-         * Creates a new CampaignRequest instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.CampaignRequest
-         * @static
-         * @param {v3electionpb.CampaignRequest.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.CampaignRequest} CampaignRequest instance
-         * @type {{
-         *   (properties: v3electionpb.CampaignRequest.$Shape): v3electionpb.CampaignRequest & v3electionpb.CampaignRequest.$Shape;
-         *   (properties?: v3electionpb.CampaignRequest.$Properties): v3electionpb.CampaignRequest;
-         * }}
-         */
-        CampaignRequest.create = function(properties) {
-            return new CampaignRequest(properties);
-        };
 
         /**
          * Encodes the specified CampaignRequest message. Does not implicitly {@link v3electionpb.CampaignRequest.verify|verify} messages.
@@ -23667,20 +18269,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for CampaignRequest
-         * @function getTypeUrl
-         * @memberof v3electionpb.CampaignRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        CampaignRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.CampaignRequest";
-        };
-
         return CampaignRequest;
     })();
 
@@ -23737,22 +18325,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         CampaignResponse.prototype.leader = null;
-
-        /**
-         * Creates a new CampaignResponse instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.CampaignResponse
-         * @static
-         * @param {v3electionpb.CampaignResponse.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.CampaignResponse} CampaignResponse instance
-         * @type {{
-         *   (properties: v3electionpb.CampaignResponse.$Shape): v3electionpb.CampaignResponse & v3electionpb.CampaignResponse.$Shape;
-         *   (properties?: v3electionpb.CampaignResponse.$Properties): v3electionpb.CampaignResponse;
-         * }}
-         */
-        CampaignResponse.create = function(properties) {
-            return new CampaignResponse(properties);
-        };
 
         /**
          * Encodes the specified CampaignResponse message. Does not implicitly {@link v3electionpb.CampaignResponse.verify|verify} messages.
@@ -23847,20 +18419,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for CampaignResponse
-         * @function getTypeUrl
-         * @memberof v3electionpb.CampaignResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        CampaignResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.CampaignResponse";
-        };
-
         return CampaignResponse;
     })();
 
@@ -23935,22 +18493,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         LeaderKey.prototype.lease = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new LeaderKey instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.LeaderKey
-         * @static
-         * @param {v3electionpb.LeaderKey.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.LeaderKey} LeaderKey instance
-         * @type {{
-         *   (properties: v3electionpb.LeaderKey.$Shape): v3electionpb.LeaderKey & v3electionpb.LeaderKey.$Shape;
-         *   (properties?: v3electionpb.LeaderKey.$Properties): v3electionpb.LeaderKey;
-         * }}
-         */
-        LeaderKey.create = function(properties) {
-            return new LeaderKey(properties);
-        };
 
         /**
          * Encodes the specified LeaderKey message. Does not implicitly {@link v3electionpb.LeaderKey.verify|verify} messages.
@@ -24073,20 +18615,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaderKey
-         * @function getTypeUrl
-         * @memberof v3electionpb.LeaderKey
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaderKey.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.LeaderKey";
-        };
-
         return LeaderKey;
     })();
 
@@ -24134,22 +18662,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         LeaderRequest.prototype.name = $util.newBuffer([]);
-
-        /**
-         * Creates a new LeaderRequest instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.LeaderRequest
-         * @static
-         * @param {v3electionpb.LeaderRequest.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.LeaderRequest} LeaderRequest instance
-         * @type {{
-         *   (properties: v3electionpb.LeaderRequest.$Shape): v3electionpb.LeaderRequest & v3electionpb.LeaderRequest.$Shape;
-         *   (properties?: v3electionpb.LeaderRequest.$Properties): v3electionpb.LeaderRequest;
-         * }}
-         */
-        LeaderRequest.create = function(properties) {
-            return new LeaderRequest(properties);
-        };
 
         /**
          * Encodes the specified LeaderRequest message. Does not implicitly {@link v3electionpb.LeaderRequest.verify|verify} messages.
@@ -24239,20 +18751,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaderRequest
-         * @function getTypeUrl
-         * @memberof v3electionpb.LeaderRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaderRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.LeaderRequest";
-        };
-
         return LeaderRequest;
     })();
 
@@ -24309,22 +18807,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         LeaderResponse.prototype.kv = null;
-
-        /**
-         * Creates a new LeaderResponse instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.LeaderResponse
-         * @static
-         * @param {v3electionpb.LeaderResponse.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.LeaderResponse} LeaderResponse instance
-         * @type {{
-         *   (properties: v3electionpb.LeaderResponse.$Shape): v3electionpb.LeaderResponse & v3electionpb.LeaderResponse.$Shape;
-         *   (properties?: v3electionpb.LeaderResponse.$Properties): v3electionpb.LeaderResponse;
-         * }}
-         */
-        LeaderResponse.create = function(properties) {
-            return new LeaderResponse(properties);
-        };
 
         /**
          * Encodes the specified LeaderResponse message. Does not implicitly {@link v3electionpb.LeaderResponse.verify|verify} messages.
@@ -24419,20 +18901,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LeaderResponse
-         * @function getTypeUrl
-         * @memberof v3electionpb.LeaderResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LeaderResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.LeaderResponse";
-        };
-
         return LeaderResponse;
     })();
 
@@ -24480,22 +18948,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         ResignRequest.prototype.leader = null;
-
-        /**
-         * Creates a new ResignRequest instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.ResignRequest
-         * @static
-         * @param {v3electionpb.ResignRequest.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.ResignRequest} ResignRequest instance
-         * @type {{
-         *   (properties: v3electionpb.ResignRequest.$Shape): v3electionpb.ResignRequest & v3electionpb.ResignRequest.$Shape;
-         *   (properties?: v3electionpb.ResignRequest.$Properties): v3electionpb.ResignRequest;
-         * }}
-         */
-        ResignRequest.create = function(properties) {
-            return new ResignRequest(properties);
-        };
 
         /**
          * Encodes the specified ResignRequest message. Does not implicitly {@link v3electionpb.ResignRequest.verify|verify} messages.
@@ -24582,20 +19034,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ResignRequest
-         * @function getTypeUrl
-         * @memberof v3electionpb.ResignRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ResignRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.ResignRequest";
-        };
-
         return ResignRequest;
     })();
 
@@ -24643,22 +19081,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         ResignResponse.prototype.header = null;
-
-        /**
-         * Creates a new ResignResponse instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.ResignResponse
-         * @static
-         * @param {v3electionpb.ResignResponse.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.ResignResponse} ResignResponse instance
-         * @type {{
-         *   (properties: v3electionpb.ResignResponse.$Shape): v3electionpb.ResignResponse & v3electionpb.ResignResponse.$Shape;
-         *   (properties?: v3electionpb.ResignResponse.$Properties): v3electionpb.ResignResponse;
-         * }}
-         */
-        ResignResponse.create = function(properties) {
-            return new ResignResponse(properties);
-        };
 
         /**
          * Encodes the specified ResignResponse message. Does not implicitly {@link v3electionpb.ResignResponse.verify|verify} messages.
@@ -24745,20 +19167,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ResignResponse
-         * @function getTypeUrl
-         * @memberof v3electionpb.ResignResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ResignResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.ResignResponse";
-        };
-
         return ResignResponse;
     })();
 
@@ -24815,22 +19223,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         ProclaimRequest.prototype.value = $util.newBuffer([]);
-
-        /**
-         * Creates a new ProclaimRequest instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.ProclaimRequest
-         * @static
-         * @param {v3electionpb.ProclaimRequest.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.ProclaimRequest} ProclaimRequest instance
-         * @type {{
-         *   (properties: v3electionpb.ProclaimRequest.$Shape): v3electionpb.ProclaimRequest & v3electionpb.ProclaimRequest.$Shape;
-         *   (properties?: v3electionpb.ProclaimRequest.$Properties): v3electionpb.ProclaimRequest;
-         * }}
-         */
-        ProclaimRequest.create = function(properties) {
-            return new ProclaimRequest(properties);
-        };
 
         /**
          * Encodes the specified ProclaimRequest message. Does not implicitly {@link v3electionpb.ProclaimRequest.verify|verify} messages.
@@ -24928,20 +19320,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ProclaimRequest
-         * @function getTypeUrl
-         * @memberof v3electionpb.ProclaimRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ProclaimRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.ProclaimRequest";
-        };
-
         return ProclaimRequest;
     })();
 
@@ -24989,22 +19367,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
          * @instance
          */
         ProclaimResponse.prototype.header = null;
-
-        /**
-         * Creates a new ProclaimResponse instance using the specified properties.
-         * @function create
-         * @memberof v3electionpb.ProclaimResponse
-         * @static
-         * @param {v3electionpb.ProclaimResponse.$Properties=} [properties] Properties to set
-         * @returns {v3electionpb.ProclaimResponse} ProclaimResponse instance
-         * @type {{
-         *   (properties: v3electionpb.ProclaimResponse.$Shape): v3electionpb.ProclaimResponse & v3electionpb.ProclaimResponse.$Shape;
-         *   (properties?: v3electionpb.ProclaimResponse.$Properties): v3electionpb.ProclaimResponse;
-         * }}
-         */
-        ProclaimResponse.create = function(properties) {
-            return new ProclaimResponse(properties);
-        };
 
         /**
          * Encodes the specified ProclaimResponse message. Does not implicitly {@link v3electionpb.ProclaimResponse.verify|verify} messages.
@@ -25091,20 +19453,6 @@ export const v3electionpb = $root.v3electionpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for ProclaimResponse
-         * @function getTypeUrl
-         * @memberof v3electionpb.ProclaimResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        ProclaimResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3electionpb.ProclaimResponse";
-        };
-
         return ProclaimResponse;
     })();
 
@@ -25119,123 +19467,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
      * @namespace
      */
     const v3lockpb = {};
-
-    v3lockpb.Lock = (function() {
-
-        /**
-         * Constructs a new Lock service.
-         * @memberof v3lockpb
-         * @classdesc Represents a Lock
-         * @extends $protobuf.rpc.Service
-         * @constructor
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         */
-        const Lock = function(rpcImpl, requestDelimited, responseDelimited) {
-            $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        $Object.defineProperty(Lock.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Lock, writable: true, enumerable: false, configurable: true });
-
-        /**
-         * Creates new Lock service using the specified rpc implementation.
-         * @function create
-         * @memberof v3lockpb.Lock
-         * @static
-         * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-         * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-         * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-         * @returns {Lock} RPC service. Useful where requests and/or responses are streamed.
-         */
-        Lock.create = function(rpcImpl, requestDelimited, responseDelimited) {
-            return new this(rpcImpl, requestDelimited, responseDelimited);
-        };
-
-        /**
-         * Callback as used by {@link v3lockpb.Lock#lock}.
-         * @memberof v3lockpb.Lock
-         * @typedef LockCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {v3lockpb.LockResponse} [response] LockResponse
-         */
-
-        /**
-         * Calls Lock.
-         * @memberof v3lockpb.Lock
-         * @typedef Lock
-         * @type {{
-         *   (request: v3lockpb.ILockRequest, callback: v3lockpb.Lock.LockCallback): void;
-         *   (request: v3lockpb.ILockRequest): Promise<v3lockpb.LockResponse>;
-         *   readonly name: "Lock";
-         *   readonly path: "/v3lockpb.Lock/Lock";
-         *   readonly requestType: "LockRequest";
-         *   readonly responseType: "LockResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Lock.
-         * @name v3lockpb.Lock#lock
-         * @type {v3lockpb.Lock.Lock}
-         */
-        $Object.defineProperties(Lock.prototype.lock = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Lock.prototype.lock, $root.v3lockpb.LockRequest, $root.v3lockpb.LockResponse, request, callback);
-        }, {
-            name: { value: "Lock" },
-            path: { value: "/v3lockpb.Lock/Lock" },
-            requestType: { value: "LockRequest" },
-            responseType: { value: "LockResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        /**
-         * Callback as used by {@link v3lockpb.Lock#unlock}.
-         * @memberof v3lockpb.Lock
-         * @typedef UnlockCallback
-         * @type {function}
-         * @param {Error|null} error Error, if any
-         * @param {v3lockpb.UnlockResponse} [response] UnlockResponse
-         */
-
-        /**
-         * Calls Unlock.
-         * @memberof v3lockpb.Lock
-         * @typedef Unlock
-         * @type {{
-         *   (request: v3lockpb.IUnlockRequest, callback: v3lockpb.Lock.UnlockCallback): void;
-         *   (request: v3lockpb.IUnlockRequest): Promise<v3lockpb.UnlockResponse>;
-         *   readonly name: "Unlock";
-         *   readonly path: "/v3lockpb.Lock/Unlock";
-         *   readonly requestType: "UnlockRequest";
-         *   readonly responseType: "UnlockResponse";
-         *   readonly requestStream: undefined;
-         *   readonly responseStream: undefined;
-         * }}
-         */
-
-        /**
-         * Calls Unlock.
-         * @name v3lockpb.Lock#unlock
-         * @type {v3lockpb.Lock.Unlock}
-         */
-        $Object.defineProperties(Lock.prototype.unlock = function(request, callback) {
-            return $protobuf.rpc.Service.prototype.rpcCall.call(this, Lock.prototype.unlock, $root.v3lockpb.UnlockRequest, $root.v3lockpb.UnlockResponse, request, callback);
-        }, {
-            name: { value: "Unlock" },
-            path: { value: "/v3lockpb.Lock/Unlock" },
-            requestType: { value: "UnlockRequest" },
-            responseType: { value: "UnlockResponse" },
-            requestStream: { value: $undefined },
-            responseStream: { value: $undefined }
-        });
-
-        return Lock;
-    })();
 
     v3lockpb.LockRequest = (function() {
 
@@ -25290,22 +19521,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @instance
          */
         LockRequest.prototype.lease = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-        /**
-         * Creates a new LockRequest instance using the specified properties.
-         * @function create
-         * @memberof v3lockpb.LockRequest
-         * @static
-         * @param {v3lockpb.LockRequest.$Properties=} [properties] Properties to set
-         * @returns {v3lockpb.LockRequest} LockRequest instance
-         * @type {{
-         *   (properties: v3lockpb.LockRequest.$Shape): v3lockpb.LockRequest & v3lockpb.LockRequest.$Shape;
-         *   (properties?: v3lockpb.LockRequest.$Properties): v3lockpb.LockRequest;
-         * }}
-         */
-        LockRequest.create = function(properties) {
-            return new LockRequest(properties);
-        };
 
         /**
          * Encodes the specified LockRequest message. Does not implicitly {@link v3lockpb.LockRequest.verify|verify} messages.
@@ -25406,20 +19621,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LockRequest
-         * @function getTypeUrl
-         * @memberof v3lockpb.LockRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LockRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3lockpb.LockRequest";
-        };
-
         return LockRequest;
     })();
 
@@ -25476,22 +19677,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @instance
          */
         LockResponse.prototype.key = $util.newBuffer([]);
-
-        /**
-         * Creates a new LockResponse instance using the specified properties.
-         * @function create
-         * @memberof v3lockpb.LockResponse
-         * @static
-         * @param {v3lockpb.LockResponse.$Properties=} [properties] Properties to set
-         * @returns {v3lockpb.LockResponse} LockResponse instance
-         * @type {{
-         *   (properties: v3lockpb.LockResponse.$Shape): v3lockpb.LockResponse & v3lockpb.LockResponse.$Shape;
-         *   (properties?: v3lockpb.LockResponse.$Properties): v3lockpb.LockResponse;
-         * }}
-         */
-        LockResponse.create = function(properties) {
-            return new LockResponse(properties);
-        };
 
         /**
          * Encodes the specified LockResponse message. Does not implicitly {@link v3lockpb.LockResponse.verify|verify} messages.
@@ -25589,20 +19774,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for LockResponse
-         * @function getTypeUrl
-         * @memberof v3lockpb.LockResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        LockResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3lockpb.LockResponse";
-        };
-
         return LockResponse;
     })();
 
@@ -25650,22 +19821,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @instance
          */
         UnlockRequest.prototype.key = $util.newBuffer([]);
-
-        /**
-         * Creates a new UnlockRequest instance using the specified properties.
-         * @function create
-         * @memberof v3lockpb.UnlockRequest
-         * @static
-         * @param {v3lockpb.UnlockRequest.$Properties=} [properties] Properties to set
-         * @returns {v3lockpb.UnlockRequest} UnlockRequest instance
-         * @type {{
-         *   (properties: v3lockpb.UnlockRequest.$Shape): v3lockpb.UnlockRequest & v3lockpb.UnlockRequest.$Shape;
-         *   (properties?: v3lockpb.UnlockRequest.$Properties): v3lockpb.UnlockRequest;
-         * }}
-         */
-        UnlockRequest.create = function(properties) {
-            return new UnlockRequest(properties);
-        };
 
         /**
          * Encodes the specified UnlockRequest message. Does not implicitly {@link v3lockpb.UnlockRequest.verify|verify} messages.
@@ -25755,20 +19910,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for UnlockRequest
-         * @function getTypeUrl
-         * @memberof v3lockpb.UnlockRequest
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        UnlockRequest.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3lockpb.UnlockRequest";
-        };
-
         return UnlockRequest;
     })();
 
@@ -25816,22 +19957,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
          * @instance
          */
         UnlockResponse.prototype.header = null;
-
-        /**
-         * Creates a new UnlockResponse instance using the specified properties.
-         * @function create
-         * @memberof v3lockpb.UnlockResponse
-         * @static
-         * @param {v3lockpb.UnlockResponse.$Properties=} [properties] Properties to set
-         * @returns {v3lockpb.UnlockResponse} UnlockResponse instance
-         * @type {{
-         *   (properties: v3lockpb.UnlockResponse.$Shape): v3lockpb.UnlockResponse & v3lockpb.UnlockResponse.$Shape;
-         *   (properties?: v3lockpb.UnlockResponse.$Properties): v3lockpb.UnlockResponse;
-         * }}
-         */
-        UnlockResponse.create = function(properties) {
-            return new UnlockResponse(properties);
-        };
 
         /**
          * Encodes the specified UnlockResponse message. Does not implicitly {@link v3lockpb.UnlockResponse.verify|verify} messages.
@@ -25918,20 +20043,6 @@ export const v3lockpb = $root.v3lockpb = (() => {
             return message;
         };
 
-        /**
-         * Gets the type url for UnlockResponse
-         * @function getTypeUrl
-         * @memberof v3lockpb.UnlockResponse
-         * @static
-         * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-         * @returns {string} The type url
-         */
-        UnlockResponse.getTypeUrl = function(prefix) {
-            if (prefix === $undefined)
-                prefix = "type.googleapis.com";
-            return prefix + "/v3lockpb.UnlockResponse";
-        };
-
         return UnlockResponse;
     })();
 
@@ -25964,164 +20075,6 @@ export const grpc = $root.grpc = (() => {
              * @namespace
              */
             const v1 = {};
-
-            v1.Health = (function() {
-
-                /**
-                 * Constructs a new Health service.
-                 * @memberof grpc.health.v1
-                 * @classdesc Represents a Health
-                 * @extends $protobuf.rpc.Service
-                 * @constructor
-                 * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-                 * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-                 * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-                 */
-                const Health = function(rpcImpl, requestDelimited, responseDelimited) {
-                    $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-                };
-
-                $Object.defineProperty(Health.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Health, writable: true, enumerable: false, configurable: true });
-
-                /**
-                 * Creates new Health service using the specified rpc implementation.
-                 * @function create
-                 * @memberof grpc.health.v1.Health
-                 * @static
-                 * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-                 * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-                 * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-                 * @returns {Health} RPC service. Useful where requests and/or responses are streamed.
-                 */
-                Health.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                    return new this(rpcImpl, requestDelimited, responseDelimited);
-                };
-
-                /**
-                 * Callback as used by {@link grpc.health.v1.Health#check}.
-                 * @memberof grpc.health.v1.Health
-                 * @typedef CheckCallback
-                 * @type {function}
-                 * @param {Error|null} error Error, if any
-                 * @param {grpc.health.v1.HealthCheckResponse} [response] HealthCheckResponse
-                 */
-
-                /**
-                 * Calls Check.
-                 * @memberof grpc.health.v1.Health
-                 * @typedef Check
-                 * @type {{
-                 *   (request: grpc.health.v1.IHealthCheckRequest, callback: grpc.health.v1.Health.CheckCallback): void;
-                 *   (request: grpc.health.v1.IHealthCheckRequest): Promise<grpc.health.v1.HealthCheckResponse>;
-                 *   readonly name: "Check";
-                 *   readonly path: "/grpc.health.v1.Health/Check";
-                 *   readonly requestType: "HealthCheckRequest";
-                 *   readonly responseType: "HealthCheckResponse";
-                 *   readonly requestStream: undefined;
-                 *   readonly responseStream: undefined;
-                 * }}
-                 */
-
-                /**
-                 * Calls Check.
-                 * @name grpc.health.v1.Health#check
-                 * @type {grpc.health.v1.Health.Check}
-                 */
-                $Object.defineProperties(Health.prototype.check = function(request, callback) {
-                    return $protobuf.rpc.Service.prototype.rpcCall.call(this, Health.prototype.check, $root.grpc.health.v1.HealthCheckRequest, $root.grpc.health.v1.HealthCheckResponse, request, callback);
-                }, {
-                    name: { value: "Check" },
-                    path: { value: "/grpc.health.v1.Health/Check" },
-                    requestType: { value: "HealthCheckRequest" },
-                    responseType: { value: "HealthCheckResponse" },
-                    requestStream: { value: $undefined },
-                    responseStream: { value: $undefined }
-                });
-
-                /**
-                 * Callback as used by {@link grpc.health.v1.Health#list}.
-                 * @memberof grpc.health.v1.Health
-                 * @typedef ListCallback
-                 * @type {function}
-                 * @param {Error|null} error Error, if any
-                 * @param {grpc.health.v1.HealthListResponse} [response] HealthListResponse
-                 */
-
-                /**
-                 * Calls List.
-                 * @memberof grpc.health.v1.Health
-                 * @typedef List
-                 * @type {{
-                 *   (request: grpc.health.v1.IHealthListRequest, callback: grpc.health.v1.Health.ListCallback): void;
-                 *   (request: grpc.health.v1.IHealthListRequest): Promise<grpc.health.v1.HealthListResponse>;
-                 *   readonly name: "List";
-                 *   readonly path: "/grpc.health.v1.Health/List";
-                 *   readonly requestType: "HealthListRequest";
-                 *   readonly responseType: "HealthListResponse";
-                 *   readonly requestStream: undefined;
-                 *   readonly responseStream: undefined;
-                 * }}
-                 */
-
-                /**
-                 * Calls List.
-                 * @name grpc.health.v1.Health#list
-                 * @type {grpc.health.v1.Health.List}
-                 */
-                $Object.defineProperties(Health.prototype.list = function(request, callback) {
-                    return $protobuf.rpc.Service.prototype.rpcCall.call(this, Health.prototype.list, $root.grpc.health.v1.HealthListRequest, $root.grpc.health.v1.HealthListResponse, request, callback);
-                }, {
-                    name: { value: "List" },
-                    path: { value: "/grpc.health.v1.Health/List" },
-                    requestType: { value: "HealthListRequest" },
-                    responseType: { value: "HealthListResponse" },
-                    requestStream: { value: $undefined },
-                    responseStream: { value: $undefined }
-                });
-
-                /**
-                 * Callback as used by {@link grpc.health.v1.Health#watch}.
-                 * @memberof grpc.health.v1.Health
-                 * @typedef WatchCallback
-                 * @type {function}
-                 * @param {Error|null} error Error, if any
-                 * @param {grpc.health.v1.HealthCheckResponse} [response] HealthCheckResponse
-                 */
-
-                /**
-                 * Calls Watch.
-                 * @memberof grpc.health.v1.Health
-                 * @typedef Watch
-                 * @type {{
-                 *   (request: grpc.health.v1.IHealthCheckRequest, callback: grpc.health.v1.Health.WatchCallback): void;
-                 *   (request: grpc.health.v1.IHealthCheckRequest): Promise<grpc.health.v1.HealthCheckResponse>;
-                 *   readonly name: "Watch";
-                 *   readonly path: "/grpc.health.v1.Health/Watch";
-                 *   readonly requestType: "HealthCheckRequest";
-                 *   readonly responseType: "HealthCheckResponse";
-                 *   readonly requestStream: undefined;
-                 *   readonly responseStream: true;
-                 * }}
-                 */
-
-                /**
-                 * Calls Watch.
-                 * @name grpc.health.v1.Health#watch
-                 * @type {grpc.health.v1.Health.Watch}
-                 */
-                $Object.defineProperties(Health.prototype.watch = function(request, callback) {
-                    return $protobuf.rpc.Service.prototype.rpcCall.call(this, Health.prototype.watch, $root.grpc.health.v1.HealthCheckRequest, $root.grpc.health.v1.HealthCheckResponse, request, callback);
-                }, {
-                    name: { value: "Watch" },
-                    path: { value: "/grpc.health.v1.Health/Watch" },
-                    requestType: { value: "HealthCheckRequest" },
-                    responseType: { value: "HealthCheckResponse" },
-                    requestStream: { value: $undefined },
-                    responseStream: { value: true }
-                });
-
-                return Health;
-            })();
 
             v1.HealthCheckRequest = (function() {
 
@@ -26167,22 +20120,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 HealthCheckRequest.prototype.service = "";
-
-                /**
-                 * Creates a new HealthCheckRequest instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.health.v1.HealthCheckRequest
-                 * @static
-                 * @param {grpc.health.v1.HealthCheckRequest.$Properties=} [properties] Properties to set
-                 * @returns {grpc.health.v1.HealthCheckRequest} HealthCheckRequest instance
-                 * @type {{
-                 *   (properties: grpc.health.v1.HealthCheckRequest.$Shape): grpc.health.v1.HealthCheckRequest & grpc.health.v1.HealthCheckRequest.$Shape;
-                 *   (properties?: grpc.health.v1.HealthCheckRequest.$Properties): grpc.health.v1.HealthCheckRequest;
-                 * }}
-                 */
-                HealthCheckRequest.create = function(properties) {
-                    return new HealthCheckRequest(properties);
-                };
 
                 /**
                  * Encodes the specified HealthCheckRequest message. Does not implicitly {@link grpc.health.v1.HealthCheckRequest.verify|verify} messages.
@@ -26272,20 +20209,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for HealthCheckRequest
-                 * @function getTypeUrl
-                 * @memberof grpc.health.v1.HealthCheckRequest
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                HealthCheckRequest.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.health.v1.HealthCheckRequest";
-                };
-
                 return HealthCheckRequest;
             })();
 
@@ -26333,22 +20256,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 HealthCheckResponse.prototype.status = 0;
-
-                /**
-                 * Creates a new HealthCheckResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.health.v1.HealthCheckResponse
-                 * @static
-                 * @param {grpc.health.v1.HealthCheckResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.health.v1.HealthCheckResponse} HealthCheckResponse instance
-                 * @type {{
-                 *   (properties: grpc.health.v1.HealthCheckResponse.$Shape): grpc.health.v1.HealthCheckResponse & grpc.health.v1.HealthCheckResponse.$Shape;
-                 *   (properties?: grpc.health.v1.HealthCheckResponse.$Properties): grpc.health.v1.HealthCheckResponse;
-                 * }}
-                 */
-                HealthCheckResponse.create = function(properties) {
-                    return new HealthCheckResponse(properties);
-                };
 
                 /**
                  * Encodes the specified HealthCheckResponse message. Does not implicitly {@link grpc.health.v1.HealthCheckResponse.verify|verify} messages.
@@ -26439,20 +20346,6 @@ export const grpc = $root.grpc = (() => {
                 };
 
                 /**
-                 * Gets the type url for HealthCheckResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.health.v1.HealthCheckResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                HealthCheckResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.health.v1.HealthCheckResponse";
-                };
-
-                /**
                  * ServingStatus enum.
                  * @name grpc.health.v1.HealthCheckResponse.ServingStatus
                  * @enum {number}
@@ -26507,22 +20400,6 @@ export const grpc = $root.grpc = (() => {
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
                                 this[keys[i]] = properties[keys[i]];
-                };
-
-                /**
-                 * Creates a new HealthListRequest instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.health.v1.HealthListRequest
-                 * @static
-                 * @param {grpc.health.v1.HealthListRequest.$Properties=} [properties] Properties to set
-                 * @returns {grpc.health.v1.HealthListRequest} HealthListRequest instance
-                 * @type {{
-                 *   (properties: grpc.health.v1.HealthListRequest.$Shape): grpc.health.v1.HealthListRequest & grpc.health.v1.HealthListRequest.$Shape;
-                 *   (properties?: grpc.health.v1.HealthListRequest.$Properties): grpc.health.v1.HealthListRequest;
-                 * }}
-                 */
-                HealthListRequest.create = function(properties) {
-                    return new HealthListRequest(properties);
                 };
 
                 /**
@@ -26599,20 +20476,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for HealthListRequest
-                 * @function getTypeUrl
-                 * @memberof grpc.health.v1.HealthListRequest
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                HealthListRequest.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.health.v1.HealthListRequest";
-                };
-
                 return HealthListRequest;
             })();
 
@@ -26661,22 +20524,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 HealthListResponse.prototype.statuses = $util.emptyObject;
-
-                /**
-                 * Creates a new HealthListResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.health.v1.HealthListResponse
-                 * @static
-                 * @param {grpc.health.v1.HealthListResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.health.v1.HealthListResponse} HealthListResponse instance
-                 * @type {{
-                 *   (properties: grpc.health.v1.HealthListResponse.$Shape): grpc.health.v1.HealthListResponse & grpc.health.v1.HealthListResponse.$Shape;
-                 *   (properties?: grpc.health.v1.HealthListResponse.$Properties): grpc.health.v1.HealthListResponse;
-                 * }}
-                 */
-                HealthListResponse.create = function(properties) {
-                    return new HealthListResponse(properties);
-                };
 
                 /**
                  * Encodes the specified HealthListResponse message. Does not implicitly {@link grpc.health.v1.HealthListResponse.verify|verify} messages.
@@ -26796,20 +20643,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for HealthListResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.health.v1.HealthListResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                HealthListResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.health.v1.HealthListResponse";
-                };
-
                 return HealthListResponse;
             })();
 
@@ -26836,82 +20669,6 @@ export const grpc = $root.grpc = (() => {
              * @namespace
              */
             const v1 = {};
-
-            v1.ServerReflection = (function() {
-
-                /**
-                 * Constructs a new ServerReflection service.
-                 * @memberof grpc.reflection.v1
-                 * @classdesc Represents a ServerReflection
-                 * @extends $protobuf.rpc.Service
-                 * @constructor
-                 * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-                 * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-                 * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-                 */
-                const ServerReflection = function(rpcImpl, requestDelimited, responseDelimited) {
-                    $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-                };
-
-                $Object.defineProperty(ServerReflection.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: ServerReflection, writable: true, enumerable: false, configurable: true });
-
-                /**
-                 * Creates new ServerReflection service using the specified rpc implementation.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ServerReflection
-                 * @static
-                 * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-                 * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-                 * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-                 * @returns {ServerReflection} RPC service. Useful where requests and/or responses are streamed.
-                 */
-                ServerReflection.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                    return new this(rpcImpl, requestDelimited, responseDelimited);
-                };
-
-                /**
-                 * Callback as used by {@link grpc.reflection.v1.ServerReflection#serverReflectionInfo}.
-                 * @memberof grpc.reflection.v1.ServerReflection
-                 * @typedef ServerReflectionInfoCallback
-                 * @type {function}
-                 * @param {Error|null} error Error, if any
-                 * @param {grpc.reflection.v1.ServerReflectionResponse} [response] ServerReflectionResponse
-                 */
-
-                /**
-                 * Calls ServerReflectionInfo.
-                 * @memberof grpc.reflection.v1.ServerReflection
-                 * @typedef ServerReflectionInfo
-                 * @type {{
-                 *   (request: grpc.reflection.v1.IServerReflectionRequest, callback: grpc.reflection.v1.ServerReflection.ServerReflectionInfoCallback): void;
-                 *   (request: grpc.reflection.v1.IServerReflectionRequest): Promise<grpc.reflection.v1.ServerReflectionResponse>;
-                 *   readonly name: "ServerReflectionInfo";
-                 *   readonly path: "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo";
-                 *   readonly requestType: "ServerReflectionRequest";
-                 *   readonly responseType: "ServerReflectionResponse";
-                 *   readonly requestStream: true;
-                 *   readonly responseStream: true;
-                 * }}
-                 */
-
-                /**
-                 * Calls ServerReflectionInfo.
-                 * @name grpc.reflection.v1.ServerReflection#serverReflectionInfo
-                 * @type {grpc.reflection.v1.ServerReflection.ServerReflectionInfo}
-                 */
-                $Object.defineProperties(ServerReflection.prototype.serverReflectionInfo = function(request, callback) {
-                    return $protobuf.rpc.Service.prototype.rpcCall.call(this, ServerReflection.prototype.serverReflectionInfo, $root.grpc.reflection.v1.ServerReflectionRequest, $root.grpc.reflection.v1.ServerReflectionResponse, request, callback);
-                }, {
-                    name: { value: "ServerReflectionInfo" },
-                    path: { value: "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo" },
-                    requestType: { value: "ServerReflectionRequest" },
-                    responseType: { value: "ServerReflectionResponse" },
-                    requestStream: { value: true },
-                    responseStream: { value: true }
-                });
-
-                return ServerReflection;
-            })();
 
             v1.ServerReflectionRequest = (function() {
 
@@ -27027,22 +20784,6 @@ export const grpc = $root.grpc = (() => {
                     get: $util.oneOfGetter($oneOfFields = ["fileByFilename", "fileContainingSymbol", "fileContainingExtension", "allExtensionNumbersOfType", "listServices"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
-
-                /**
-                 * Creates a new ServerReflectionRequest instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ServerReflectionRequest
-                 * @static
-                 * @param {grpc.reflection.v1.ServerReflectionRequest.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.ServerReflectionRequest} ServerReflectionRequest instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.ServerReflectionRequest.$Shape): grpc.reflection.v1.ServerReflectionRequest & grpc.reflection.v1.ServerReflectionRequest.$Shape;
-                 *   (properties?: grpc.reflection.v1.ServerReflectionRequest.$Properties): grpc.reflection.v1.ServerReflectionRequest;
-                 * }}
-                 */
-                ServerReflectionRequest.create = function(properties) {
-                    return new ServerReflectionRequest(properties);
-                };
 
                 /**
                  * Encodes the specified ServerReflectionRequest message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionRequest.verify|verify} messages.
@@ -27177,20 +20918,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for ServerReflectionRequest
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.ServerReflectionRequest
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                ServerReflectionRequest.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.ServerReflectionRequest";
-                };
-
                 return ServerReflectionRequest;
             })();
 
@@ -27247,22 +20974,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 ExtensionRequest.prototype.extensionNumber = 0;
-
-                /**
-                 * Creates a new ExtensionRequest instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ExtensionRequest
-                 * @static
-                 * @param {grpc.reflection.v1.ExtensionRequest.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.ExtensionRequest} ExtensionRequest instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.ExtensionRequest.$Shape): grpc.reflection.v1.ExtensionRequest & grpc.reflection.v1.ExtensionRequest.$Shape;
-                 *   (properties?: grpc.reflection.v1.ExtensionRequest.$Properties): grpc.reflection.v1.ExtensionRequest;
-                 * }}
-                 */
-                ExtensionRequest.create = function(properties) {
-                    return new ExtensionRequest(properties);
-                };
 
                 /**
                  * Encodes the specified ExtensionRequest message. Does not implicitly {@link grpc.reflection.v1.ExtensionRequest.verify|verify} messages.
@@ -27361,20 +21072,6 @@ export const grpc = $root.grpc = (() => {
                     if (_end !== $undefined)
                         throw $Error("missing end group");
                     return message;
-                };
-
-                /**
-                 * Gets the type url for ExtensionRequest
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.ExtensionRequest
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                ExtensionRequest.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.ExtensionRequest";
                 };
 
                 return ExtensionRequest;
@@ -27494,22 +21191,6 @@ export const grpc = $root.grpc = (() => {
                     get: $util.oneOfGetter($oneOfFields = ["fileDescriptorResponse", "allExtensionNumbersResponse", "listServicesResponse", "errorResponse"]),
                     set: $util.oneOfSetter($oneOfFields)
                 });
-
-                /**
-                 * Creates a new ServerReflectionResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ServerReflectionResponse
-                 * @static
-                 * @param {grpc.reflection.v1.ServerReflectionResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.ServerReflectionResponse} ServerReflectionResponse instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.ServerReflectionResponse.$Shape): grpc.reflection.v1.ServerReflectionResponse & grpc.reflection.v1.ServerReflectionResponse.$Shape;
-                 *   (properties?: grpc.reflection.v1.ServerReflectionResponse.$Properties): grpc.reflection.v1.ServerReflectionResponse;
-                 * }}
-                 */
-                ServerReflectionResponse.create = function(properties) {
-                    return new ServerReflectionResponse(properties);
-                };
 
                 /**
                  * Encodes the specified ServerReflectionResponse message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionResponse.verify|verify} messages.
@@ -27643,20 +21324,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for ServerReflectionResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.ServerReflectionResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                ServerReflectionResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.ServerReflectionResponse";
-                };
-
                 return ServerReflectionResponse;
             })();
 
@@ -27705,22 +21372,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 FileDescriptorResponse.prototype.fileDescriptorProto = $util.emptyArray;
-
-                /**
-                 * Creates a new FileDescriptorResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.FileDescriptorResponse
-                 * @static
-                 * @param {grpc.reflection.v1.FileDescriptorResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.FileDescriptorResponse} FileDescriptorResponse instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.FileDescriptorResponse.$Shape): grpc.reflection.v1.FileDescriptorResponse & grpc.reflection.v1.FileDescriptorResponse.$Shape;
-                 *   (properties?: grpc.reflection.v1.FileDescriptorResponse.$Properties): grpc.reflection.v1.FileDescriptorResponse;
-                 * }}
-                 */
-                FileDescriptorResponse.create = function(properties) {
-                    return new FileDescriptorResponse(properties);
-                };
 
                 /**
                  * Encodes the specified FileDescriptorResponse message. Does not implicitly {@link grpc.reflection.v1.FileDescriptorResponse.verify|verify} messages.
@@ -27810,20 +21461,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for FileDescriptorResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.FileDescriptorResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                FileDescriptorResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.FileDescriptorResponse";
-                };
-
                 return FileDescriptorResponse;
             })();
 
@@ -27881,22 +21518,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 ExtensionNumberResponse.prototype.extensionNumber = $util.emptyArray;
-
-                /**
-                 * Creates a new ExtensionNumberResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ExtensionNumberResponse
-                 * @static
-                 * @param {grpc.reflection.v1.ExtensionNumberResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.ExtensionNumberResponse} ExtensionNumberResponse instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.ExtensionNumberResponse.$Shape): grpc.reflection.v1.ExtensionNumberResponse & grpc.reflection.v1.ExtensionNumberResponse.$Shape;
-                 *   (properties?: grpc.reflection.v1.ExtensionNumberResponse.$Properties): grpc.reflection.v1.ExtensionNumberResponse;
-                 * }}
-                 */
-                ExtensionNumberResponse.create = function(properties) {
-                    return new ExtensionNumberResponse(properties);
-                };
 
                 /**
                  * Encodes the specified ExtensionNumberResponse message. Does not implicitly {@link grpc.reflection.v1.ExtensionNumberResponse.verify|verify} messages.
@@ -28002,20 +21623,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for ExtensionNumberResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.ExtensionNumberResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                ExtensionNumberResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.ExtensionNumberResponse";
-                };
-
                 return ExtensionNumberResponse;
             })();
 
@@ -28064,22 +21671,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 ListServiceResponse.prototype.service = $util.emptyArray;
-
-                /**
-                 * Creates a new ListServiceResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ListServiceResponse
-                 * @static
-                 * @param {grpc.reflection.v1.ListServiceResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.ListServiceResponse} ListServiceResponse instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.ListServiceResponse.$Shape): grpc.reflection.v1.ListServiceResponse & grpc.reflection.v1.ListServiceResponse.$Shape;
-                 *   (properties?: grpc.reflection.v1.ListServiceResponse.$Properties): grpc.reflection.v1.ListServiceResponse;
-                 * }}
-                 */
-                ListServiceResponse.create = function(properties) {
-                    return new ListServiceResponse(properties);
-                };
 
                 /**
                  * Encodes the specified ListServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ListServiceResponse.verify|verify} messages.
@@ -28169,20 +21760,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for ListServiceResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.ListServiceResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                ListServiceResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.ListServiceResponse";
-                };
-
                 return ListServiceResponse;
             })();
 
@@ -28230,22 +21807,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 ServiceResponse.prototype.name = "";
-
-                /**
-                 * Creates a new ServiceResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ServiceResponse
-                 * @static
-                 * @param {grpc.reflection.v1.ServiceResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.ServiceResponse} ServiceResponse instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.ServiceResponse.$Shape): grpc.reflection.v1.ServiceResponse & grpc.reflection.v1.ServiceResponse.$Shape;
-                 *   (properties?: grpc.reflection.v1.ServiceResponse.$Properties): grpc.reflection.v1.ServiceResponse;
-                 * }}
-                 */
-                ServiceResponse.create = function(properties) {
-                    return new ServiceResponse(properties);
-                };
 
                 /**
                  * Encodes the specified ServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ServiceResponse.verify|verify} messages.
@@ -28335,20 +21896,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for ServiceResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.ServiceResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                ServiceResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.ServiceResponse";
-                };
-
                 return ServiceResponse;
             })();
 
@@ -28405,22 +21952,6 @@ export const grpc = $root.grpc = (() => {
                  * @instance
                  */
                 ErrorResponse.prototype.errorMessage = "";
-
-                /**
-                 * Creates a new ErrorResponse instance using the specified properties.
-                 * @function create
-                 * @memberof grpc.reflection.v1.ErrorResponse
-                 * @static
-                 * @param {grpc.reflection.v1.ErrorResponse.$Properties=} [properties] Properties to set
-                 * @returns {grpc.reflection.v1.ErrorResponse} ErrorResponse instance
-                 * @type {{
-                 *   (properties: grpc.reflection.v1.ErrorResponse.$Shape): grpc.reflection.v1.ErrorResponse & grpc.reflection.v1.ErrorResponse.$Shape;
-                 *   (properties?: grpc.reflection.v1.ErrorResponse.$Properties): grpc.reflection.v1.ErrorResponse;
-                 * }}
-                 */
-                ErrorResponse.create = function(properties) {
-                    return new ErrorResponse(properties);
-                };
 
                 /**
                  * Encodes the specified ErrorResponse message. Does not implicitly {@link grpc.reflection.v1.ErrorResponse.verify|verify} messages.
@@ -28521,20 +22052,6 @@ export const grpc = $root.grpc = (() => {
                     return message;
                 };
 
-                /**
-                 * Gets the type url for ErrorResponse
-                 * @function getTypeUrl
-                 * @memberof grpc.reflection.v1.ErrorResponse
-                 * @static
-                 * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-                 * @returns {string} The type url
-                 */
-                ErrorResponse.getTypeUrl = function(prefix) {
-                    if (prefix === $undefined)
-                        prefix = "type.googleapis.com";
-                    return prefix + "/grpc.reflection.v1.ErrorResponse";
-                };
-
                 return ErrorResponse;
             })();
 
@@ -28564,574 +22081,6 @@ export const raft = $root.raft = (() => {
          * @namespace
          */
         const v1 = {};
-
-        v1.Admin = (function() {
-
-            /**
-             * Constructs a new Admin service.
-             * @memberof raft.v1
-             * @classdesc Represents an Admin
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Admin = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Admin.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Admin, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Admin service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Admin
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Admin} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Admin.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#status}.
-             * @memberof raft.v1.Admin
-             * @typedef StatusCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.StatusResponse} [response] StatusResponse
-             */
-
-            /**
-             * Calls Status.
-             * @memberof raft.v1.Admin
-             * @typedef Status
-             * @type {{
-             *   (request: raft.v1.IStatusRequest, callback: raft.v1.Admin.StatusCallback): void;
-             *   (request: raft.v1.IStatusRequest): Promise<raft.v1.StatusResponse>;
-             *   readonly name: "Status";
-             *   readonly path: "/raft.v1.Admin/Status";
-             *   readonly requestType: "StatusRequest";
-             *   readonly responseType: "StatusResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Status.
-             * @name raft.v1.Admin#status
-             * @type {raft.v1.Admin.Status}
-             */
-            $Object.defineProperties(Admin.prototype.status = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.status, $root.raft.v1.StatusRequest, $root.raft.v1.StatusResponse, request, callback);
-            }, {
-                name: { value: "Status" },
-                path: { value: "/raft.v1.Admin/Status" },
-                requestType: { value: "StatusRequest" },
-                responseType: { value: "StatusResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#bootstrap}.
-             * @memberof raft.v1.Admin
-             * @typedef BootstrapCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.BootstrapResponse} [response] BootstrapResponse
-             */
-
-            /**
-             * Calls Bootstrap.
-             * @memberof raft.v1.Admin
-             * @typedef Bootstrap
-             * @type {{
-             *   (request: raft.v1.IBootstrapRequest, callback: raft.v1.Admin.BootstrapCallback): void;
-             *   (request: raft.v1.IBootstrapRequest): Promise<raft.v1.BootstrapResponse>;
-             *   readonly name: "Bootstrap";
-             *   readonly path: "/raft.v1.Admin/Bootstrap";
-             *   readonly requestType: "BootstrapRequest";
-             *   readonly responseType: "BootstrapResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Bootstrap.
-             * @name raft.v1.Admin#bootstrap
-             * @type {raft.v1.Admin.Bootstrap}
-             */
-            $Object.defineProperties(Admin.prototype.bootstrap = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.bootstrap, $root.raft.v1.BootstrapRequest, $root.raft.v1.BootstrapResponse, request, callback);
-            }, {
-                name: { value: "Bootstrap" },
-                path: { value: "/raft.v1.Admin/Bootstrap" },
-                requestType: { value: "BootstrapRequest" },
-                responseType: { value: "BootstrapResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#join}.
-             * @memberof raft.v1.Admin
-             * @typedef JoinCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.JoinResponse} [response] JoinResponse
-             */
-
-            /**
-             * Calls Join.
-             * @memberof raft.v1.Admin
-             * @typedef Join
-             * @type {{
-             *   (request: raft.v1.IJoinRequest, callback: raft.v1.Admin.JoinCallback): void;
-             *   (request: raft.v1.IJoinRequest): Promise<raft.v1.JoinResponse>;
-             *   readonly name: "Join";
-             *   readonly path: "/raft.v1.Admin/Join";
-             *   readonly requestType: "JoinRequest";
-             *   readonly responseType: "JoinResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Join.
-             * @name raft.v1.Admin#join
-             * @type {raft.v1.Admin.Join}
-             */
-            $Object.defineProperties(Admin.prototype.join = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.join, $root.raft.v1.JoinRequest, $root.raft.v1.JoinResponse, request, callback);
-            }, {
-                name: { value: "Join" },
-                path: { value: "/raft.v1.Admin/Join" },
-                requestType: { value: "JoinRequest" },
-                responseType: { value: "JoinResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#restart}.
-             * @memberof raft.v1.Admin
-             * @typedef RestartCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.RestartResponse} [response] RestartResponse
-             */
-
-            /**
-             * Calls Restart.
-             * @memberof raft.v1.Admin
-             * @typedef Restart
-             * @type {{
-             *   (request: raft.v1.IRestartRequest, callback: raft.v1.Admin.RestartCallback): void;
-             *   (request: raft.v1.IRestartRequest): Promise<raft.v1.RestartResponse>;
-             *   readonly name: "Restart";
-             *   readonly path: "/raft.v1.Admin/Restart";
-             *   readonly requestType: "RestartRequest";
-             *   readonly responseType: "RestartResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Restart.
-             * @name raft.v1.Admin#restart
-             * @type {raft.v1.Admin.Restart}
-             */
-            $Object.defineProperties(Admin.prototype.restart = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.restart, $root.raft.v1.RestartRequest, $root.raft.v1.RestartResponse, request, callback);
-            }, {
-                name: { value: "Restart" },
-                path: { value: "/raft.v1.Admin/Restart" },
-                requestType: { value: "RestartRequest" },
-                responseType: { value: "RestartResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#recover}.
-             * @memberof raft.v1.Admin
-             * @typedef RecoverCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.RecoverResponse} [response] RecoverResponse
-             */
-
-            /**
-             * Calls Recover.
-             * @memberof raft.v1.Admin
-             * @typedef Recover
-             * @type {{
-             *   (request: raft.v1.IRecoverRequest, callback: raft.v1.Admin.RecoverCallback): void;
-             *   (request: raft.v1.IRecoverRequest): Promise<raft.v1.RecoverResponse>;
-             *   readonly name: "Recover";
-             *   readonly path: "/raft.v1.Admin/Recover";
-             *   readonly requestType: "RecoverRequest";
-             *   readonly responseType: "RecoverResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Recover.
-             * @name raft.v1.Admin#recover
-             * @type {raft.v1.Admin.Recover}
-             */
-            $Object.defineProperties(Admin.prototype.recover = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.recover, $root.raft.v1.RecoverRequest, $root.raft.v1.RecoverResponse, request, callback);
-            }, {
-                name: { value: "Recover" },
-                path: { value: "/raft.v1.Admin/Recover" },
-                requestType: { value: "RecoverRequest" },
-                responseType: { value: "RecoverResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#giveUpRecovery}.
-             * @memberof raft.v1.Admin
-             * @typedef GiveUpRecoveryCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.RecoverResponse} [response] RecoverResponse
-             */
-
-            /**
-             * Calls GiveUpRecovery.
-             * @memberof raft.v1.Admin
-             * @typedef GiveUpRecovery
-             * @type {{
-             *   (request: raft.v1.IRecoverRequest, callback: raft.v1.Admin.GiveUpRecoveryCallback): void;
-             *   (request: raft.v1.IRecoverRequest): Promise<raft.v1.RecoverResponse>;
-             *   readonly name: "GiveUpRecovery";
-             *   readonly path: "/raft.v1.Admin/GiveUpRecovery";
-             *   readonly requestType: "RecoverRequest";
-             *   readonly responseType: "RecoverResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls GiveUpRecovery.
-             * @name raft.v1.Admin#giveUpRecovery
-             * @type {raft.v1.Admin.GiveUpRecovery}
-             */
-            $Object.defineProperties(Admin.prototype.giveUpRecovery = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.giveUpRecovery, $root.raft.v1.RecoverRequest, $root.raft.v1.RecoverResponse, request, callback);
-            }, {
-                name: { value: "GiveUpRecovery" },
-                path: { value: "/raft.v1.Admin/GiveUpRecovery" },
-                requestType: { value: "RecoverRequest" },
-                responseType: { value: "RecoverResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#addLearnerNode}.
-             * @memberof raft.v1.Admin
-             * @typedef AddLearnerNodeCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.MembershipResponse} [response] MembershipResponse
-             */
-
-            /**
-             * Calls AddLearnerNode.
-             * @memberof raft.v1.Admin
-             * @typedef AddLearnerNode
-             * @type {{
-             *   (request: raft.v1.IAddLearnerNodeRequest, callback: raft.v1.Admin.AddLearnerNodeCallback): void;
-             *   (request: raft.v1.IAddLearnerNodeRequest): Promise<raft.v1.MembershipResponse>;
-             *   readonly name: "AddLearnerNode";
-             *   readonly path: "/raft.v1.Admin/AddLearnerNode";
-             *   readonly requestType: "AddLearnerNodeRequest";
-             *   readonly responseType: "MembershipResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls AddLearnerNode.
-             * @name raft.v1.Admin#addLearnerNode
-             * @type {raft.v1.Admin.AddLearnerNode}
-             */
-            $Object.defineProperties(Admin.prototype.addLearnerNode = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.addLearnerNode, $root.raft.v1.AddLearnerNodeRequest, $root.raft.v1.MembershipResponse, request, callback);
-            }, {
-                name: { value: "AddLearnerNode" },
-                path: { value: "/raft.v1.Admin/AddLearnerNode" },
-                requestType: { value: "AddLearnerNodeRequest" },
-                responseType: { value: "MembershipResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#addNode}.
-             * @memberof raft.v1.Admin
-             * @typedef AddNodeCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.MembershipResponse} [response] MembershipResponse
-             */
-
-            /**
-             * Calls AddNode.
-             * @memberof raft.v1.Admin
-             * @typedef AddNode
-             * @type {{
-             *   (request: raft.v1.IAddNodeRequest, callback: raft.v1.Admin.AddNodeCallback): void;
-             *   (request: raft.v1.IAddNodeRequest): Promise<raft.v1.MembershipResponse>;
-             *   readonly name: "AddNode";
-             *   readonly path: "/raft.v1.Admin/AddNode";
-             *   readonly requestType: "AddNodeRequest";
-             *   readonly responseType: "MembershipResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls AddNode.
-             * @name raft.v1.Admin#addNode
-             * @type {raft.v1.Admin.AddNode}
-             */
-            $Object.defineProperties(Admin.prototype.addNode = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.addNode, $root.raft.v1.AddNodeRequest, $root.raft.v1.MembershipResponse, request, callback);
-            }, {
-                name: { value: "AddNode" },
-                path: { value: "/raft.v1.Admin/AddNode" },
-                requestType: { value: "AddNodeRequest" },
-                responseType: { value: "MembershipResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#removeNode}.
-             * @memberof raft.v1.Admin
-             * @typedef RemoveNodeCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.MembershipResponse} [response] MembershipResponse
-             */
-
-            /**
-             * Calls RemoveNode.
-             * @memberof raft.v1.Admin
-             * @typedef RemoveNode
-             * @type {{
-             *   (request: raft.v1.IRemoveNodeRequest, callback: raft.v1.Admin.RemoveNodeCallback): void;
-             *   (request: raft.v1.IRemoveNodeRequest): Promise<raft.v1.MembershipResponse>;
-             *   readonly name: "RemoveNode";
-             *   readonly path: "/raft.v1.Admin/RemoveNode";
-             *   readonly requestType: "RemoveNodeRequest";
-             *   readonly responseType: "MembershipResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls RemoveNode.
-             * @name raft.v1.Admin#removeNode
-             * @type {raft.v1.Admin.RemoveNode}
-             */
-            $Object.defineProperties(Admin.prototype.removeNode = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.removeNode, $root.raft.v1.RemoveNodeRequest, $root.raft.v1.MembershipResponse, request, callback);
-            }, {
-                name: { value: "RemoveNode" },
-                path: { value: "/raft.v1.Admin/RemoveNode" },
-                requestType: { value: "RemoveNodeRequest" },
-                responseType: { value: "MembershipResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#transferLeadership}.
-             * @memberof raft.v1.Admin
-             * @typedef TransferLeadershipCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.TransferLeadershipResponse} [response] TransferLeadershipResponse
-             */
-
-            /**
-             * Calls TransferLeadership.
-             * @memberof raft.v1.Admin
-             * @typedef TransferLeadership
-             * @type {{
-             *   (request: raft.v1.ITransferLeadershipRequest, callback: raft.v1.Admin.TransferLeadershipCallback): void;
-             *   (request: raft.v1.ITransferLeadershipRequest): Promise<raft.v1.TransferLeadershipResponse>;
-             *   readonly name: "TransferLeadership";
-             *   readonly path: "/raft.v1.Admin/TransferLeadership";
-             *   readonly requestType: "TransferLeadershipRequest";
-             *   readonly responseType: "TransferLeadershipResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls TransferLeadership.
-             * @name raft.v1.Admin#transferLeadership
-             * @type {raft.v1.Admin.TransferLeadership}
-             */
-            $Object.defineProperties(Admin.prototype.transferLeadership = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.transferLeadership, $root.raft.v1.TransferLeadershipRequest, $root.raft.v1.TransferLeadershipResponse, request, callback);
-            }, {
-                name: { value: "TransferLeadership" },
-                path: { value: "/raft.v1.Admin/TransferLeadership" },
-                requestType: { value: "TransferLeadershipRequest" },
-                responseType: { value: "TransferLeadershipResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#setAuthMode}.
-             * @memberof raft.v1.Admin
-             * @typedef SetAuthModeCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.SetAuthModeResponse} [response] SetAuthModeResponse
-             */
-
-            /**
-             * Calls SetAuthMode.
-             * @memberof raft.v1.Admin
-             * @typedef SetAuthMode
-             * @type {{
-             *   (request: raft.v1.ISetAuthModeRequest, callback: raft.v1.Admin.SetAuthModeCallback): void;
-             *   (request: raft.v1.ISetAuthModeRequest): Promise<raft.v1.SetAuthModeResponse>;
-             *   readonly name: "SetAuthMode";
-             *   readonly path: "/raft.v1.Admin/SetAuthMode";
-             *   readonly requestType: "SetAuthModeRequest";
-             *   readonly responseType: "SetAuthModeResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls SetAuthMode.
-             * @name raft.v1.Admin#setAuthMode
-             * @type {raft.v1.Admin.SetAuthMode}
-             */
-            $Object.defineProperties(Admin.prototype.setAuthMode = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.setAuthMode, $root.raft.v1.SetAuthModeRequest, $root.raft.v1.SetAuthModeResponse, request, callback);
-            }, {
-                name: { value: "SetAuthMode" },
-                path: { value: "/raft.v1.Admin/SetAuthMode" },
-                requestType: { value: "SetAuthModeRequest" },
-                responseType: { value: "SetAuthModeResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#snapshot}.
-             * @memberof raft.v1.Admin
-             * @typedef SnapshotCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.SnapshotResponse} [response] SnapshotResponse
-             */
-
-            /**
-             * Calls Snapshot.
-             * @memberof raft.v1.Admin
-             * @typedef Snapshot
-             * @type {{
-             *   (request: raft.v1.ISnapshotRequest, callback: raft.v1.Admin.SnapshotCallback): void;
-             *   (request: raft.v1.ISnapshotRequest): Promise<raft.v1.SnapshotResponse>;
-             *   readonly name: "Snapshot";
-             *   readonly path: "/raft.v1.Admin/Snapshot";
-             *   readonly requestType: "SnapshotRequest";
-             *   readonly responseType: "SnapshotResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Snapshot.
-             * @name raft.v1.Admin#snapshot
-             * @type {raft.v1.Admin.Snapshot}
-             */
-            $Object.defineProperties(Admin.prototype.snapshot = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.snapshot, $root.raft.v1.SnapshotRequest, $root.raft.v1.SnapshotResponse, request, callback);
-            }, {
-                name: { value: "Snapshot" },
-                path: { value: "/raft.v1.Admin/Snapshot" },
-                requestType: { value: "SnapshotRequest" },
-                responseType: { value: "SnapshotResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Admin#hashState}.
-             * @memberof raft.v1.Admin
-             * @typedef HashStateCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.HashStateResponse} [response] HashStateResponse
-             */
-
-            /**
-             * Calls HashState.
-             * @memberof raft.v1.Admin
-             * @typedef HashState
-             * @type {{
-             *   (request: raft.v1.IHashStateRequest, callback: raft.v1.Admin.HashStateCallback): void;
-             *   (request: raft.v1.IHashStateRequest): Promise<raft.v1.HashStateResponse>;
-             *   readonly name: "HashState";
-             *   readonly path: "/raft.v1.Admin/HashState";
-             *   readonly requestType: "HashStateRequest";
-             *   readonly responseType: "HashStateResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls HashState.
-             * @name raft.v1.Admin#hashState
-             * @type {raft.v1.Admin.HashState}
-             */
-            $Object.defineProperties(Admin.prototype.hashState = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.hashState, $root.raft.v1.HashStateRequest, $root.raft.v1.HashStateResponse, request, callback);
-            }, {
-                name: { value: "HashState" },
-                path: { value: "/raft.v1.Admin/HashState" },
-                requestType: { value: "HashStateRequest" },
-                responseType: { value: "HashStateResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Admin;
-        })();
 
         v1.StatusRequest = (function() {
 
@@ -29241,22 +22190,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             StatusRequest.prototype.checkSchedule = null;
-
-            /**
-             * Creates a new StatusRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.StatusRequest
-             * @static
-             * @param {raft.v1.StatusRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.StatusRequest} StatusRequest instance
-             * @type {{
-             *   (properties: raft.v1.StatusRequest.$Shape): raft.v1.StatusRequest & raft.v1.StatusRequest.$Shape;
-             *   (properties?: raft.v1.StatusRequest.$Properties): raft.v1.StatusRequest;
-             * }}
-             */
-            StatusRequest.create = function(properties) {
-                return new StatusRequest(properties);
-            };
 
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
@@ -29411,20 +22344,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for StatusRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.StatusRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            StatusRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.StatusRequest";
-            };
-
             return StatusRequest;
         })();
 
@@ -29473,22 +22392,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             AbandonedClusters.prototype.clusterIds = $util.emptyArray;
-
-            /**
-             * Creates a new AbandonedClusters instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.AbandonedClusters
-             * @static
-             * @param {raft.v1.AbandonedClusters.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.AbandonedClusters} AbandonedClusters instance
-             * @type {{
-             *   (properties: raft.v1.AbandonedClusters.$Shape): raft.v1.AbandonedClusters & raft.v1.AbandonedClusters.$Shape;
-             *   (properties?: raft.v1.AbandonedClusters.$Properties): raft.v1.AbandonedClusters;
-             * }}
-             */
-            AbandonedClusters.create = function(properties) {
-                return new AbandonedClusters(properties);
-            };
 
             /**
              * Encodes the specified AbandonedClusters message. Does not implicitly {@link raft.v1.AbandonedClusters.verify|verify} messages.
@@ -29578,20 +22481,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for AbandonedClusters
-             * @function getTypeUrl
-             * @memberof raft.v1.AbandonedClusters
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            AbandonedClusters.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.AbandonedClusters";
-            };
-
             return AbandonedClusters;
         })();
 
@@ -29657,22 +22546,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             TlsPolicy.prototype.peers = 0;
-
-            /**
-             * Creates a new TlsPolicy instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.TlsPolicy
-             * @static
-             * @param {raft.v1.TlsPolicy.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.TlsPolicy} TlsPolicy instance
-             * @type {{
-             *   (properties: raft.v1.TlsPolicy.$Shape): raft.v1.TlsPolicy & raft.v1.TlsPolicy.$Shape;
-             *   (properties?: raft.v1.TlsPolicy.$Properties): raft.v1.TlsPolicy;
-             * }}
-             */
-            TlsPolicy.create = function(properties) {
-                return new TlsPolicy(properties);
-            };
 
             /**
              * Encodes the specified TlsPolicy message. Does not implicitly {@link raft.v1.TlsPolicy.verify|verify} messages.
@@ -29782,20 +22655,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for TlsPolicy
-             * @function getTypeUrl
-             * @memberof raft.v1.TlsPolicy
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            TlsPolicy.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.TlsPolicy";
             };
 
             /**
@@ -29957,22 +22816,6 @@ export const raft = $root.raft = (() => {
             TlsStatus.prototype.trustsIntermediates = false;
 
             /**
-             * Creates a new TlsStatus instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.TlsStatus
-             * @static
-             * @param {raft.v1.TlsStatus.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.TlsStatus} TlsStatus instance
-             * @type {{
-             *   (properties: raft.v1.TlsStatus.$Shape): raft.v1.TlsStatus & raft.v1.TlsStatus.$Shape;
-             *   (properties?: raft.v1.TlsStatus.$Properties): raft.v1.TlsStatus;
-             * }}
-             */
-            TlsStatus.create = function(properties) {
-                return new TlsStatus(properties);
-            };
-
-            /**
              * Encodes the specified TlsStatus message. Does not implicitly {@link raft.v1.TlsStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.TlsStatus
@@ -30123,20 +22966,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for TlsStatus
-             * @function getTypeUrl
-             * @memberof raft.v1.TlsStatus
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            TlsStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.TlsStatus";
-            };
-
             return TlsStatus;
         })();
 
@@ -30193,22 +23022,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             HistoryBounds.prototype.maxRevisions = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new HistoryBounds instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.HistoryBounds
-             * @static
-             * @param {raft.v1.HistoryBounds.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.HistoryBounds} HistoryBounds instance
-             * @type {{
-             *   (properties: raft.v1.HistoryBounds.$Shape): raft.v1.HistoryBounds & raft.v1.HistoryBounds.$Shape;
-             *   (properties?: raft.v1.HistoryBounds.$Properties): raft.v1.HistoryBounds;
-             * }}
-             */
-            HistoryBounds.create = function(properties) {
-                return new HistoryBounds(properties);
-            };
 
             /**
              * Encodes the specified HistoryBounds message. Does not implicitly {@link raft.v1.HistoryBounds.verify|verify} messages.
@@ -30309,20 +23122,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for HistoryBounds
-             * @function getTypeUrl
-             * @memberof raft.v1.HistoryBounds
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            HistoryBounds.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.HistoryBounds";
-            };
-
             return HistoryBounds;
         })();
 
@@ -30379,22 +23178,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             PeerPlace.prototype.foundAt = "";
-
-            /**
-             * Creates a new PeerPlace instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.PeerPlace
-             * @static
-             * @param {raft.v1.PeerPlace.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.PeerPlace} PeerPlace instance
-             * @type {{
-             *   (properties: raft.v1.PeerPlace.$Shape): raft.v1.PeerPlace & raft.v1.PeerPlace.$Shape;
-             *   (properties?: raft.v1.PeerPlace.$Properties): raft.v1.PeerPlace;
-             * }}
-             */
-            PeerPlace.create = function(properties) {
-                return new PeerPlace(properties);
-            };
 
             /**
              * Encodes the specified PeerPlace message. Does not implicitly {@link raft.v1.PeerPlace.verify|verify} messages.
@@ -30493,20 +23276,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for PeerPlace
-             * @function getTypeUrl
-             * @memberof raft.v1.PeerPlace
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            PeerPlace.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.PeerPlace";
             };
 
             return PeerPlace;
@@ -30697,22 +23466,6 @@ export const raft = $root.raft = (() => {
             Member.prototype.pace = 0;
 
             /**
-             * Creates a new Member instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.Member
-             * @static
-             * @param {raft.v1.Member.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.Member} Member instance
-             * @type {{
-             *   (properties: raft.v1.Member.$Shape): raft.v1.Member & raft.v1.Member.$Shape;
-             *   (properties?: raft.v1.Member.$Properties): raft.v1.Member;
-             * }}
-             */
-            Member.create = function(properties) {
-                return new Member(properties);
-            };
-
-            /**
              * Encodes the specified Member message. Does not implicitly {@link raft.v1.Member.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.Member
@@ -30897,20 +23650,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for Member
-             * @function getTypeUrl
-             * @memberof raft.v1.Member
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            Member.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.Member";
             };
 
             return Member;
@@ -31295,22 +24034,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             StatusResponse.prototype.credentials = null;
-
-            /**
-             * Creates a new StatusResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.StatusResponse
-             * @static
-             * @param {raft.v1.StatusResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.StatusResponse} StatusResponse instance
-             * @type {{
-             *   (properties: raft.v1.StatusResponse.$Shape): raft.v1.StatusResponse & raft.v1.StatusResponse.$Shape;
-             *   (properties?: raft.v1.StatusResponse.$Properties): raft.v1.StatusResponse;
-             * }}
-             */
-            StatusResponse.create = function(properties) {
-                return new StatusResponse(properties);
-            };
 
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
@@ -31786,20 +24509,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for StatusResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.StatusResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            StatusResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.StatusResponse";
-            };
-
             return StatusResponse;
         })();
 
@@ -31857,22 +24566,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             CredentialsStatus.prototype.distrustedConnections = 0;
-
-            /**
-             * Creates a new CredentialsStatus instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.CredentialsStatus
-             * @static
-             * @param {raft.v1.CredentialsStatus.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.CredentialsStatus} CredentialsStatus instance
-             * @type {{
-             *   (properties: raft.v1.CredentialsStatus.$Shape): raft.v1.CredentialsStatus & raft.v1.CredentialsStatus.$Shape;
-             *   (properties?: raft.v1.CredentialsStatus.$Properties): raft.v1.CredentialsStatus;
-             * }}
-             */
-            CredentialsStatus.create = function(properties) {
-                return new CredentialsStatus(properties);
-            };
 
             /**
              * Encodes the specified CredentialsStatus message. Does not implicitly {@link raft.v1.CredentialsStatus.verify|verify} messages.
@@ -31973,20 +24666,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for CredentialsStatus
-             * @function getTypeUrl
-             * @memberof raft.v1.CredentialsStatus
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            CredentialsStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.CredentialsStatus";
-            };
-
             return CredentialsStatus;
         })();
 
@@ -32079,22 +24758,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             AuthStatus.prototype.defaultLimits = null;
-
-            /**
-             * Creates a new AuthStatus instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.AuthStatus
-             * @static
-             * @param {raft.v1.AuthStatus.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.AuthStatus} AuthStatus instance
-             * @type {{
-             *   (properties: raft.v1.AuthStatus.$Shape): raft.v1.AuthStatus & raft.v1.AuthStatus.$Shape;
-             *   (properties?: raft.v1.AuthStatus.$Properties): raft.v1.AuthStatus;
-             * }}
-             */
-            AuthStatus.create = function(properties) {
-                return new AuthStatus(properties);
-            };
 
             /**
              * Encodes the specified AuthStatus message. Does not implicitly {@link raft.v1.AuthStatus.verify|verify} messages.
@@ -32211,20 +24874,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for AuthStatus
-             * @function getTypeUrl
-             * @memberof raft.v1.AuthStatus
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            AuthStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.AuthStatus";
-            };
-
             return AuthStatus;
         })();
 
@@ -32290,22 +24939,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             AnonymousCall.prototype.address = "";
-
-            /**
-             * Creates a new AnonymousCall instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.AnonymousCall
-             * @static
-             * @param {raft.v1.AnonymousCall.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.AnonymousCall} AnonymousCall instance
-             * @type {{
-             *   (properties: raft.v1.AnonymousCall.$Shape): raft.v1.AnonymousCall & raft.v1.AnonymousCall.$Shape;
-             *   (properties?: raft.v1.AnonymousCall.$Properties): raft.v1.AnonymousCall;
-             * }}
-             */
-            AnonymousCall.create = function(properties) {
-                return new AnonymousCall(properties);
-            };
 
             /**
              * Encodes the specified AnonymousCall message. Does not implicitly {@link raft.v1.AnonymousCall.verify|verify} messages.
@@ -32417,20 +25050,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for AnonymousCall
-             * @function getTypeUrl
-             * @memberof raft.v1.AnonymousCall
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            AnonymousCall.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.AnonymousCall";
-            };
-
             return AnonymousCall;
         })();
 
@@ -32496,22 +25115,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             Divergence.prototype.stateDiffers = false;
-
-            /**
-             * Creates a new Divergence instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.Divergence
-             * @static
-             * @param {raft.v1.Divergence.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.Divergence} Divergence instance
-             * @type {{
-             *   (properties: raft.v1.Divergence.$Shape): raft.v1.Divergence & raft.v1.Divergence.$Shape;
-             *   (properties?: raft.v1.Divergence.$Properties): raft.v1.Divergence;
-             * }}
-             */
-            Divergence.create = function(properties) {
-                return new Divergence(properties);
-            };
 
             /**
              * Encodes the specified Divergence message. Does not implicitly {@link raft.v1.Divergence.verify|verify} messages.
@@ -32623,20 +25226,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for Divergence
-             * @function getTypeUrl
-             * @memberof raft.v1.Divergence
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            Divergence.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.Divergence";
-            };
-
             return Divergence;
         })();
 
@@ -32702,22 +25291,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             IncomingSnapshot.prototype.bytesReceived = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new IncomingSnapshot instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.IncomingSnapshot
-             * @static
-             * @param {raft.v1.IncomingSnapshot.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.IncomingSnapshot} IncomingSnapshot instance
-             * @type {{
-             *   (properties: raft.v1.IncomingSnapshot.$Shape): raft.v1.IncomingSnapshot & raft.v1.IncomingSnapshot.$Shape;
-             *   (properties?: raft.v1.IncomingSnapshot.$Properties): raft.v1.IncomingSnapshot;
-             * }}
-             */
-            IncomingSnapshot.create = function(properties) {
-                return new IncomingSnapshot(properties);
-            };
 
             /**
              * Encodes the specified IncomingSnapshot message. Does not implicitly {@link raft.v1.IncomingSnapshot.verify|verify} messages.
@@ -32829,20 +25402,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for IncomingSnapshot
-             * @function getTypeUrl
-             * @memberof raft.v1.IncomingSnapshot
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            IncomingSnapshot.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.IncomingSnapshot";
-            };
-
             return IncomingSnapshot;
         })();
 
@@ -32917,22 +25476,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             BootstrapRequest.prototype.peerAddress = "";
-
-            /**
-             * Creates a new BootstrapRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.BootstrapRequest
-             * @static
-             * @param {raft.v1.BootstrapRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.BootstrapRequest} BootstrapRequest instance
-             * @type {{
-             *   (properties: raft.v1.BootstrapRequest.$Shape): raft.v1.BootstrapRequest & raft.v1.BootstrapRequest.$Shape;
-             *   (properties?: raft.v1.BootstrapRequest.$Properties): raft.v1.BootstrapRequest;
-             * }}
-             */
-            BootstrapRequest.create = function(properties) {
-                return new BootstrapRequest(properties);
-            };
 
             /**
              * Encodes the specified BootstrapRequest message. Does not implicitly {@link raft.v1.BootstrapRequest.verify|verify} messages.
@@ -33055,20 +25598,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for BootstrapRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.BootstrapRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            BootstrapRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.BootstrapRequest";
-            };
-
             return BootstrapRequest;
         })();
 
@@ -33106,22 +25635,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new BootstrapResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.BootstrapResponse
-             * @static
-             * @param {raft.v1.BootstrapResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.BootstrapResponse} BootstrapResponse instance
-             * @type {{
-             *   (properties: raft.v1.BootstrapResponse.$Shape): raft.v1.BootstrapResponse & raft.v1.BootstrapResponse.$Shape;
-             *   (properties?: raft.v1.BootstrapResponse.$Properties): raft.v1.BootstrapResponse;
-             * }}
-             */
-            BootstrapResponse.create = function(properties) {
-                return new BootstrapResponse(properties);
             };
 
             /**
@@ -33198,20 +25711,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for BootstrapResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.BootstrapResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            BootstrapResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.BootstrapResponse";
-            };
-
             return BootstrapResponse;
         })();
 
@@ -33277,22 +25776,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             JoinRequest.prototype.storeId = "";
-
-            /**
-             * Creates a new JoinRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.JoinRequest
-             * @static
-             * @param {raft.v1.JoinRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.JoinRequest} JoinRequest instance
-             * @type {{
-             *   (properties: raft.v1.JoinRequest.$Shape): raft.v1.JoinRequest & raft.v1.JoinRequest.$Shape;
-             *   (properties?: raft.v1.JoinRequest.$Properties): raft.v1.JoinRequest;
-             * }}
-             */
-            JoinRequest.create = function(properties) {
-                return new JoinRequest(properties);
-            };
 
             /**
              * Encodes the specified JoinRequest message. Does not implicitly {@link raft.v1.JoinRequest.verify|verify} messages.
@@ -33404,20 +25887,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for JoinRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.JoinRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            JoinRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.JoinRequest";
-            };
-
             return JoinRequest;
         })();
 
@@ -33455,22 +25924,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new JoinResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.JoinResponse
-             * @static
-             * @param {raft.v1.JoinResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.JoinResponse} JoinResponse instance
-             * @type {{
-             *   (properties: raft.v1.JoinResponse.$Shape): raft.v1.JoinResponse & raft.v1.JoinResponse.$Shape;
-             *   (properties?: raft.v1.JoinResponse.$Properties): raft.v1.JoinResponse;
-             * }}
-             */
-            JoinResponse.create = function(properties) {
-                return new JoinResponse(properties);
             };
 
             /**
@@ -33547,20 +26000,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for JoinResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.JoinResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            JoinResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.JoinResponse";
-            };
-
             return JoinResponse;
         })();
 
@@ -33626,22 +26065,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             RecoverRequest.prototype.storeId = "";
-
-            /**
-             * Creates a new RecoverRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.RecoverRequest
-             * @static
-             * @param {raft.v1.RecoverRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.RecoverRequest} RecoverRequest instance
-             * @type {{
-             *   (properties: raft.v1.RecoverRequest.$Shape): raft.v1.RecoverRequest & raft.v1.RecoverRequest.$Shape;
-             *   (properties?: raft.v1.RecoverRequest.$Properties): raft.v1.RecoverRequest;
-             * }}
-             */
-            RecoverRequest.create = function(properties) {
-                return new RecoverRequest(properties);
-            };
 
             /**
              * Encodes the specified RecoverRequest message. Does not implicitly {@link raft.v1.RecoverRequest.verify|verify} messages.
@@ -33753,20 +26176,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for RecoverRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.RecoverRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            RecoverRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.RecoverRequest";
-            };
-
             return RecoverRequest;
         })();
 
@@ -33804,22 +26213,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new RecoverResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.RecoverResponse
-             * @static
-             * @param {raft.v1.RecoverResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.RecoverResponse} RecoverResponse instance
-             * @type {{
-             *   (properties: raft.v1.RecoverResponse.$Shape): raft.v1.RecoverResponse & raft.v1.RecoverResponse.$Shape;
-             *   (properties?: raft.v1.RecoverResponse.$Properties): raft.v1.RecoverResponse;
-             * }}
-             */
-            RecoverResponse.create = function(properties) {
-                return new RecoverResponse(properties);
             };
 
             /**
@@ -33896,20 +26289,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for RecoverResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.RecoverResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            RecoverResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.RecoverResponse";
-            };
-
             return RecoverResponse;
         })();
 
@@ -33947,22 +26326,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new RestartRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.RestartRequest
-             * @static
-             * @param {raft.v1.RestartRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.RestartRequest} RestartRequest instance
-             * @type {{
-             *   (properties: raft.v1.RestartRequest.$Shape): raft.v1.RestartRequest & raft.v1.RestartRequest.$Shape;
-             *   (properties?: raft.v1.RestartRequest.$Properties): raft.v1.RestartRequest;
-             * }}
-             */
-            RestartRequest.create = function(properties) {
-                return new RestartRequest(properties);
             };
 
             /**
@@ -34039,20 +26402,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for RestartRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.RestartRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            RestartRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.RestartRequest";
-            };
-
             return RestartRequest;
         })();
 
@@ -34090,22 +26439,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new RestartResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.RestartResponse
-             * @static
-             * @param {raft.v1.RestartResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.RestartResponse} RestartResponse instance
-             * @type {{
-             *   (properties: raft.v1.RestartResponse.$Shape): raft.v1.RestartResponse & raft.v1.RestartResponse.$Shape;
-             *   (properties?: raft.v1.RestartResponse.$Properties): raft.v1.RestartResponse;
-             * }}
-             */
-            RestartResponse.create = function(properties) {
-                return new RestartResponse(properties);
             };
 
             /**
@@ -34182,20 +26515,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for RestartResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.RestartResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            RestartResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.RestartResponse";
-            };
-
             return RestartResponse;
         })();
 
@@ -34270,22 +26589,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             AddLearnerNodeRequest.prototype.peerAddress = "";
-
-            /**
-             * Creates a new AddLearnerNodeRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.AddLearnerNodeRequest
-             * @static
-             * @param {raft.v1.AddLearnerNodeRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.AddLearnerNodeRequest} AddLearnerNodeRequest instance
-             * @type {{
-             *   (properties: raft.v1.AddLearnerNodeRequest.$Shape): raft.v1.AddLearnerNodeRequest & raft.v1.AddLearnerNodeRequest.$Shape;
-             *   (properties?: raft.v1.AddLearnerNodeRequest.$Properties): raft.v1.AddLearnerNodeRequest;
-             * }}
-             */
-            AddLearnerNodeRequest.create = function(properties) {
-                return new AddLearnerNodeRequest(properties);
-            };
 
             /**
              * Encodes the specified AddLearnerNodeRequest message. Does not implicitly {@link raft.v1.AddLearnerNodeRequest.verify|verify} messages.
@@ -34408,20 +26711,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for AddLearnerNodeRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.AddLearnerNodeRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            AddLearnerNodeRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.AddLearnerNodeRequest";
-            };
-
             return AddLearnerNodeRequest;
         })();
 
@@ -34487,22 +26776,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             AddNodeRequest.prototype.replacesNodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new AddNodeRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.AddNodeRequest
-             * @static
-             * @param {raft.v1.AddNodeRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.AddNodeRequest} AddNodeRequest instance
-             * @type {{
-             *   (properties: raft.v1.AddNodeRequest.$Shape): raft.v1.AddNodeRequest & raft.v1.AddNodeRequest.$Shape;
-             *   (properties?: raft.v1.AddNodeRequest.$Properties): raft.v1.AddNodeRequest;
-             * }}
-             */
-            AddNodeRequest.create = function(properties) {
-                return new AddNodeRequest(properties);
-            };
 
             /**
              * Encodes the specified AddNodeRequest message. Does not implicitly {@link raft.v1.AddNodeRequest.verify|verify} messages.
@@ -34614,20 +26887,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for AddNodeRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.AddNodeRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            AddNodeRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.AddNodeRequest";
-            };
-
             return AddNodeRequest;
         })();
 
@@ -34684,22 +26943,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             RemoveNodeRequest.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new RemoveNodeRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.RemoveNodeRequest
-             * @static
-             * @param {raft.v1.RemoveNodeRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.RemoveNodeRequest} RemoveNodeRequest instance
-             * @type {{
-             *   (properties: raft.v1.RemoveNodeRequest.$Shape): raft.v1.RemoveNodeRequest & raft.v1.RemoveNodeRequest.$Shape;
-             *   (properties?: raft.v1.RemoveNodeRequest.$Properties): raft.v1.RemoveNodeRequest;
-             * }}
-             */
-            RemoveNodeRequest.create = function(properties) {
-                return new RemoveNodeRequest(properties);
-            };
 
             /**
              * Encodes the specified RemoveNodeRequest message. Does not implicitly {@link raft.v1.RemoveNodeRequest.verify|verify} messages.
@@ -34800,20 +27043,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for RemoveNodeRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.RemoveNodeRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            RemoveNodeRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.RemoveNodeRequest";
-            };
-
             return RemoveNodeRequest;
         })();
 
@@ -34861,22 +27090,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             MembershipResponse.prototype.configurationIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new MembershipResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MembershipResponse
-             * @static
-             * @param {raft.v1.MembershipResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MembershipResponse} MembershipResponse instance
-             * @type {{
-             *   (properties: raft.v1.MembershipResponse.$Shape): raft.v1.MembershipResponse & raft.v1.MembershipResponse.$Shape;
-             *   (properties?: raft.v1.MembershipResponse.$Properties): raft.v1.MembershipResponse;
-             * }}
-             */
-            MembershipResponse.create = function(properties) {
-                return new MembershipResponse(properties);
-            };
 
             /**
              * Encodes the specified MembershipResponse message. Does not implicitly {@link raft.v1.MembershipResponse.verify|verify} messages.
@@ -34966,20 +27179,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MembershipResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.MembershipResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MembershipResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MembershipResponse";
-            };
-
             return MembershipResponse;
         })();
 
@@ -35036,22 +27235,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             TransferLeadershipRequest.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new TransferLeadershipRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.TransferLeadershipRequest
-             * @static
-             * @param {raft.v1.TransferLeadershipRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.TransferLeadershipRequest} TransferLeadershipRequest instance
-             * @type {{
-             *   (properties: raft.v1.TransferLeadershipRequest.$Shape): raft.v1.TransferLeadershipRequest & raft.v1.TransferLeadershipRequest.$Shape;
-             *   (properties?: raft.v1.TransferLeadershipRequest.$Properties): raft.v1.TransferLeadershipRequest;
-             * }}
-             */
-            TransferLeadershipRequest.create = function(properties) {
-                return new TransferLeadershipRequest(properties);
-            };
 
             /**
              * Encodes the specified TransferLeadershipRequest message. Does not implicitly {@link raft.v1.TransferLeadershipRequest.verify|verify} messages.
@@ -35152,20 +27335,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for TransferLeadershipRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.TransferLeadershipRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            TransferLeadershipRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.TransferLeadershipRequest";
-            };
-
             return TransferLeadershipRequest;
         })();
 
@@ -35213,22 +27382,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             TransferLeadershipResponse.prototype.leaderId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new TransferLeadershipResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.TransferLeadershipResponse
-             * @static
-             * @param {raft.v1.TransferLeadershipResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.TransferLeadershipResponse} TransferLeadershipResponse instance
-             * @type {{
-             *   (properties: raft.v1.TransferLeadershipResponse.$Shape): raft.v1.TransferLeadershipResponse & raft.v1.TransferLeadershipResponse.$Shape;
-             *   (properties?: raft.v1.TransferLeadershipResponse.$Properties): raft.v1.TransferLeadershipResponse;
-             * }}
-             */
-            TransferLeadershipResponse.create = function(properties) {
-                return new TransferLeadershipResponse(properties);
-            };
 
             /**
              * Encodes the specified TransferLeadershipResponse message. Does not implicitly {@link raft.v1.TransferLeadershipResponse.verify|verify} messages.
@@ -35318,20 +27471,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for TransferLeadershipResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.TransferLeadershipResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            TransferLeadershipResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.TransferLeadershipResponse";
-            };
-
             return TransferLeadershipResponse;
         })();
 
@@ -35379,22 +27518,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SnapshotRequest.prototype.configurationIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new SnapshotRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SnapshotRequest
-             * @static
-             * @param {raft.v1.SnapshotRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SnapshotRequest} SnapshotRequest instance
-             * @type {{
-             *   (properties: raft.v1.SnapshotRequest.$Shape): raft.v1.SnapshotRequest & raft.v1.SnapshotRequest.$Shape;
-             *   (properties?: raft.v1.SnapshotRequest.$Properties): raft.v1.SnapshotRequest;
-             * }}
-             */
-            SnapshotRequest.create = function(properties) {
-                return new SnapshotRequest(properties);
-            };
 
             /**
              * Encodes the specified SnapshotRequest message. Does not implicitly {@link raft.v1.SnapshotRequest.verify|verify} messages.
@@ -35484,20 +27607,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SnapshotRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.SnapshotRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SnapshotRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SnapshotRequest";
-            };
-
             return SnapshotRequest;
         })();
 
@@ -35554,22 +27663,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SnapshotResponse.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new SnapshotResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SnapshotResponse
-             * @static
-             * @param {raft.v1.SnapshotResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SnapshotResponse} SnapshotResponse instance
-             * @type {{
-             *   (properties: raft.v1.SnapshotResponse.$Shape): raft.v1.SnapshotResponse & raft.v1.SnapshotResponse.$Shape;
-             *   (properties?: raft.v1.SnapshotResponse.$Properties): raft.v1.SnapshotResponse;
-             * }}
-             */
-            SnapshotResponse.create = function(properties) {
-                return new SnapshotResponse(properties);
-            };
 
             /**
              * Encodes the specified SnapshotResponse message. Does not implicitly {@link raft.v1.SnapshotResponse.verify|verify} messages.
@@ -35670,20 +27763,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SnapshotResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.SnapshotResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SnapshotResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SnapshotResponse";
-            };
-
             return SnapshotResponse;
         })();
 
@@ -35740,22 +27819,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SetAuthModeRequest.prototype.command = "";
-
-            /**
-             * Creates a new SetAuthModeRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SetAuthModeRequest
-             * @static
-             * @param {raft.v1.SetAuthModeRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SetAuthModeRequest} SetAuthModeRequest instance
-             * @type {{
-             *   (properties: raft.v1.SetAuthModeRequest.$Shape): raft.v1.SetAuthModeRequest & raft.v1.SetAuthModeRequest.$Shape;
-             *   (properties?: raft.v1.SetAuthModeRequest.$Properties): raft.v1.SetAuthModeRequest;
-             * }}
-             */
-            SetAuthModeRequest.create = function(properties) {
-                return new SetAuthModeRequest(properties);
-            };
 
             /**
              * Encodes the specified SetAuthModeRequest message. Does not implicitly {@link raft.v1.SetAuthModeRequest.verify|verify} messages.
@@ -35856,20 +27919,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SetAuthModeRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.SetAuthModeRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SetAuthModeRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SetAuthModeRequest";
-            };
-
             return SetAuthModeRequest;
         })();
 
@@ -35907,22 +27956,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new SetAuthModeResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SetAuthModeResponse
-             * @static
-             * @param {raft.v1.SetAuthModeResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SetAuthModeResponse} SetAuthModeResponse instance
-             * @type {{
-             *   (properties: raft.v1.SetAuthModeResponse.$Shape): raft.v1.SetAuthModeResponse & raft.v1.SetAuthModeResponse.$Shape;
-             *   (properties?: raft.v1.SetAuthModeResponse.$Properties): raft.v1.SetAuthModeResponse;
-             * }}
-             */
-            SetAuthModeResponse.create = function(properties) {
-                return new SetAuthModeResponse(properties);
             };
 
             /**
@@ -35999,20 +28032,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SetAuthModeResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.SetAuthModeResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SetAuthModeResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SetAuthModeResponse";
-            };
-
             return SetAuthModeResponse;
         })();
 
@@ -36050,22 +28069,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new HashStateRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.HashStateRequest
-             * @static
-             * @param {raft.v1.HashStateRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.HashStateRequest} HashStateRequest instance
-             * @type {{
-             *   (properties: raft.v1.HashStateRequest.$Shape): raft.v1.HashStateRequest & raft.v1.HashStateRequest.$Shape;
-             *   (properties?: raft.v1.HashStateRequest.$Properties): raft.v1.HashStateRequest;
-             * }}
-             */
-            HashStateRequest.create = function(properties) {
-                return new HashStateRequest(properties);
             };
 
             /**
@@ -36142,20 +28145,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for HashStateRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.HashStateRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            HashStateRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.HashStateRequest";
-            };
-
             return HashStateRequest;
         })();
 
@@ -36212,22 +28201,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             HashStateResponse.prototype.hash = $util.newBuffer([]);
-
-            /**
-             * Creates a new HashStateResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.HashStateResponse
-             * @static
-             * @param {raft.v1.HashStateResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.HashStateResponse} HashStateResponse instance
-             * @type {{
-             *   (properties: raft.v1.HashStateResponse.$Shape): raft.v1.HashStateResponse & raft.v1.HashStateResponse.$Shape;
-             *   (properties?: raft.v1.HashStateResponse.$Properties): raft.v1.HashStateResponse;
-             * }}
-             */
-            HashStateResponse.create = function(properties) {
-                return new HashStateResponse(properties);
-            };
 
             /**
              * Encodes the specified HashStateResponse message. Does not implicitly {@link raft.v1.HashStateResponse.verify|verify} messages.
@@ -36328,296 +28301,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for HashStateResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.HashStateResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            HashStateResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.HashStateResponse";
-            };
-
             return HashStateResponse;
-        })();
-
-        v1.Checks = (function() {
-
-            /**
-             * Constructs a new Checks service.
-             * @memberof raft.v1
-             * @classdesc Represents a Checks
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Checks = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Checks.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Checks, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Checks service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Checks
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Checks} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Checks.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Checks#startScrub}.
-             * @memberof raft.v1.Checks
-             * @typedef StartScrubCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.StartCheckResponse} [response] StartCheckResponse
-             */
-
-            /**
-             * Calls StartScrub.
-             * @memberof raft.v1.Checks
-             * @typedef StartScrub
-             * @type {{
-             *   (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartScrubCallback): void;
-             *   (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
-             *   readonly name: "StartScrub";
-             *   readonly path: "/raft.v1.Checks/StartScrub";
-             *   readonly requestType: "StartCheckRequest";
-             *   readonly responseType: "StartCheckResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls StartScrub.
-             * @name raft.v1.Checks#startScrub
-             * @type {raft.v1.Checks.StartScrub}
-             */
-            $Object.defineProperties(Checks.prototype.startScrub = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Checks.prototype.startScrub, $root.raft.v1.StartCheckRequest, $root.raft.v1.StartCheckResponse, request, callback);
-            }, {
-                name: { value: "StartScrub" },
-                path: { value: "/raft.v1.Checks/StartScrub" },
-                requestType: { value: "StartCheckRequest" },
-                responseType: { value: "StartCheckResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Checks#startComparison}.
-             * @memberof raft.v1.Checks
-             * @typedef StartComparisonCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.StartCheckResponse} [response] StartCheckResponse
-             */
-
-            /**
-             * Calls StartComparison.
-             * @memberof raft.v1.Checks
-             * @typedef StartComparison
-             * @type {{
-             *   (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartComparisonCallback): void;
-             *   (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
-             *   readonly name: "StartComparison";
-             *   readonly path: "/raft.v1.Checks/StartComparison";
-             *   readonly requestType: "StartCheckRequest";
-             *   readonly responseType: "StartCheckResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls StartComparison.
-             * @name raft.v1.Checks#startComparison
-             * @type {raft.v1.Checks.StartComparison}
-             */
-            $Object.defineProperties(Checks.prototype.startComparison = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Checks.prototype.startComparison, $root.raft.v1.StartCheckRequest, $root.raft.v1.StartCheckResponse, request, callback);
-            }, {
-                name: { value: "StartComparison" },
-                path: { value: "/raft.v1.Checks/StartComparison" },
-                requestType: { value: "StartCheckRequest" },
-                responseType: { value: "StartCheckResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Checks;
-        })();
-
-        v1.MemberChecks = (function() {
-
-            /**
-             * Constructs a new MemberChecks service.
-             * @memberof raft.v1
-             * @classdesc Represents a MemberChecks
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const MemberChecks = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(MemberChecks.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: MemberChecks, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new MemberChecks service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.MemberChecks
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {MemberChecks} RPC service. Useful where requests and/or responses are streamed.
-             */
-            MemberChecks.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.MemberChecks#fetchValues}.
-             * @memberof raft.v1.MemberChecks
-             * @typedef FetchValuesCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.FetchValuesResponse} [response] FetchValuesResponse
-             */
-
-            /**
-             * Calls FetchValues.
-             * @memberof raft.v1.MemberChecks
-             * @typedef FetchValues
-             * @type {{
-             *   (request: raft.v1.IFetchValuesRequest, callback: raft.v1.MemberChecks.FetchValuesCallback): void;
-             *   (request: raft.v1.IFetchValuesRequest): Promise<raft.v1.FetchValuesResponse>;
-             *   readonly name: "FetchValues";
-             *   readonly path: "/raft.v1.MemberChecks/FetchValues";
-             *   readonly requestType: "FetchValuesRequest";
-             *   readonly responseType: "FetchValuesResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls FetchValues.
-             * @name raft.v1.MemberChecks#fetchValues
-             * @type {raft.v1.MemberChecks.FetchValues}
-             */
-            $Object.defineProperties(MemberChecks.prototype.fetchValues = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, MemberChecks.prototype.fetchValues, $root.raft.v1.FetchValuesRequest, $root.raft.v1.FetchValuesResponse, request, callback);
-            }, {
-                name: { value: "FetchValues" },
-                path: { value: "/raft.v1.MemberChecks/FetchValues" },
-                requestType: { value: "FetchValuesRequest" },
-                responseType: { value: "FetchValuesResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.MemberChecks#hashAt}.
-             * @memberof raft.v1.MemberChecks
-             * @typedef HashAtCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.HashAtResponse} [response] HashAtResponse
-             */
-
-            /**
-             * Calls HashAt.
-             * @memberof raft.v1.MemberChecks
-             * @typedef HashAt
-             * @type {{
-             *   (request: raft.v1.IHashAtRequest, callback: raft.v1.MemberChecks.HashAtCallback): void;
-             *   (request: raft.v1.IHashAtRequest): Promise<raft.v1.HashAtResponse>;
-             *   readonly name: "HashAt";
-             *   readonly path: "/raft.v1.MemberChecks/HashAt";
-             *   readonly requestType: "HashAtRequest";
-             *   readonly responseType: "HashAtResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls HashAt.
-             * @name raft.v1.MemberChecks#hashAt
-             * @type {raft.v1.MemberChecks.HashAt}
-             */
-            $Object.defineProperties(MemberChecks.prototype.hashAt = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, MemberChecks.prototype.hashAt, $root.raft.v1.HashAtRequest, $root.raft.v1.HashAtResponse, request, callback);
-            }, {
-                name: { value: "HashAt" },
-                path: { value: "/raft.v1.MemberChecks/HashAt" },
-                requestType: { value: "HashAtRequest" },
-                responseType: { value: "HashAtResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.MemberChecks#reportComparison}.
-             * @memberof raft.v1.MemberChecks
-             * @typedef ReportComparisonCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.ReportComparisonResponse} [response] ReportComparisonResponse
-             */
-
-            /**
-             * Calls ReportComparison.
-             * @memberof raft.v1.MemberChecks
-             * @typedef ReportComparison
-             * @type {{
-             *   (request: raft.v1.IReportComparisonRequest, callback: raft.v1.MemberChecks.ReportComparisonCallback): void;
-             *   (request: raft.v1.IReportComparisonRequest): Promise<raft.v1.ReportComparisonResponse>;
-             *   readonly name: "ReportComparison";
-             *   readonly path: "/raft.v1.MemberChecks/ReportComparison";
-             *   readonly requestType: "ReportComparisonRequest";
-             *   readonly responseType: "ReportComparisonResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls ReportComparison.
-             * @name raft.v1.MemberChecks#reportComparison
-             * @type {raft.v1.MemberChecks.ReportComparison}
-             */
-            $Object.defineProperties(MemberChecks.prototype.reportComparison = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, MemberChecks.prototype.reportComparison, $root.raft.v1.ReportComparisonRequest, $root.raft.v1.ReportComparisonResponse, request, callback);
-            }, {
-                name: { value: "ReportComparison" },
-                path: { value: "/raft.v1.MemberChecks/ReportComparison" },
-                requestType: { value: "ReportComparisonRequest" },
-                responseType: { value: "ReportComparisonResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return MemberChecks;
         })();
 
         v1.FetchValuesRequest = (function() {
@@ -36683,22 +28367,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             FetchValuesRequest.prototype.values = $util.emptyArray;
-
-            /**
-             * Creates a new FetchValuesRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.FetchValuesRequest
-             * @static
-             * @param {raft.v1.FetchValuesRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.FetchValuesRequest} FetchValuesRequest instance
-             * @type {{
-             *   (properties: raft.v1.FetchValuesRequest.$Shape): raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape;
-             *   (properties?: raft.v1.FetchValuesRequest.$Properties): raft.v1.FetchValuesRequest;
-             * }}
-             */
-            FetchValuesRequest.create = function(properties) {
-                return new FetchValuesRequest(properties);
-            };
 
             /**
              * Encodes the specified FetchValuesRequest message. Does not implicitly {@link raft.v1.FetchValuesRequest.verify|verify} messages.
@@ -36810,20 +28478,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for FetchValuesRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.FetchValuesRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            FetchValuesRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.FetchValuesRequest";
-            };
-
             return FetchValuesRequest;
         })();
 
@@ -36889,22 +28543,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             WantedValue.prototype.modRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new WantedValue instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.WantedValue
-             * @static
-             * @param {raft.v1.WantedValue.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.WantedValue} WantedValue instance
-             * @type {{
-             *   (properties: raft.v1.WantedValue.$Shape): raft.v1.WantedValue & raft.v1.WantedValue.$Shape;
-             *   (properties?: raft.v1.WantedValue.$Properties): raft.v1.WantedValue;
-             * }}
-             */
-            WantedValue.create = function(properties) {
-                return new WantedValue(properties);
-            };
 
             /**
              * Encodes the specified WantedValue message. Does not implicitly {@link raft.v1.WantedValue.verify|verify} messages.
@@ -37016,20 +28654,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for WantedValue
-             * @function getTypeUrl
-             * @memberof raft.v1.WantedValue
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            WantedValue.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.WantedValue";
-            };
-
             return WantedValue;
         })();
 
@@ -37078,22 +28702,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             FetchValuesResponse.prototype.copies = $util.emptyArray;
-
-            /**
-             * Creates a new FetchValuesResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.FetchValuesResponse
-             * @static
-             * @param {raft.v1.FetchValuesResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.FetchValuesResponse} FetchValuesResponse instance
-             * @type {{
-             *   (properties: raft.v1.FetchValuesResponse.$Shape): raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape;
-             *   (properties?: raft.v1.FetchValuesResponse.$Properties): raft.v1.FetchValuesResponse;
-             * }}
-             */
-            FetchValuesResponse.create = function(properties) {
-                return new FetchValuesResponse(properties);
-            };
 
             /**
              * Encodes the specified FetchValuesResponse message. Does not implicitly {@link raft.v1.FetchValuesResponse.verify|verify} messages.
@@ -37183,20 +28791,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for FetchValuesResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.FetchValuesResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            FetchValuesResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.FetchValuesResponse";
-            };
-
             return FetchValuesResponse;
         })();
 
@@ -37253,22 +28847,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ValueCopy.prototype.data = $util.newBuffer([]);
-
-            /**
-             * Creates a new ValueCopy instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ValueCopy
-             * @static
-             * @param {raft.v1.ValueCopy.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ValueCopy} ValueCopy instance
-             * @type {{
-             *   (properties: raft.v1.ValueCopy.$Shape): raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape;
-             *   (properties?: raft.v1.ValueCopy.$Properties): raft.v1.ValueCopy;
-             * }}
-             */
-            ValueCopy.create = function(properties) {
-                return new ValueCopy(properties);
-            };
 
             /**
              * Encodes the specified ValueCopy message. Does not implicitly {@link raft.v1.ValueCopy.verify|verify} messages.
@@ -37370,20 +28948,6 @@ export const raft = $root.raft = (() => {
             };
 
             /**
-             * Gets the type url for ValueCopy
-             * @function getTypeUrl
-             * @memberof raft.v1.ValueCopy
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ValueCopy.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ValueCopy";
-            };
-
-            /**
              * Kind enum.
              * @name raft.v1.ValueCopy.Kind
              * @enum {number}
@@ -37466,22 +29030,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             HashAtRequest.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new HashAtRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.HashAtRequest
-             * @static
-             * @param {raft.v1.HashAtRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.HashAtRequest} HashAtRequest instance
-             * @type {{
-             *   (properties: raft.v1.HashAtRequest.$Shape): raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape;
-             *   (properties?: raft.v1.HashAtRequest.$Properties): raft.v1.HashAtRequest;
-             * }}
-             */
-            HashAtRequest.create = function(properties) {
-                return new HashAtRequest(properties);
-            };
 
             /**
              * Encodes the specified HashAtRequest message. Does not implicitly {@link raft.v1.HashAtRequest.verify|verify} messages.
@@ -37593,20 +29141,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for HashAtRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.HashAtRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            HashAtRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.HashAtRequest";
-            };
-
             return HashAtRequest;
         })();
 
@@ -37663,22 +29197,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             HashAtResponse.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new HashAtResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.HashAtResponse
-             * @static
-             * @param {raft.v1.HashAtResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.HashAtResponse} HashAtResponse instance
-             * @type {{
-             *   (properties: raft.v1.HashAtResponse.$Shape): raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape;
-             *   (properties?: raft.v1.HashAtResponse.$Properties): raft.v1.HashAtResponse;
-             * }}
-             */
-            HashAtResponse.create = function(properties) {
-                return new HashAtResponse(properties);
-            };
 
             /**
              * Encodes the specified HashAtResponse message. Does not implicitly {@link raft.v1.HashAtResponse.verify|verify} messages.
@@ -37779,20 +29297,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for HashAtResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.HashAtResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            HashAtResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.HashAtResponse";
-            };
-
             return HashAtResponse;
         })();
 
@@ -37868,22 +29372,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ReportComparisonRequest.prototype.outvotedNodeIds = $util.emptyArray;
-
-            /**
-             * Creates a new ReportComparisonRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ReportComparisonRequest
-             * @static
-             * @param {raft.v1.ReportComparisonRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ReportComparisonRequest} ReportComparisonRequest instance
-             * @type {{
-             *   (properties: raft.v1.ReportComparisonRequest.$Shape): raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape;
-             *   (properties?: raft.v1.ReportComparisonRequest.$Properties): raft.v1.ReportComparisonRequest;
-             * }}
-             */
-            ReportComparisonRequest.create = function(properties) {
-                return new ReportComparisonRequest(properties);
-            };
 
             /**
              * Encodes the specified ReportComparisonRequest message. Does not implicitly {@link raft.v1.ReportComparisonRequest.verify|verify} messages.
@@ -38008,20 +29496,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ReportComparisonRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.ReportComparisonRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ReportComparisonRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ReportComparisonRequest";
-            };
-
             return ReportComparisonRequest;
         })();
 
@@ -38059,22 +29533,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new ReportComparisonResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ReportComparisonResponse
-             * @static
-             * @param {raft.v1.ReportComparisonResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ReportComparisonResponse} ReportComparisonResponse instance
-             * @type {{
-             *   (properties: raft.v1.ReportComparisonResponse.$Shape): raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape;
-             *   (properties?: raft.v1.ReportComparisonResponse.$Properties): raft.v1.ReportComparisonResponse;
-             * }}
-             */
-            ReportComparisonResponse.create = function(properties) {
-                return new ReportComparisonResponse(properties);
             };
 
             /**
@@ -38151,20 +29609,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ReportComparisonResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.ReportComparisonResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ReportComparisonResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ReportComparisonResponse";
-            };
-
             return ReportComparisonResponse;
         })();
 
@@ -38212,22 +29656,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             StartCheckRequest.prototype.id = "";
-
-            /**
-             * Creates a new StartCheckRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.StartCheckRequest
-             * @static
-             * @param {raft.v1.StartCheckRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.StartCheckRequest} StartCheckRequest instance
-             * @type {{
-             *   (properties: raft.v1.StartCheckRequest.$Shape): raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape;
-             *   (properties?: raft.v1.StartCheckRequest.$Properties): raft.v1.StartCheckRequest;
-             * }}
-             */
-            StartCheckRequest.create = function(properties) {
-                return new StartCheckRequest(properties);
-            };
 
             /**
              * Encodes the specified StartCheckRequest message. Does not implicitly {@link raft.v1.StartCheckRequest.verify|verify} messages.
@@ -38317,20 +29745,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for StartCheckRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.StartCheckRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            StartCheckRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.StartCheckRequest";
-            };
-
             return StartCheckRequest;
         })();
 
@@ -38368,22 +29782,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new StartCheckResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.StartCheckResponse
-             * @static
-             * @param {raft.v1.StartCheckResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.StartCheckResponse} StartCheckResponse instance
-             * @type {{
-             *   (properties: raft.v1.StartCheckResponse.$Shape): raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape;
-             *   (properties?: raft.v1.StartCheckResponse.$Properties): raft.v1.StartCheckResponse;
-             * }}
-             */
-            StartCheckResponse.create = function(properties) {
-                return new StartCheckResponse(properties);
             };
 
             /**
@@ -38460,20 +29858,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for StartCheckResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.StartCheckResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            StartCheckResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.StartCheckResponse";
-            };
-
             return StartCheckResponse;
         })();
 
@@ -38530,22 +29914,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             CheckSchedule.prototype.bytesPerSecond = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new CheckSchedule instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.CheckSchedule
-             * @static
-             * @param {raft.v1.CheckSchedule.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.CheckSchedule} CheckSchedule instance
-             * @type {{
-             *   (properties: raft.v1.CheckSchedule.$Shape): raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape;
-             *   (properties?: raft.v1.CheckSchedule.$Properties): raft.v1.CheckSchedule;
-             * }}
-             */
-            CheckSchedule.create = function(properties) {
-                return new CheckSchedule(properties);
-            };
 
             /**
              * Encodes the specified CheckSchedule message. Does not implicitly {@link raft.v1.CheckSchedule.verify|verify} messages.
@@ -38646,20 +30014,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for CheckSchedule
-             * @function getTypeUrl
-             * @memberof raft.v1.CheckSchedule
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            CheckSchedule.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.CheckSchedule";
-            };
-
             return CheckSchedule;
         })();
 
@@ -38752,22 +30106,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             IntegrityStatus.prototype.lastComparison = null;
-
-            /**
-             * Creates a new IntegrityStatus instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.IntegrityStatus
-             * @static
-             * @param {raft.v1.IntegrityStatus.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.IntegrityStatus} IntegrityStatus instance
-             * @type {{
-             *   (properties: raft.v1.IntegrityStatus.$Shape): raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape;
-             *   (properties?: raft.v1.IntegrityStatus.$Properties): raft.v1.IntegrityStatus;
-             * }}
-             */
-            IntegrityStatus.create = function(properties) {
-                return new IntegrityStatus(properties);
-            };
 
             /**
              * Encodes the specified IntegrityStatus message. Does not implicitly {@link raft.v1.IntegrityStatus.verify|verify} messages.
@@ -38897,20 +30235,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for IntegrityStatus
-             * @function getTypeUrl
-             * @memberof raft.v1.IntegrityStatus
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            IntegrityStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.IntegrityStatus";
-            };
-
             return IntegrityStatus;
         })();
 
@@ -39004,22 +30328,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             Damage.prototype.stopped = false;
-
-            /**
-             * Creates a new Damage instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.Damage
-             * @static
-             * @param {raft.v1.Damage.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.Damage} Damage instance
-             * @type {{
-             *   (properties: raft.v1.Damage.$Shape): raft.v1.Damage & raft.v1.Damage.$Shape;
-             *   (properties?: raft.v1.Damage.$Properties): raft.v1.Damage;
-             * }}
-             */
-            Damage.create = function(properties) {
-                return new Damage(properties);
-            };
 
             /**
              * Encodes the specified Damage message. Does not implicitly {@link raft.v1.Damage.verify|verify} messages.
@@ -39165,20 +30473,6 @@ export const raft = $root.raft = (() => {
             };
 
             /**
-             * Gets the type url for Damage
-             * @function getTypeUrl
-             * @memberof raft.v1.Damage
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            Damage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.Damage";
-            };
-
-            /**
              * Kind enum.
              * @name raft.v1.Damage.Kind
              * @enum {number}
@@ -39252,22 +30546,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             DamagedKey.prototype.modRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new DamagedKey instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DamagedKey
-             * @static
-             * @param {raft.v1.DamagedKey.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DamagedKey} DamagedKey instance
-             * @type {{
-             *   (properties: raft.v1.DamagedKey.$Shape): raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape;
-             *   (properties?: raft.v1.DamagedKey.$Properties): raft.v1.DamagedKey;
-             * }}
-             */
-            DamagedKey.create = function(properties) {
-                return new DamagedKey(properties);
-            };
 
             /**
              * Encodes the specified DamagedKey message. Does not implicitly {@link raft.v1.DamagedKey.verify|verify} messages.
@@ -39366,20 +30644,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for DamagedKey
-             * @function getTypeUrl
-             * @memberof raft.v1.DamagedKey
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DamagedKey.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DamagedKey";
             };
 
             return DamagedKey;
@@ -39484,22 +30748,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             Scrub.prototype.passed = false;
-
-            /**
-             * Creates a new Scrub instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.Scrub
-             * @static
-             * @param {raft.v1.Scrub.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.Scrub} Scrub instance
-             * @type {{
-             *   (properties: raft.v1.Scrub.$Shape): raft.v1.Scrub & raft.v1.Scrub.$Shape;
-             *   (properties?: raft.v1.Scrub.$Properties): raft.v1.Scrub;
-             * }}
-             */
-            Scrub.create = function(properties) {
-                return new Scrub(properties);
-            };
 
             /**
              * Encodes the specified Scrub message. Does not implicitly {@link raft.v1.Scrub.verify|verify} messages.
@@ -39655,20 +30903,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for Scrub
-             * @function getTypeUrl
-             * @memberof raft.v1.Scrub
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            Scrub.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.Scrub";
-            };
-
             return Scrub;
         })();
 
@@ -39735,22 +30969,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             RunningComparison.prototype.bytesHashed = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new RunningComparison instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.RunningComparison
-             * @static
-             * @param {raft.v1.RunningComparison.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.RunningComparison} RunningComparison instance
-             * @type {{
-             *   (properties: raft.v1.RunningComparison.$Shape): raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape;
-             *   (properties?: raft.v1.RunningComparison.$Properties): raft.v1.RunningComparison;
-             * }}
-             */
-            RunningComparison.create = function(properties) {
-                return new RunningComparison(properties);
-            };
 
             /**
              * Encodes the specified RunningComparison message. Does not implicitly {@link raft.v1.RunningComparison.verify|verify} messages.
@@ -39862,20 +31080,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for RunningComparison
-             * @function getTypeUrl
-             * @memberof raft.v1.RunningComparison
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            RunningComparison.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.RunningComparison";
-            };
-
             return RunningComparison;
         })();
 
@@ -39961,22 +31165,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             Comparison.prototype.members = $util.emptyArray;
-
-            /**
-             * Creates a new Comparison instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.Comparison
-             * @static
-             * @param {raft.v1.Comparison.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.Comparison} Comparison instance
-             * @type {{
-             *   (properties: raft.v1.Comparison.$Shape): raft.v1.Comparison & raft.v1.Comparison.$Shape;
-             *   (properties?: raft.v1.Comparison.$Properties): raft.v1.Comparison;
-             * }}
-             */
-            Comparison.create = function(properties) {
-                return new Comparison(properties);
-            };
 
             /**
              * Encodes the specified Comparison message. Does not implicitly {@link raft.v1.Comparison.verify|verify} messages.
@@ -40111,20 +31299,6 @@ export const raft = $root.raft = (() => {
             };
 
             /**
-             * Gets the type url for Comparison
-             * @function getTypeUrl
-             * @memberof raft.v1.Comparison
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            Comparison.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.Comparison";
-            };
-
-            /**
              * Outcome enum.
              * @name raft.v1.Comparison.Outcome
              * @enum {number}
@@ -40207,22 +31381,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             MemberHash.prototype.problem = "";
-
-            /**
-             * Creates a new MemberHash instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MemberHash
-             * @static
-             * @param {raft.v1.MemberHash.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MemberHash} MemberHash instance
-             * @type {{
-             *   (properties: raft.v1.MemberHash.$Shape): raft.v1.MemberHash & raft.v1.MemberHash.$Shape;
-             *   (properties?: raft.v1.MemberHash.$Properties): raft.v1.MemberHash;
-             * }}
-             */
-            MemberHash.create = function(properties) {
-                return new MemberHash(properties);
-            };
 
             /**
              * Encodes the specified MemberHash message. Does not implicitly {@link raft.v1.MemberHash.verify|verify} messages.
@@ -40334,261 +31492,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MemberHash
-             * @function getTypeUrl
-             * @memberof raft.v1.MemberHash
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MemberHash.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MemberHash";
-            };
-
             return MemberHash;
-        })();
-
-        v1.ManagedUsers = (function() {
-
-            /**
-             * Constructs a new ManagedUsers service.
-             * @memberof raft.v1
-             * @classdesc Represents a ManagedUsers
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const ManagedUsers = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(ManagedUsers.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: ManagedUsers, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new ManagedUsers service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.ManagedUsers
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {ManagedUsers} RPC service. Useful where requests and/or responses are streamed.
-             */
-            ManagedUsers.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#putUser}.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef PutUserCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.PutUserResponse} [response] PutUserResponse
-             */
-
-            /**
-             * Calls PutUser.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef PutUser
-             * @type {{
-             *   (request: raft.v1.IPutUserRequest, callback: raft.v1.ManagedUsers.PutUserCallback): void;
-             *   (request: raft.v1.IPutUserRequest): Promise<raft.v1.PutUserResponse>;
-             *   readonly name: "PutUser";
-             *   readonly path: "/raft.v1.ManagedUsers/PutUser";
-             *   readonly requestType: "PutUserRequest";
-             *   readonly responseType: "PutUserResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls PutUser.
-             * @name raft.v1.ManagedUsers#putUser
-             * @type {raft.v1.ManagedUsers.PutUser}
-             */
-            $Object.defineProperties(ManagedUsers.prototype.putUser = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, ManagedUsers.prototype.putUser, $root.raft.v1.PutUserRequest, $root.raft.v1.PutUserResponse, request, callback);
-            }, {
-                name: { value: "PutUser" },
-                path: { value: "/raft.v1.ManagedUsers/PutUser" },
-                requestType: { value: "PutUserRequest" },
-                responseType: { value: "PutUserResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#deleteUser}.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef DeleteUserCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.DeleteUserResponse} [response] DeleteUserResponse
-             */
-
-            /**
-             * Calls DeleteUser.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef DeleteUser
-             * @type {{
-             *   (request: raft.v1.IDeleteUserRequest, callback: raft.v1.ManagedUsers.DeleteUserCallback): void;
-             *   (request: raft.v1.IDeleteUserRequest): Promise<raft.v1.DeleteUserResponse>;
-             *   readonly name: "DeleteUser";
-             *   readonly path: "/raft.v1.ManagedUsers/DeleteUser";
-             *   readonly requestType: "DeleteUserRequest";
-             *   readonly responseType: "DeleteUserResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls DeleteUser.
-             * @name raft.v1.ManagedUsers#deleteUser
-             * @type {raft.v1.ManagedUsers.DeleteUser}
-             */
-            $Object.defineProperties(ManagedUsers.prototype.deleteUser = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, ManagedUsers.prototype.deleteUser, $root.raft.v1.DeleteUserRequest, $root.raft.v1.DeleteUserResponse, request, callback);
-            }, {
-                name: { value: "DeleteUser" },
-                path: { value: "/raft.v1.ManagedUsers/DeleteUser" },
-                requestType: { value: "DeleteUserRequest" },
-                responseType: { value: "DeleteUserResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#deleteTenantData}.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef DeleteTenantDataCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.DeleteTenantDataResponse} [response] DeleteTenantDataResponse
-             */
-
-            /**
-             * Calls DeleteTenantData.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef DeleteTenantData
-             * @type {{
-             *   (request: raft.v1.IDeleteTenantDataRequest, callback: raft.v1.ManagedUsers.DeleteTenantDataCallback): void;
-             *   (request: raft.v1.IDeleteTenantDataRequest): Promise<raft.v1.DeleteTenantDataResponse>;
-             *   readonly name: "DeleteTenantData";
-             *   readonly path: "/raft.v1.ManagedUsers/DeleteTenantData";
-             *   readonly requestType: "DeleteTenantDataRequest";
-             *   readonly responseType: "DeleteTenantDataResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls DeleteTenantData.
-             * @name raft.v1.ManagedUsers#deleteTenantData
-             * @type {raft.v1.ManagedUsers.DeleteTenantData}
-             */
-            $Object.defineProperties(ManagedUsers.prototype.deleteTenantData = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, ManagedUsers.prototype.deleteTenantData, $root.raft.v1.DeleteTenantDataRequest, $root.raft.v1.DeleteTenantDataResponse, request, callback);
-            }, {
-                name: { value: "DeleteTenantData" },
-                path: { value: "/raft.v1.ManagedUsers/DeleteTenantData" },
-                requestType: { value: "DeleteTenantDataRequest" },
-                responseType: { value: "DeleteTenantDataResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#listUsers}.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef ListUsersCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.ListUsersResponse} [response] ListUsersResponse
-             */
-
-            /**
-             * Calls ListUsers.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef ListUsers
-             * @type {{
-             *   (request: raft.v1.IListUsersRequest, callback: raft.v1.ManagedUsers.ListUsersCallback): void;
-             *   (request: raft.v1.IListUsersRequest): Promise<raft.v1.ListUsersResponse>;
-             *   readonly name: "ListUsers";
-             *   readonly path: "/raft.v1.ManagedUsers/ListUsers";
-             *   readonly requestType: "ListUsersRequest";
-             *   readonly responseType: "ListUsersResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls ListUsers.
-             * @name raft.v1.ManagedUsers#listUsers
-             * @type {raft.v1.ManagedUsers.ListUsers}
-             */
-            $Object.defineProperties(ManagedUsers.prototype.listUsers = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, ManagedUsers.prototype.listUsers, $root.raft.v1.ListUsersRequest, $root.raft.v1.ListUsersResponse, request, callback);
-            }, {
-                name: { value: "ListUsers" },
-                path: { value: "/raft.v1.ManagedUsers/ListUsers" },
-                requestType: { value: "ListUsersRequest" },
-                responseType: { value: "ListUsersResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.ManagedUsers#setDefaultLimits}.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef SetDefaultLimitsCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.SetDefaultLimitsResponse} [response] SetDefaultLimitsResponse
-             */
-
-            /**
-             * Calls SetDefaultLimits.
-             * @memberof raft.v1.ManagedUsers
-             * @typedef SetDefaultLimits
-             * @type {{
-             *   (request: raft.v1.ISetDefaultLimitsRequest, callback: raft.v1.ManagedUsers.SetDefaultLimitsCallback): void;
-             *   (request: raft.v1.ISetDefaultLimitsRequest): Promise<raft.v1.SetDefaultLimitsResponse>;
-             *   readonly name: "SetDefaultLimits";
-             *   readonly path: "/raft.v1.ManagedUsers/SetDefaultLimits";
-             *   readonly requestType: "SetDefaultLimitsRequest";
-             *   readonly responseType: "SetDefaultLimitsResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls SetDefaultLimits.
-             * @name raft.v1.ManagedUsers#setDefaultLimits
-             * @type {raft.v1.ManagedUsers.SetDefaultLimits}
-             */
-            $Object.defineProperties(ManagedUsers.prototype.setDefaultLimits = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, ManagedUsers.prototype.setDefaultLimits, $root.raft.v1.SetDefaultLimitsRequest, $root.raft.v1.SetDefaultLimitsResponse, request, callback);
-            }, {
-                name: { value: "SetDefaultLimits" },
-                path: { value: "/raft.v1.ManagedUsers/SetDefaultLimits" },
-                requestType: { value: "SetDefaultLimitsRequest" },
-                responseType: { value: "SetDefaultLimitsResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return ManagedUsers;
         })();
 
         v1.UserLimits = (function() {
@@ -40653,22 +31557,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             UserLimits.prototype.callsPerSecond = 0;
-
-            /**
-             * Creates a new UserLimits instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.UserLimits
-             * @static
-             * @param {raft.v1.UserLimits.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.UserLimits} UserLimits instance
-             * @type {{
-             *   (properties: raft.v1.UserLimits.$Shape): raft.v1.UserLimits & raft.v1.UserLimits.$Shape;
-             *   (properties?: raft.v1.UserLimits.$Properties): raft.v1.UserLimits;
-             * }}
-             */
-            UserLimits.create = function(properties) {
-                return new UserLimits(properties);
-            };
 
             /**
              * Encodes the specified UserLimits message. Does not implicitly {@link raft.v1.UserLimits.verify|verify} messages.
@@ -40780,20 +31668,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for UserLimits
-             * @function getTypeUrl
-             * @memberof raft.v1.UserLimits
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            UserLimits.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.UserLimits";
-            };
-
             return UserLimits;
         })();
 
@@ -40886,22 +31760,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             UserRange.prototype.write = false;
-
-            /**
-             * Creates a new UserRange instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.UserRange
-             * @static
-             * @param {raft.v1.UserRange.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.UserRange} UserRange instance
-             * @type {{
-             *   (properties: raft.v1.UserRange.$Shape): raft.v1.UserRange & raft.v1.UserRange.$Shape;
-             *   (properties?: raft.v1.UserRange.$Properties): raft.v1.UserRange;
-             * }}
-             */
-            UserRange.create = function(properties) {
-                return new UserRange(properties);
-            };
 
             /**
              * Encodes the specified UserRange message. Does not implicitly {@link raft.v1.UserRange.verify|verify} messages.
@@ -41024,20 +31882,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for UserRange
-             * @function getTypeUrl
-             * @memberof raft.v1.UserRange
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            UserRange.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.UserRange";
-            };
-
             return UserRange;
         })();
 
@@ -41158,22 +32002,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ManagedUser.prototype.command = "";
-
-            /**
-             * Creates a new ManagedUser instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ManagedUser
-             * @static
-             * @param {raft.v1.ManagedUser.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ManagedUser} ManagedUser instance
-             * @type {{
-             *   (properties: raft.v1.ManagedUser.$Shape): raft.v1.ManagedUser & raft.v1.ManagedUser.$Shape;
-             *   (properties?: raft.v1.ManagedUser.$Properties): raft.v1.ManagedUser;
-             * }}
-             */
-            ManagedUser.create = function(properties) {
-                return new ManagedUser(properties);
-            };
 
             /**
              * Encodes the specified ManagedUser message. Does not implicitly {@link raft.v1.ManagedUser.verify|verify} messages.
@@ -41348,20 +32176,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ManagedUser
-             * @function getTypeUrl
-             * @memberof raft.v1.ManagedUser
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ManagedUser.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ManagedUser";
-            };
-
             return ManagedUser;
         })();
 
@@ -41427,22 +32241,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             PutUserRequest.prototype.previousPasswordUntilSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new PutUserRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.PutUserRequest
-             * @static
-             * @param {raft.v1.PutUserRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.PutUserRequest} PutUserRequest instance
-             * @type {{
-             *   (properties: raft.v1.PutUserRequest.$Shape): raft.v1.PutUserRequest & raft.v1.PutUserRequest.$Shape;
-             *   (properties?: raft.v1.PutUserRequest.$Properties): raft.v1.PutUserRequest;
-             * }}
-             */
-            PutUserRequest.create = function(properties) {
-                return new PutUserRequest(properties);
-            };
 
             /**
              * Encodes the specified PutUserRequest message. Does not implicitly {@link raft.v1.PutUserRequest.verify|verify} messages.
@@ -41551,20 +32349,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for PutUserRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.PutUserRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            PutUserRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.PutUserRequest";
-            };
-
             return PutUserRequest;
         })();
 
@@ -41602,22 +32386,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new PutUserResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.PutUserResponse
-             * @static
-             * @param {raft.v1.PutUserResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.PutUserResponse} PutUserResponse instance
-             * @type {{
-             *   (properties: raft.v1.PutUserResponse.$Shape): raft.v1.PutUserResponse & raft.v1.PutUserResponse.$Shape;
-             *   (properties?: raft.v1.PutUserResponse.$Properties): raft.v1.PutUserResponse;
-             * }}
-             */
-            PutUserResponse.create = function(properties) {
-                return new PutUserResponse(properties);
             };
 
             /**
@@ -41694,20 +32462,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for PutUserResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.PutUserResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            PutUserResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.PutUserResponse";
-            };
-
             return PutUserResponse;
         })();
 
@@ -41755,22 +32509,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             DeleteUserRequest.prototype.name = "";
-
-            /**
-             * Creates a new DeleteUserRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DeleteUserRequest
-             * @static
-             * @param {raft.v1.DeleteUserRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DeleteUserRequest} DeleteUserRequest instance
-             * @type {{
-             *   (properties: raft.v1.DeleteUserRequest.$Shape): raft.v1.DeleteUserRequest & raft.v1.DeleteUserRequest.$Shape;
-             *   (properties?: raft.v1.DeleteUserRequest.$Properties): raft.v1.DeleteUserRequest;
-             * }}
-             */
-            DeleteUserRequest.create = function(properties) {
-                return new DeleteUserRequest(properties);
-            };
 
             /**
              * Encodes the specified DeleteUserRequest message. Does not implicitly {@link raft.v1.DeleteUserRequest.verify|verify} messages.
@@ -41860,20 +32598,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for DeleteUserRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.DeleteUserRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DeleteUserRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DeleteUserRequest";
-            };
-
             return DeleteUserRequest;
         })();
 
@@ -41911,22 +32635,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new DeleteUserResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DeleteUserResponse
-             * @static
-             * @param {raft.v1.DeleteUserResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DeleteUserResponse} DeleteUserResponse instance
-             * @type {{
-             *   (properties: raft.v1.DeleteUserResponse.$Shape): raft.v1.DeleteUserResponse & raft.v1.DeleteUserResponse.$Shape;
-             *   (properties?: raft.v1.DeleteUserResponse.$Properties): raft.v1.DeleteUserResponse;
-             * }}
-             */
-            DeleteUserResponse.create = function(properties) {
-                return new DeleteUserResponse(properties);
             };
 
             /**
@@ -42003,20 +32711,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for DeleteUserResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.DeleteUserResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DeleteUserResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DeleteUserResponse";
-            };
-
             return DeleteUserResponse;
         })();
 
@@ -42064,22 +32758,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             DeleteTenantDataRequest.prototype.keyPrefix = "";
-
-            /**
-             * Creates a new DeleteTenantDataRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DeleteTenantDataRequest
-             * @static
-             * @param {raft.v1.DeleteTenantDataRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DeleteTenantDataRequest} DeleteTenantDataRequest instance
-             * @type {{
-             *   (properties: raft.v1.DeleteTenantDataRequest.$Shape): raft.v1.DeleteTenantDataRequest & raft.v1.DeleteTenantDataRequest.$Shape;
-             *   (properties?: raft.v1.DeleteTenantDataRequest.$Properties): raft.v1.DeleteTenantDataRequest;
-             * }}
-             */
-            DeleteTenantDataRequest.create = function(properties) {
-                return new DeleteTenantDataRequest(properties);
-            };
 
             /**
              * Encodes the specified DeleteTenantDataRequest message. Does not implicitly {@link raft.v1.DeleteTenantDataRequest.verify|verify} messages.
@@ -42169,20 +32847,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for DeleteTenantDataRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.DeleteTenantDataRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DeleteTenantDataRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DeleteTenantDataRequest";
-            };
-
             return DeleteTenantDataRequest;
         })();
 
@@ -42220,22 +32884,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new DeleteTenantDataResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DeleteTenantDataResponse
-             * @static
-             * @param {raft.v1.DeleteTenantDataResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DeleteTenantDataResponse} DeleteTenantDataResponse instance
-             * @type {{
-             *   (properties: raft.v1.DeleteTenantDataResponse.$Shape): raft.v1.DeleteTenantDataResponse & raft.v1.DeleteTenantDataResponse.$Shape;
-             *   (properties?: raft.v1.DeleteTenantDataResponse.$Properties): raft.v1.DeleteTenantDataResponse;
-             * }}
-             */
-            DeleteTenantDataResponse.create = function(properties) {
-                return new DeleteTenantDataResponse(properties);
             };
 
             /**
@@ -42312,20 +32960,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for DeleteTenantDataResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.DeleteTenantDataResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DeleteTenantDataResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DeleteTenantDataResponse";
-            };
-
             return DeleteTenantDataResponse;
         })();
 
@@ -42373,22 +33007,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ListUsersRequest.prototype.name = "";
-
-            /**
-             * Creates a new ListUsersRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ListUsersRequest
-             * @static
-             * @param {raft.v1.ListUsersRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ListUsersRequest} ListUsersRequest instance
-             * @type {{
-             *   (properties: raft.v1.ListUsersRequest.$Shape): raft.v1.ListUsersRequest & raft.v1.ListUsersRequest.$Shape;
-             *   (properties?: raft.v1.ListUsersRequest.$Properties): raft.v1.ListUsersRequest;
-             * }}
-             */
-            ListUsersRequest.create = function(properties) {
-                return new ListUsersRequest(properties);
-            };
 
             /**
              * Encodes the specified ListUsersRequest message. Does not implicitly {@link raft.v1.ListUsersRequest.verify|verify} messages.
@@ -42478,20 +33096,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ListUsersRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.ListUsersRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ListUsersRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ListUsersRequest";
-            };
-
             return ListUsersRequest;
         })();
 
@@ -42559,22 +33163,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ListUsersResponse.prototype.defaultLimits = null;
-
-            /**
-             * Creates a new ListUsersResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ListUsersResponse
-             * @static
-             * @param {raft.v1.ListUsersResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ListUsersResponse} ListUsersResponse instance
-             * @type {{
-             *   (properties: raft.v1.ListUsersResponse.$Shape): raft.v1.ListUsersResponse & raft.v1.ListUsersResponse.$Shape;
-             *   (properties?: raft.v1.ListUsersResponse.$Properties): raft.v1.ListUsersResponse;
-             * }}
-             */
-            ListUsersResponse.create = function(properties) {
-                return new ListUsersResponse(properties);
-            };
 
             /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
@@ -42683,20 +33271,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ListUsersResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.ListUsersResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ListUsersResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ListUsersResponse";
-            };
-
             return ListUsersResponse;
         })();
 
@@ -42780,22 +33354,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             TenantStatus.prototype.closedAs = "";
-
-            /**
-             * Creates a new TenantStatus instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.TenantStatus
-             * @static
-             * @param {raft.v1.TenantStatus.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.TenantStatus} TenantStatus instance
-             * @type {{
-             *   (properties: raft.v1.TenantStatus.$Shape): raft.v1.TenantStatus & raft.v1.TenantStatus.$Shape;
-             *   (properties?: raft.v1.TenantStatus.$Properties): raft.v1.TenantStatus;
-             * }}
-             */
-            TenantStatus.create = function(properties) {
-                return new TenantStatus(properties);
-            };
 
             /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
@@ -42929,20 +33487,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for TenantStatus
-             * @function getTypeUrl
-             * @memberof raft.v1.TenantStatus
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            TenantStatus.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.TenantStatus";
-            };
-
             return TenantStatus;
         })();
 
@@ -42990,22 +33534,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SetDefaultLimitsRequest.prototype.limits = null;
-
-            /**
-             * Creates a new SetDefaultLimitsRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SetDefaultLimitsRequest
-             * @static
-             * @param {raft.v1.SetDefaultLimitsRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SetDefaultLimitsRequest} SetDefaultLimitsRequest instance
-             * @type {{
-             *   (properties: raft.v1.SetDefaultLimitsRequest.$Shape): raft.v1.SetDefaultLimitsRequest & raft.v1.SetDefaultLimitsRequest.$Shape;
-             *   (properties?: raft.v1.SetDefaultLimitsRequest.$Properties): raft.v1.SetDefaultLimitsRequest;
-             * }}
-             */
-            SetDefaultLimitsRequest.create = function(properties) {
-                return new SetDefaultLimitsRequest(properties);
-            };
 
             /**
              * Encodes the specified SetDefaultLimitsRequest message. Does not implicitly {@link raft.v1.SetDefaultLimitsRequest.verify|verify} messages.
@@ -43092,20 +33620,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SetDefaultLimitsRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.SetDefaultLimitsRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SetDefaultLimitsRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SetDefaultLimitsRequest";
-            };
-
             return SetDefaultLimitsRequest;
         })();
 
@@ -43143,22 +33657,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new SetDefaultLimitsResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SetDefaultLimitsResponse
-             * @static
-             * @param {raft.v1.SetDefaultLimitsResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SetDefaultLimitsResponse} SetDefaultLimitsResponse instance
-             * @type {{
-             *   (properties: raft.v1.SetDefaultLimitsResponse.$Shape): raft.v1.SetDefaultLimitsResponse & raft.v1.SetDefaultLimitsResponse.$Shape;
-             *   (properties?: raft.v1.SetDefaultLimitsResponse.$Properties): raft.v1.SetDefaultLimitsResponse;
-             * }}
-             */
-            SetDefaultLimitsResponse.create = function(properties) {
-                return new SetDefaultLimitsResponse(properties);
             };
 
             /**
@@ -43235,97 +33733,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SetDefaultLimitsResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.SetDefaultLimitsResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SetDefaultLimitsResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SetDefaultLimitsResponse";
-            };
-
             return SetDefaultLimitsResponse;
-        })();
-
-        v1.Archive = (function() {
-
-            /**
-             * Constructs a new Archive service.
-             * @memberof raft.v1
-             * @classdesc Represents an Archive
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Archive = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Archive.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Archive, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Archive service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Archive
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Archive} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Archive.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Archive#observe}.
-             * @memberof raft.v1.Archive
-             * @typedef ObserveCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.ObserveResponse} [response] ObserveResponse
-             */
-
-            /**
-             * Calls Observe.
-             * @memberof raft.v1.Archive
-             * @typedef Observe
-             * @type {{
-             *   (request: raft.v1.IObserveRequest, callback: raft.v1.Archive.ObserveCallback): void;
-             *   (request: raft.v1.IObserveRequest): Promise<raft.v1.ObserveResponse>;
-             *   readonly name: "Observe";
-             *   readonly path: "/raft.v1.Archive/Observe";
-             *   readonly requestType: "ObserveRequest";
-             *   readonly responseType: "ObserveResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Observe.
-             * @name raft.v1.Archive#observe
-             * @type {raft.v1.Archive.Observe}
-             */
-            $Object.defineProperties(Archive.prototype.observe = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Archive.prototype.observe, $root.raft.v1.ObserveRequest, $root.raft.v1.ObserveResponse, request, callback);
-            }, {
-                name: { value: "Observe" },
-                path: { value: "/raft.v1.Archive/Observe" },
-                requestType: { value: "ObserveRequest" },
-                responseType: { value: "ObserveResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Archive;
         })();
 
         v1.ObserveRequest = (function() {
@@ -43381,22 +33789,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ObserveRequest.prototype.leases = $util.newBuffer([]);
-
-            /**
-             * Creates a new ObserveRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ObserveRequest
-             * @static
-             * @param {raft.v1.ObserveRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ObserveRequest} ObserveRequest instance
-             * @type {{
-             *   (properties: raft.v1.ObserveRequest.$Shape): raft.v1.ObserveRequest & raft.v1.ObserveRequest.$Shape;
-             *   (properties?: raft.v1.ObserveRequest.$Properties): raft.v1.ObserveRequest;
-             * }}
-             */
-            ObserveRequest.create = function(properties) {
-                return new ObserveRequest(properties);
-            };
 
             /**
              * Encodes the specified ObserveRequest message. Does not implicitly {@link raft.v1.ObserveRequest.verify|verify} messages.
@@ -43495,20 +33887,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for ObserveRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.ObserveRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ObserveRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ObserveRequest";
             };
 
             return ObserveRequest;
@@ -43614,22 +33992,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ObserveResponse.prototype.uptimeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new ObserveResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ObserveResponse
-             * @static
-             * @param {raft.v1.ObserveResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ObserveResponse} ObserveResponse instance
-             * @type {{
-             *   (properties: raft.v1.ObserveResponse.$Shape): raft.v1.ObserveResponse & raft.v1.ObserveResponse.$Shape;
-             *   (properties?: raft.v1.ObserveResponse.$Properties): raft.v1.ObserveResponse;
-             * }}
-             */
-            ObserveResponse.create = function(properties) {
-                return new ObserveResponse(properties);
-            };
 
             /**
              * Encodes the specified ObserveResponse message. Does not implicitly {@link raft.v1.ObserveResponse.verify|verify} messages.
@@ -43785,20 +34147,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ObserveResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.ObserveResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ObserveResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ObserveResponse";
-            };
-
             return ObserveResponse;
         })();
 
@@ -43855,22 +34203,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             StateRow.prototype.value = $util.newBuffer([]);
-
-            /**
-             * Creates a new StateRow instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.StateRow
-             * @static
-             * @param {raft.v1.StateRow.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.StateRow} StateRow instance
-             * @type {{
-             *   (properties: raft.v1.StateRow.$Shape): raft.v1.StateRow & raft.v1.StateRow.$Shape;
-             *   (properties?: raft.v1.StateRow.$Properties): raft.v1.StateRow;
-             * }}
-             */
-            StateRow.create = function(properties) {
-                return new StateRow(properties);
-            };
 
             /**
              * Encodes the specified StateRow message. Does not implicitly {@link raft.v1.StateRow.verify|verify} messages.
@@ -43971,261 +34303,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for StateRow
-             * @function getTypeUrl
-             * @memberof raft.v1.StateRow
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            StateRow.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.StateRow";
-            };
-
             return StateRow;
-        })();
-
-        v1.Client = (function() {
-
-            /**
-             * Constructs a new Client service.
-             * @memberof raft.v1
-             * @classdesc Represents a Client
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Client = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Client.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Client, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Client service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Client
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Client} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Client.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Client#openSession}.
-             * @memberof raft.v1.Client
-             * @typedef OpenSessionCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.OpenSessionResponse} [response] OpenSessionResponse
-             */
-
-            /**
-             * Calls OpenSession.
-             * @memberof raft.v1.Client
-             * @typedef OpenSession
-             * @type {{
-             *   (request: raft.v1.IOpenSessionRequest, callback: raft.v1.Client.OpenSessionCallback): void;
-             *   (request: raft.v1.IOpenSessionRequest): Promise<raft.v1.OpenSessionResponse>;
-             *   readonly name: "OpenSession";
-             *   readonly path: "/raft.v1.Client/OpenSession";
-             *   readonly requestType: "OpenSessionRequest";
-             *   readonly responseType: "OpenSessionResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls OpenSession.
-             * @name raft.v1.Client#openSession
-             * @type {raft.v1.Client.OpenSession}
-             */
-            $Object.defineProperties(Client.prototype.openSession = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Client.prototype.openSession, $root.raft.v1.OpenSessionRequest, $root.raft.v1.OpenSessionResponse, request, callback);
-            }, {
-                name: { value: "OpenSession" },
-                path: { value: "/raft.v1.Client/OpenSession" },
-                requestType: { value: "OpenSessionRequest" },
-                responseType: { value: "OpenSessionResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Client#propose}.
-             * @memberof raft.v1.Client
-             * @typedef ProposeCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.ProposeResponse} [response] ProposeResponse
-             */
-
-            /**
-             * Calls Propose.
-             * @memberof raft.v1.Client
-             * @typedef Propose
-             * @type {{
-             *   (request: raft.v1.IProposeRequest, callback: raft.v1.Client.ProposeCallback): void;
-             *   (request: raft.v1.IProposeRequest): Promise<raft.v1.ProposeResponse>;
-             *   readonly name: "Propose";
-             *   readonly path: "/raft.v1.Client/Propose";
-             *   readonly requestType: "ProposeRequest";
-             *   readonly responseType: "ProposeResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Propose.
-             * @name raft.v1.Client#propose
-             * @type {raft.v1.Client.Propose}
-             */
-            $Object.defineProperties(Client.prototype.propose = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Client.prototype.propose, $root.raft.v1.ProposeRequest, $root.raft.v1.ProposeResponse, request, callback);
-            }, {
-                name: { value: "Propose" },
-                path: { value: "/raft.v1.Client/Propose" },
-                requestType: { value: "ProposeRequest" },
-                responseType: { value: "ProposeResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Client#proposeStream}.
-             * @memberof raft.v1.Client
-             * @typedef ProposeStreamCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.ProposeResponse} [response] ProposeResponse
-             */
-
-            /**
-             * Calls ProposeStream.
-             * @memberof raft.v1.Client
-             * @typedef ProposeStream
-             * @type {{
-             *   (request: raft.v1.IProposeRequest, callback: raft.v1.Client.ProposeStreamCallback): void;
-             *   (request: raft.v1.IProposeRequest): Promise<raft.v1.ProposeResponse>;
-             *   readonly name: "ProposeStream";
-             *   readonly path: "/raft.v1.Client/ProposeStream";
-             *   readonly requestType: "ProposeRequest";
-             *   readonly responseType: "ProposeResponse";
-             *   readonly requestStream: true;
-             *   readonly responseStream: true;
-             * }}
-             */
-
-            /**
-             * Calls ProposeStream.
-             * @name raft.v1.Client#proposeStream
-             * @type {raft.v1.Client.ProposeStream}
-             */
-            $Object.defineProperties(Client.prototype.proposeStream = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Client.prototype.proposeStream, $root.raft.v1.ProposeRequest, $root.raft.v1.ProposeResponse, request, callback);
-            }, {
-                name: { value: "ProposeStream" },
-                path: { value: "/raft.v1.Client/ProposeStream" },
-                requestType: { value: "ProposeRequest" },
-                responseType: { value: "ProposeResponse" },
-                requestStream: { value: true },
-                responseStream: { value: true }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Client#query}.
-             * @memberof raft.v1.Client
-             * @typedef QueryCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.QueryResponse} [response] QueryResponse
-             */
-
-            /**
-             * Calls Query.
-             * @memberof raft.v1.Client
-             * @typedef Query
-             * @type {{
-             *   (request: raft.v1.IQueryRequest, callback: raft.v1.Client.QueryCallback): void;
-             *   (request: raft.v1.IQueryRequest): Promise<raft.v1.QueryResponse>;
-             *   readonly name: "Query";
-             *   readonly path: "/raft.v1.Client/Query";
-             *   readonly requestType: "QueryRequest";
-             *   readonly responseType: "QueryResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Query.
-             * @name raft.v1.Client#query
-             * @type {raft.v1.Client.Query}
-             */
-            $Object.defineProperties(Client.prototype.query = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Client.prototype.query, $root.raft.v1.QueryRequest, $root.raft.v1.QueryResponse, request, callback);
-            }, {
-                name: { value: "Query" },
-                path: { value: "/raft.v1.Client/Query" },
-                requestType: { value: "QueryRequest" },
-                responseType: { value: "QueryResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Client#members}.
-             * @memberof raft.v1.Client
-             * @typedef MembersCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.MembersResponse} [response] MembersResponse
-             */
-
-            /**
-             * Calls Members.
-             * @memberof raft.v1.Client
-             * @typedef Members
-             * @type {{
-             *   (request: raft.v1.IMembersRequest, callback: raft.v1.Client.MembersCallback): void;
-             *   (request: raft.v1.IMembersRequest): Promise<raft.v1.MembersResponse>;
-             *   readonly name: "Members";
-             *   readonly path: "/raft.v1.Client/Members";
-             *   readonly requestType: "MembersRequest";
-             *   readonly responseType: "MembersResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Members.
-             * @name raft.v1.Client#members
-             * @type {raft.v1.Client.Members}
-             */
-            $Object.defineProperties(Client.prototype.members = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Client.prototype.members, $root.raft.v1.MembersRequest, $root.raft.v1.MembersResponse, request, callback);
-            }, {
-                name: { value: "Members" },
-                path: { value: "/raft.v1.Client/Members" },
-                requestType: { value: "MembersRequest" },
-                responseType: { value: "MembersResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Client;
         })();
 
         v1.OpenSessionRequest = (function() {
@@ -44262,22 +34340,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new OpenSessionRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.OpenSessionRequest
-             * @static
-             * @param {raft.v1.OpenSessionRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.OpenSessionRequest} OpenSessionRequest instance
-             * @type {{
-             *   (properties: raft.v1.OpenSessionRequest.$Shape): raft.v1.OpenSessionRequest & raft.v1.OpenSessionRequest.$Shape;
-             *   (properties?: raft.v1.OpenSessionRequest.$Properties): raft.v1.OpenSessionRequest;
-             * }}
-             */
-            OpenSessionRequest.create = function(properties) {
-                return new OpenSessionRequest(properties);
             };
 
             /**
@@ -44354,20 +34416,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for OpenSessionRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.OpenSessionRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            OpenSessionRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.OpenSessionRequest";
-            };
-
             return OpenSessionRequest;
         })();
 
@@ -44415,22 +34463,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             OpenSessionResponse.prototype.clientId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new OpenSessionResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.OpenSessionResponse
-             * @static
-             * @param {raft.v1.OpenSessionResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.OpenSessionResponse} OpenSessionResponse instance
-             * @type {{
-             *   (properties: raft.v1.OpenSessionResponse.$Shape): raft.v1.OpenSessionResponse & raft.v1.OpenSessionResponse.$Shape;
-             *   (properties?: raft.v1.OpenSessionResponse.$Properties): raft.v1.OpenSessionResponse;
-             * }}
-             */
-            OpenSessionResponse.create = function(properties) {
-                return new OpenSessionResponse(properties);
-            };
 
             /**
              * Encodes the specified OpenSessionResponse message. Does not implicitly {@link raft.v1.OpenSessionResponse.verify|verify} messages.
@@ -44520,20 +34552,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for OpenSessionResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.OpenSessionResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            OpenSessionResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.OpenSessionResponse";
-            };
-
             return OpenSessionResponse;
         })();
 
@@ -44617,22 +34635,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ProposeRequest.prototype.requireLeader = false;
-
-            /**
-             * Creates a new ProposeRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ProposeRequest
-             * @static
-             * @param {raft.v1.ProposeRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ProposeRequest} ProposeRequest instance
-             * @type {{
-             *   (properties: raft.v1.ProposeRequest.$Shape): raft.v1.ProposeRequest & raft.v1.ProposeRequest.$Shape;
-             *   (properties?: raft.v1.ProposeRequest.$Properties): raft.v1.ProposeRequest;
-             * }}
-             */
-            ProposeRequest.create = function(properties) {
-                return new ProposeRequest(properties);
-            };
 
             /**
              * Encodes the specified ProposeRequest message. Does not implicitly {@link raft.v1.ProposeRequest.verify|verify} messages.
@@ -44766,20 +34768,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ProposeRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.ProposeRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ProposeRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ProposeRequest";
-            };
-
             return ProposeRequest;
         })();
 
@@ -44872,22 +34860,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ProposeResponse.prototype.message = "";
-
-            /**
-             * Creates a new ProposeResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ProposeResponse
-             * @static
-             * @param {raft.v1.ProposeResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ProposeResponse} ProposeResponse instance
-             * @type {{
-             *   (properties: raft.v1.ProposeResponse.$Shape): raft.v1.ProposeResponse & raft.v1.ProposeResponse.$Shape;
-             *   (properties?: raft.v1.ProposeResponse.$Properties): raft.v1.ProposeResponse;
-             * }}
-             */
-            ProposeResponse.create = function(properties) {
-                return new ProposeResponse(properties);
-            };
 
             /**
              * Encodes the specified ProposeResponse message. Does not implicitly {@link raft.v1.ProposeResponse.verify|verify} messages.
@@ -45032,20 +35004,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ProposeResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.ProposeResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ProposeResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ProposeResponse";
-            };
-
             return ProposeResponse;
         })();
 
@@ -45102,22 +35060,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             QueryRequest.prototype.serializable = false;
-
-            /**
-             * Creates a new QueryRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.QueryRequest
-             * @static
-             * @param {raft.v1.QueryRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.QueryRequest} QueryRequest instance
-             * @type {{
-             *   (properties: raft.v1.QueryRequest.$Shape): raft.v1.QueryRequest & raft.v1.QueryRequest.$Shape;
-             *   (properties?: raft.v1.QueryRequest.$Properties): raft.v1.QueryRequest;
-             * }}
-             */
-            QueryRequest.create = function(properties) {
-                return new QueryRequest(properties);
-            };
 
             /**
              * Encodes the specified QueryRequest message. Does not implicitly {@link raft.v1.QueryRequest.verify|verify} messages.
@@ -45218,20 +35160,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for QueryRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.QueryRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            QueryRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.QueryRequest";
-            };
-
             return QueryRequest;
         })();
 
@@ -45288,22 +35216,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             QueryResponse.prototype.result = $util.newBuffer([]);
-
-            /**
-             * Creates a new QueryResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.QueryResponse
-             * @static
-             * @param {raft.v1.QueryResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.QueryResponse} QueryResponse instance
-             * @type {{
-             *   (properties: raft.v1.QueryResponse.$Shape): raft.v1.QueryResponse & raft.v1.QueryResponse.$Shape;
-             *   (properties?: raft.v1.QueryResponse.$Properties): raft.v1.QueryResponse;
-             * }}
-             */
-            QueryResponse.create = function(properties) {
-                return new QueryResponse(properties);
-            };
 
             /**
              * Encodes the specified QueryResponse message. Does not implicitly {@link raft.v1.QueryResponse.verify|verify} messages.
@@ -45404,20 +35316,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for QueryResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.QueryResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            QueryResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.QueryResponse";
-            };
-
             return QueryResponse;
         })();
 
@@ -45455,22 +35353,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new MembersRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MembersRequest
-             * @static
-             * @param {raft.v1.MembersRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MembersRequest} MembersRequest instance
-             * @type {{
-             *   (properties: raft.v1.MembersRequest.$Shape): raft.v1.MembersRequest & raft.v1.MembersRequest.$Shape;
-             *   (properties?: raft.v1.MembersRequest.$Properties): raft.v1.MembersRequest;
-             * }}
-             */
-            MembersRequest.create = function(properties) {
-                return new MembersRequest(properties);
             };
 
             /**
@@ -45545,20 +35427,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for MembersRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.MembersRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MembersRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MembersRequest";
             };
 
             return MembersRequest;
@@ -45636,22 +35504,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             MembersResponse.prototype.members = $util.emptyArray;
-
-            /**
-             * Creates a new MembersResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MembersResponse
-             * @static
-             * @param {raft.v1.MembersResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MembersResponse} MembersResponse instance
-             * @type {{
-             *   (properties: raft.v1.MembersResponse.$Shape): raft.v1.MembersResponse & raft.v1.MembersResponse.$Shape;
-             *   (properties?: raft.v1.MembersResponse.$Properties): raft.v1.MembersResponse;
-             * }}
-             */
-            MembersResponse.create = function(properties) {
-                return new MembersResponse(properties);
-            };
 
             /**
              * Encodes the specified MembersResponse message. Does not implicitly {@link raft.v1.MembersResponse.verify|verify} messages.
@@ -45774,20 +35626,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MembersResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.MembersResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MembersResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MembersResponse";
-            };
-
             return MembersResponse;
         })();
 
@@ -45844,22 +35682,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             ClientMember.prototype.clientAddress = "";
-
-            /**
-             * Creates a new ClientMember instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.ClientMember
-             * @static
-             * @param {raft.v1.ClientMember.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.ClientMember} ClientMember instance
-             * @type {{
-             *   (properties: raft.v1.ClientMember.$Shape): raft.v1.ClientMember & raft.v1.ClientMember.$Shape;
-             *   (properties?: raft.v1.ClientMember.$Properties): raft.v1.ClientMember;
-             * }}
-             */
-            ClientMember.create = function(properties) {
-                return new ClientMember(properties);
-            };
 
             /**
              * Encodes the specified ClientMember message. Does not implicitly {@link raft.v1.ClientMember.verify|verify} messages.
@@ -45960,97 +35782,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for ClientMember
-             * @function getTypeUrl
-             * @memberof raft.v1.ClientMember
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            ClientMember.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.ClientMember";
-            };
-
             return ClientMember;
-        })();
-
-        v1.Leases = (function() {
-
-            /**
-             * Constructs a new Leases service.
-             * @memberof raft.v1
-             * @classdesc Represents a Leases
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Leases = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Leases.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Leases, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Leases service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Leases
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Leases} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Leases.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Leases#times}.
-             * @memberof raft.v1.Leases
-             * @typedef TimesCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.LeaseTimesResponse} [response] LeaseTimesResponse
-             */
-
-            /**
-             * Calls Times.
-             * @memberof raft.v1.Leases
-             * @typedef Times
-             * @type {{
-             *   (request: raft.v1.ILeaseTimesRequest, callback: raft.v1.Leases.TimesCallback): void;
-             *   (request: raft.v1.ILeaseTimesRequest): Promise<raft.v1.LeaseTimesResponse>;
-             *   readonly name: "Times";
-             *   readonly path: "/raft.v1.Leases/Times";
-             *   readonly requestType: "LeaseTimesRequest";
-             *   readonly responseType: "LeaseTimesResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Times.
-             * @name raft.v1.Leases#times
-             * @type {raft.v1.Leases.Times}
-             */
-            $Object.defineProperties(Leases.prototype.times = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Leases.prototype.times, $root.raft.v1.LeaseTimesRequest, $root.raft.v1.LeaseTimesResponse, request, callback);
-            }, {
-                name: { value: "Times" },
-                path: { value: "/raft.v1.Leases/Times" },
-                requestType: { value: "LeaseTimesRequest" },
-                responseType: { value: "LeaseTimesResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Leases;
         })();
 
         v1.LeaseTimesRequest = (function() {
@@ -46124,22 +35856,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             LeaseTimesRequest.prototype.asked = $util.newBuffer([]);
-
-            /**
-             * Creates a new LeaseTimesRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.LeaseTimesRequest
-             * @static
-             * @param {raft.v1.LeaseTimesRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.LeaseTimesRequest} LeaseTimesRequest instance
-             * @type {{
-             *   (properties: raft.v1.LeaseTimesRequest.$Shape): raft.v1.LeaseTimesRequest & raft.v1.LeaseTimesRequest.$Shape;
-             *   (properties?: raft.v1.LeaseTimesRequest.$Properties): raft.v1.LeaseTimesRequest;
-             * }}
-             */
-            LeaseTimesRequest.create = function(properties) {
-                return new LeaseTimesRequest(properties);
-            };
 
             /**
              * Encodes the specified LeaseTimesRequest message. Does not implicitly {@link raft.v1.LeaseTimesRequest.verify|verify} messages.
@@ -46262,20 +35978,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for LeaseTimesRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.LeaseTimesRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            LeaseTimesRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.LeaseTimesRequest";
-            };
-
             return LeaseTimesRequest;
         })();
 
@@ -46324,22 +36026,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             LeaseTimesResponse.prototype.leftMs = $util.emptyArray;
-
-            /**
-             * Creates a new LeaseTimesResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.LeaseTimesResponse
-             * @static
-             * @param {raft.v1.LeaseTimesResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.LeaseTimesResponse} LeaseTimesResponse instance
-             * @type {{
-             *   (properties: raft.v1.LeaseTimesResponse.$Shape): raft.v1.LeaseTimesResponse & raft.v1.LeaseTimesResponse.$Shape;
-             *   (properties?: raft.v1.LeaseTimesResponse.$Properties): raft.v1.LeaseTimesResponse;
-             * }}
-             */
-            LeaseTimesResponse.create = function(properties) {
-                return new LeaseTimesResponse(properties);
-            };
 
             /**
              * Encodes the specified LeaseTimesResponse message. Does not implicitly {@link raft.v1.LeaseTimesResponse.verify|verify} messages.
@@ -46434,220 +36120,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for LeaseTimesResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.LeaseTimesResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            LeaseTimesResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.LeaseTimesResponse";
-            };
-
             return LeaseTimesResponse;
-        })();
-
-        v1.Spaces = (function() {
-
-            /**
-             * Constructs a new Spaces service.
-             * @memberof raft.v1
-             * @classdesc Represents a Spaces
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Spaces = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Spaces.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Spaces, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Spaces service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Spaces
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Spaces} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Spaces.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#describe}.
-             * @memberof raft.v1.Spaces
-             * @typedef DescribeCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.DescribeSpaceResponse} [response] DescribeSpaceResponse
-             */
-
-            /**
-             * Calls Describe.
-             * @memberof raft.v1.Spaces
-             * @typedef Describe
-             * @type {{
-             *   (request: raft.v1.IDescribeSpaceRequest, callback: raft.v1.Spaces.DescribeCallback): void;
-             *   (request: raft.v1.IDescribeSpaceRequest): Promise<raft.v1.DescribeSpaceResponse>;
-             *   readonly name: "Describe";
-             *   readonly path: "/raft.v1.Spaces/Describe";
-             *   readonly requestType: "DescribeSpaceRequest";
-             *   readonly responseType: "DescribeSpaceResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Describe.
-             * @name raft.v1.Spaces#describe
-             * @type {raft.v1.Spaces.Describe}
-             */
-            $Object.defineProperties(Spaces.prototype.describe = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.describe, $root.raft.v1.DescribeSpaceRequest, $root.raft.v1.DescribeSpaceResponse, request, callback);
-            }, {
-                name: { value: "Describe" },
-                path: { value: "/raft.v1.Spaces/Describe" },
-                requestType: { value: "DescribeSpaceRequest" },
-                responseType: { value: "DescribeSpaceResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#close}.
-             * @memberof raft.v1.Spaces
-             * @typedef CloseCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.SpaceChangeResponse} [response] SpaceChangeResponse
-             */
-
-            /**
-             * Calls Close.
-             * @memberof raft.v1.Spaces
-             * @typedef Close
-             * @type {{
-             *   (request: raft.v1.ICloseSpaceRequest, callback: raft.v1.Spaces.CloseCallback): void;
-             *   (request: raft.v1.ICloseSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
-             *   readonly name: "Close";
-             *   readonly path: "/raft.v1.Spaces/Close";
-             *   readonly requestType: "CloseSpaceRequest";
-             *   readonly responseType: "SpaceChangeResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Close.
-             * @name raft.v1.Spaces#close
-             * @type {raft.v1.Spaces.Close}
-             */
-            $Object.defineProperties(Spaces.prototype.close = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.close, $root.raft.v1.CloseSpaceRequest, $root.raft.v1.SpaceChangeResponse, request, callback);
-            }, {
-                name: { value: "Close" },
-                path: { value: "/raft.v1.Spaces/Close" },
-                requestType: { value: "CloseSpaceRequest" },
-                responseType: { value: "SpaceChangeResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#copy}.
-             * @memberof raft.v1.Spaces
-             * @typedef CopyCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.SpaceChangeResponse} [response] SpaceChangeResponse
-             */
-
-            /**
-             * Calls Copy.
-             * @memberof raft.v1.Spaces
-             * @typedef Copy
-             * @type {{
-             *   (request: raft.v1.ICopyToSpaceRequest, callback: raft.v1.Spaces.CopyCallback): void;
-             *   (request: raft.v1.ICopyToSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
-             *   readonly name: "Copy";
-             *   readonly path: "/raft.v1.Spaces/Copy";
-             *   readonly requestType: "CopyToSpaceRequest";
-             *   readonly responseType: "SpaceChangeResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Copy.
-             * @name raft.v1.Spaces#copy
-             * @type {raft.v1.Spaces.Copy}
-             */
-            $Object.defineProperties(Spaces.prototype.copy = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.copy, $root.raft.v1.CopyToSpaceRequest, $root.raft.v1.SpaceChangeResponse, request, callback);
-            }, {
-                name: { value: "Copy" },
-                path: { value: "/raft.v1.Spaces/Copy" },
-                requestType: { value: "CopyToSpaceRequest" },
-                responseType: { value: "SpaceChangeResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Spaces#open}.
-             * @memberof raft.v1.Spaces
-             * @typedef OpenCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.SpaceChangeResponse} [response] SpaceChangeResponse
-             */
-
-            /**
-             * Calls Open.
-             * @memberof raft.v1.Spaces
-             * @typedef Open
-             * @type {{
-             *   (request: raft.v1.IOpenSpaceRequest, callback: raft.v1.Spaces.OpenCallback): void;
-             *   (request: raft.v1.IOpenSpaceRequest): Promise<raft.v1.SpaceChangeResponse>;
-             *   readonly name: "Open";
-             *   readonly path: "/raft.v1.Spaces/Open";
-             *   readonly requestType: "OpenSpaceRequest";
-             *   readonly responseType: "SpaceChangeResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Open.
-             * @name raft.v1.Spaces#open
-             * @type {raft.v1.Spaces.Open}
-             */
-            $Object.defineProperties(Spaces.prototype.open = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Spaces.prototype.open, $root.raft.v1.OpenSpaceRequest, $root.raft.v1.SpaceChangeResponse, request, callback);
-            }, {
-                name: { value: "Open" },
-                path: { value: "/raft.v1.Spaces/Open" },
-                requestType: { value: "OpenSpaceRequest" },
-                responseType: { value: "SpaceChangeResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Spaces;
         })();
 
         v1.DescribeSpaceRequest = (function() {
@@ -46694,22 +36167,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             DescribeSpaceRequest.prototype.tenant = "";
-
-            /**
-             * Creates a new DescribeSpaceRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DescribeSpaceRequest
-             * @static
-             * @param {raft.v1.DescribeSpaceRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DescribeSpaceRequest} DescribeSpaceRequest instance
-             * @type {{
-             *   (properties: raft.v1.DescribeSpaceRequest.$Shape): raft.v1.DescribeSpaceRequest & raft.v1.DescribeSpaceRequest.$Shape;
-             *   (properties?: raft.v1.DescribeSpaceRequest.$Properties): raft.v1.DescribeSpaceRequest;
-             * }}
-             */
-            DescribeSpaceRequest.create = function(properties) {
-                return new DescribeSpaceRequest(properties);
-            };
 
             /**
              * Encodes the specified DescribeSpaceRequest message. Does not implicitly {@link raft.v1.DescribeSpaceRequest.verify|verify} messages.
@@ -46797,20 +36254,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for DescribeSpaceRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.DescribeSpaceRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DescribeSpaceRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DescribeSpaceRequest";
             };
 
             return DescribeSpaceRequest;
@@ -47013,22 +36456,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             DescribeSpaceResponse.prototype.isClusterClosed = false;
-
-            /**
-             * Creates a new DescribeSpaceResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DescribeSpaceResponse
-             * @static
-             * @param {raft.v1.DescribeSpaceResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DescribeSpaceResponse} DescribeSpaceResponse instance
-             * @type {{
-             *   (properties: raft.v1.DescribeSpaceResponse.$Shape): raft.v1.DescribeSpaceResponse & raft.v1.DescribeSpaceResponse.$Shape;
-             *   (properties?: raft.v1.DescribeSpaceResponse.$Properties): raft.v1.DescribeSpaceResponse;
-             * }}
-             */
-            DescribeSpaceResponse.create = function(properties) {
-                return new DescribeSpaceResponse(properties);
-            };
 
             /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
@@ -47305,20 +36732,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for DescribeSpaceResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.DescribeSpaceResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DescribeSpaceResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DescribeSpaceResponse";
-            };
-
             return DescribeSpaceResponse;
         })();
 
@@ -47402,22 +36815,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             CloseSpaceRequest.prototype.plan = "";
-
-            /**
-             * Creates a new CloseSpaceRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.CloseSpaceRequest
-             * @static
-             * @param {raft.v1.CloseSpaceRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.CloseSpaceRequest} CloseSpaceRequest instance
-             * @type {{
-             *   (properties: raft.v1.CloseSpaceRequest.$Shape): raft.v1.CloseSpaceRequest & raft.v1.CloseSpaceRequest.$Shape;
-             *   (properties?: raft.v1.CloseSpaceRequest.$Properties): raft.v1.CloseSpaceRequest;
-             * }}
-             */
-            CloseSpaceRequest.create = function(properties) {
-                return new CloseSpaceRequest(properties);
-            };
 
             /**
              * Encodes the specified CloseSpaceRequest message. Does not implicitly {@link raft.v1.CloseSpaceRequest.verify|verify} messages.
@@ -47551,20 +36948,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for CloseSpaceRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.CloseSpaceRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            CloseSpaceRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.CloseSpaceRequest";
-            };
-
             return CloseSpaceRequest;
         })();
 
@@ -47696,22 +37079,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             CopyToSpaceRequest.prototype.compacts = false;
-
-            /**
-             * Creates a new CopyToSpaceRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.CopyToSpaceRequest
-             * @static
-             * @param {raft.v1.CopyToSpaceRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.CopyToSpaceRequest} CopyToSpaceRequest instance
-             * @type {{
-             *   (properties: raft.v1.CopyToSpaceRequest.$Shape): raft.v1.CopyToSpaceRequest & raft.v1.CopyToSpaceRequest.$Shape;
-             *   (properties?: raft.v1.CopyToSpaceRequest.$Properties): raft.v1.CopyToSpaceRequest;
-             * }}
-             */
-            CopyToSpaceRequest.create = function(properties) {
-                return new CopyToSpaceRequest(properties);
-            };
 
             /**
              * Encodes the specified CopyToSpaceRequest message. Does not implicitly {@link raft.v1.CopyToSpaceRequest.verify|verify} messages.
@@ -47900,20 +37267,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for CopyToSpaceRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.CopyToSpaceRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            CopyToSpaceRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.CopyToSpaceRequest";
-            };
-
             return CopyToSpaceRequest;
         })();
 
@@ -47979,22 +37332,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             CopiedLease.prototype.owner = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new CopiedLease instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.CopiedLease
-             * @static
-             * @param {raft.v1.CopiedLease.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.CopiedLease} CopiedLease instance
-             * @type {{
-             *   (properties: raft.v1.CopiedLease.$Shape): raft.v1.CopiedLease & raft.v1.CopiedLease.$Shape;
-             *   (properties?: raft.v1.CopiedLease.$Properties): raft.v1.CopiedLease;
-             * }}
-             */
-            CopiedLease.create = function(properties) {
-                return new CopiedLease(properties);
-            };
 
             /**
              * Encodes the specified CopiedLease message. Does not implicitly {@link raft.v1.CopiedLease.verify|verify} messages.
@@ -48106,20 +37443,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for CopiedLease
-             * @function getTypeUrl
-             * @memberof raft.v1.CopiedLease
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            CopiedLease.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.CopiedLease";
-            };
-
             return CopiedLease;
         })();
 
@@ -48212,22 +37535,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             OpenSpaceRequest.prototype.plan = "";
-
-            /**
-             * Creates a new OpenSpaceRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.OpenSpaceRequest
-             * @static
-             * @param {raft.v1.OpenSpaceRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.OpenSpaceRequest} OpenSpaceRequest instance
-             * @type {{
-             *   (properties: raft.v1.OpenSpaceRequest.$Shape): raft.v1.OpenSpaceRequest & raft.v1.OpenSpaceRequest.$Shape;
-             *   (properties?: raft.v1.OpenSpaceRequest.$Properties): raft.v1.OpenSpaceRequest;
-             * }}
-             */
-            OpenSpaceRequest.create = function(properties) {
-                return new OpenSpaceRequest(properties);
-            };
 
             /**
              * Encodes the specified OpenSpaceRequest message. Does not implicitly {@link raft.v1.OpenSpaceRequest.verify|verify} messages.
@@ -48372,20 +37679,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for OpenSpaceRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.OpenSpaceRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            OpenSpaceRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.OpenSpaceRequest";
-            };
-
             return OpenSpaceRequest;
         })();
 
@@ -48433,22 +37726,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SpaceChangeResponse.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new SpaceChangeResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SpaceChangeResponse
-             * @static
-             * @param {raft.v1.SpaceChangeResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SpaceChangeResponse} SpaceChangeResponse instance
-             * @type {{
-             *   (properties: raft.v1.SpaceChangeResponse.$Shape): raft.v1.SpaceChangeResponse & raft.v1.SpaceChangeResponse.$Shape;
-             *   (properties?: raft.v1.SpaceChangeResponse.$Properties): raft.v1.SpaceChangeResponse;
-             * }}
-             */
-            SpaceChangeResponse.create = function(properties) {
-                return new SpaceChangeResponse(properties);
-            };
 
             /**
              * Encodes the specified SpaceChangeResponse message. Does not implicitly {@link raft.v1.SpaceChangeResponse.verify|verify} messages.
@@ -48538,138 +37815,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SpaceChangeResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.SpaceChangeResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SpaceChangeResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SpaceChangeResponse";
-            };
-
             return SpaceChangeResponse;
-        })();
-
-        v1.Transport = (function() {
-
-            /**
-             * Constructs a new Transport service.
-             * @memberof raft.v1
-             * @classdesc Represents a Transport
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Transport = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Transport.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Transport, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Transport service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Transport
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Transport} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Transport.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Transport#messages}.
-             * @memberof raft.v1.Transport
-             * @typedef MessagesCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.MessagesResponse} [response] MessagesResponse
-             */
-
-            /**
-             * Calls Messages.
-             * @memberof raft.v1.Transport
-             * @typedef Messages
-             * @type {{
-             *   (request: raft.v1.IMessagesRequest, callback: raft.v1.Transport.MessagesCallback): void;
-             *   (request: raft.v1.IMessagesRequest): Promise<raft.v1.MessagesResponse>;
-             *   readonly name: "Messages";
-             *   readonly path: "/raft.v1.Transport/Messages";
-             *   readonly requestType: "MessagesRequest";
-             *   readonly responseType: "MessagesResponse";
-             *   readonly requestStream: true;
-             *   readonly responseStream: true;
-             * }}
-             */
-
-            /**
-             * Calls Messages.
-             * @name raft.v1.Transport#messages
-             * @type {raft.v1.Transport.Messages}
-             */
-            $Object.defineProperties(Transport.prototype.messages = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Transport.prototype.messages, $root.raft.v1.MessagesRequest, $root.raft.v1.MessagesResponse, request, callback);
-            }, {
-                name: { value: "Messages" },
-                path: { value: "/raft.v1.Transport/Messages" },
-                requestType: { value: "MessagesRequest" },
-                responseType: { value: "MessagesResponse" },
-                requestStream: { value: true },
-                responseStream: { value: true }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Transport#sendSnapshot}.
-             * @memberof raft.v1.Transport
-             * @typedef SendSnapshotCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.SendSnapshotResponse} [response] SendSnapshotResponse
-             */
-
-            /**
-             * Calls SendSnapshot.
-             * @memberof raft.v1.Transport
-             * @typedef SendSnapshot
-             * @type {{
-             *   (request: raft.v1.ISendSnapshotRequest, callback: raft.v1.Transport.SendSnapshotCallback): void;
-             *   (request: raft.v1.ISendSnapshotRequest): Promise<raft.v1.SendSnapshotResponse>;
-             *   readonly name: "SendSnapshot";
-             *   readonly path: "/raft.v1.Transport/SendSnapshot";
-             *   readonly requestType: "SendSnapshotRequest";
-             *   readonly responseType: "SendSnapshotResponse";
-             *   readonly requestStream: true;
-             *   readonly responseStream: true;
-             * }}
-             */
-
-            /**
-             * Calls SendSnapshot.
-             * @name raft.v1.Transport#sendSnapshot
-             * @type {raft.v1.Transport.SendSnapshot}
-             */
-            $Object.defineProperties(Transport.prototype.sendSnapshot = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Transport.prototype.sendSnapshot, $root.raft.v1.SendSnapshotRequest, $root.raft.v1.SendSnapshotResponse, request, callback);
-            }, {
-                name: { value: "SendSnapshot" },
-                path: { value: "/raft.v1.Transport/SendSnapshot" },
-                requestType: { value: "SendSnapshotRequest" },
-                responseType: { value: "SendSnapshotResponse" },
-                requestStream: { value: true },
-                responseStream: { value: true }
-            });
-
-            return Transport;
         })();
 
         v1.Hello = (function() {
@@ -48815,22 +37961,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             Hello.prototype.rulesVersion = 0;
-
-            /**
-             * Creates a new Hello instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.Hello
-             * @static
-             * @param {raft.v1.Hello.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.Hello} Hello instance
-             * @type {{
-             *   (properties: raft.v1.Hello.$Shape): raft.v1.Hello & raft.v1.Hello.$Shape;
-             *   (properties?: raft.v1.Hello.$Properties): raft.v1.Hello;
-             * }}
-             */
-            Hello.create = function(properties) {
-                return new Hello(properties);
-            };
 
             /**
              * Encodes the specified Hello message. Does not implicitly {@link raft.v1.Hello.verify|verify} messages.
@@ -49041,20 +38171,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for Hello
-             * @function getTypeUrl
-             * @memberof raft.v1.Hello
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            Hello.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.Hello";
-            };
-
             return Hello;
         })();
 
@@ -49122,22 +38238,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             Frame.prototype.tightVolumes = $util.emptyArray;
-
-            /**
-             * Creates a new Frame instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.Frame
-             * @static
-             * @param {raft.v1.Frame.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.Frame} Frame instance
-             * @type {{
-             *   (properties: raft.v1.Frame.$Shape): raft.v1.Frame & raft.v1.Frame.$Shape;
-             *   (properties?: raft.v1.Frame.$Properties): raft.v1.Frame;
-             * }}
-             */
-            Frame.create = function(properties) {
-                return new Frame(properties);
-            };
 
             /**
              * Encodes the specified Frame message. Does not implicitly {@link raft.v1.Frame.verify|verify} messages.
@@ -49249,20 +38349,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for Frame
-             * @function getTypeUrl
-             * @memberof raft.v1.Frame
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            Frame.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.Frame";
-            };
-
             return Frame;
         })();
 
@@ -49364,22 +38450,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             MemberVolume.prototype.lastIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new MemberVolume instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MemberVolume
-             * @static
-             * @param {raft.v1.MemberVolume.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MemberVolume} MemberVolume instance
-             * @type {{
-             *   (properties: raft.v1.MemberVolume.$Shape): raft.v1.MemberVolume & raft.v1.MemberVolume.$Shape;
-             *   (properties?: raft.v1.MemberVolume.$Properties): raft.v1.MemberVolume;
-             * }}
-             */
-            MemberVolume.create = function(properties) {
-                return new MemberVolume(properties);
-            };
 
             /**
              * Encodes the specified MemberVolume message. Does not implicitly {@link raft.v1.MemberVolume.verify|verify} messages.
@@ -49535,20 +38605,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MemberVolume
-             * @function getTypeUrl
-             * @memberof raft.v1.MemberVolume
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MemberVolume.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MemberVolume";
-            };
-
             return MemberVolume;
         })();
 
@@ -49626,22 +38682,6 @@ export const raft = $root.raft = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["hello", "frame"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            /**
-             * Creates a new MessagesRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MessagesRequest
-             * @static
-             * @param {raft.v1.MessagesRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MessagesRequest} MessagesRequest instance
-             * @type {{
-             *   (properties: raft.v1.MessagesRequest.$Shape): raft.v1.MessagesRequest & raft.v1.MessagesRequest.$Shape;
-             *   (properties?: raft.v1.MessagesRequest.$Properties): raft.v1.MessagesRequest;
-             * }}
-             */
-            MessagesRequest.create = function(properties) {
-                return new MessagesRequest(properties);
-            };
 
             /**
              * Encodes the specified MessagesRequest message. Does not implicitly {@link raft.v1.MessagesRequest.verify|verify} messages.
@@ -49738,20 +38778,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MessagesRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.MessagesRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MessagesRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MessagesRequest";
-            };
-
             return MessagesRequest;
         })();
 
@@ -49799,22 +38825,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             MessagesResponse.prototype.received = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new MessagesResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MessagesResponse
-             * @static
-             * @param {raft.v1.MessagesResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MessagesResponse} MessagesResponse instance
-             * @type {{
-             *   (properties: raft.v1.MessagesResponse.$Shape): raft.v1.MessagesResponse & raft.v1.MessagesResponse.$Shape;
-             *   (properties?: raft.v1.MessagesResponse.$Properties): raft.v1.MessagesResponse;
-             * }}
-             */
-            MessagesResponse.create = function(properties) {
-                return new MessagesResponse(properties);
-            };
 
             /**
              * Encodes the specified MessagesResponse message. Does not implicitly {@link raft.v1.MessagesResponse.verify|verify} messages.
@@ -49904,20 +38914,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MessagesResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.MessagesResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MessagesResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MessagesResponse";
-            };
-
             return MessagesResponse;
         })();
 
@@ -49983,22 +38979,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SnapshotChunk.prototype.crc32c = 0;
-
-            /**
-             * Creates a new SnapshotChunk instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SnapshotChunk
-             * @static
-             * @param {raft.v1.SnapshotChunk.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SnapshotChunk} SnapshotChunk instance
-             * @type {{
-             *   (properties: raft.v1.SnapshotChunk.$Shape): raft.v1.SnapshotChunk & raft.v1.SnapshotChunk.$Shape;
-             *   (properties?: raft.v1.SnapshotChunk.$Properties): raft.v1.SnapshotChunk;
-             * }}
-             */
-            SnapshotChunk.create = function(properties) {
-                return new SnapshotChunk(properties);
-            };
 
             /**
              * Encodes the specified SnapshotChunk message. Does not implicitly {@link raft.v1.SnapshotChunk.verify|verify} messages.
@@ -50110,20 +39090,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SnapshotChunk
-             * @function getTypeUrl
-             * @memberof raft.v1.SnapshotChunk
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SnapshotChunk.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SnapshotChunk";
-            };
-
             return SnapshotChunk;
         })();
 
@@ -50189,22 +39155,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SnapshotEnd.prototype.sha256 = $util.newBuffer([]);
-
-            /**
-             * Creates a new SnapshotEnd instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SnapshotEnd
-             * @static
-             * @param {raft.v1.SnapshotEnd.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SnapshotEnd} SnapshotEnd instance
-             * @type {{
-             *   (properties: raft.v1.SnapshotEnd.$Shape): raft.v1.SnapshotEnd & raft.v1.SnapshotEnd.$Shape;
-             *   (properties?: raft.v1.SnapshotEnd.$Properties): raft.v1.SnapshotEnd;
-             * }}
-             */
-            SnapshotEnd.create = function(properties) {
-                return new SnapshotEnd(properties);
-            };
 
             /**
              * Encodes the specified SnapshotEnd message. Does not implicitly {@link raft.v1.SnapshotEnd.verify|verify} messages.
@@ -50316,20 +39266,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SnapshotEnd
-             * @function getTypeUrl
-             * @memberof raft.v1.SnapshotEnd
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SnapshotEnd.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SnapshotEnd";
-            };
-
             return SnapshotEnd;
         })();
 
@@ -50437,22 +39373,6 @@ export const raft = $root.raft = (() => {
                 get: $util.oneOfGetter($oneOfFields = ["hello", "message", "chunk", "end"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
-
-            /**
-             * Creates a new SendSnapshotRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SendSnapshotRequest
-             * @static
-             * @param {raft.v1.SendSnapshotRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SendSnapshotRequest} SendSnapshotRequest instance
-             * @type {{
-             *   (properties: raft.v1.SendSnapshotRequest.$Shape): raft.v1.SendSnapshotRequest & raft.v1.SendSnapshotRequest.$Shape;
-             *   (properties?: raft.v1.SendSnapshotRequest.$Properties): raft.v1.SendSnapshotRequest;
-             * }}
-             */
-            SendSnapshotRequest.create = function(properties) {
-                return new SendSnapshotRequest(properties);
-            };
 
             /**
              * Encodes the specified SendSnapshotRequest message. Does not implicitly {@link raft.v1.SendSnapshotRequest.verify|verify} messages.
@@ -50578,20 +39498,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SendSnapshotRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.SendSnapshotRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SendSnapshotRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SendSnapshotRequest";
-            };
-
             return SendSnapshotRequest;
         })();
 
@@ -50648,22 +39554,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SendSnapshotResponse.prototype.hashIsOptional = false;
-
-            /**
-             * Creates a new SendSnapshotResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.SendSnapshotResponse
-             * @static
-             * @param {raft.v1.SendSnapshotResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.SendSnapshotResponse} SendSnapshotResponse instance
-             * @type {{
-             *   (properties: raft.v1.SendSnapshotResponse.$Shape): raft.v1.SendSnapshotResponse & raft.v1.SendSnapshotResponse.$Shape;
-             *   (properties?: raft.v1.SendSnapshotResponse.$Properties): raft.v1.SendSnapshotResponse;
-             * }}
-             */
-            SendSnapshotResponse.create = function(properties) {
-                return new SendSnapshotResponse(properties);
-            };
 
             /**
              * Encodes the specified SendSnapshotResponse message. Does not implicitly {@link raft.v1.SendSnapshotResponse.verify|verify} messages.
@@ -50764,138 +39654,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for SendSnapshotResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.SendSnapshotResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            SendSnapshotResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.SendSnapshotResponse";
-            };
-
             return SendSnapshotResponse;
-        })();
-
-        v1.Usage = (function() {
-
-            /**
-             * Constructs a new Usage service.
-             * @memberof raft.v1
-             * @classdesc Represents a Usage
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Usage = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Usage.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Usage, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Usage service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Usage
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Usage} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Usage.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Usage#measureActivity}.
-             * @memberof raft.v1.Usage
-             * @typedef MeasureActivityCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.MeasureActivityResponse} [response] MeasureActivityResponse
-             */
-
-            /**
-             * Calls MeasureActivity.
-             * @memberof raft.v1.Usage
-             * @typedef MeasureActivity
-             * @type {{
-             *   (request: raft.v1.IMeasureActivityRequest, callback: raft.v1.Usage.MeasureActivityCallback): void;
-             *   (request: raft.v1.IMeasureActivityRequest): Promise<raft.v1.MeasureActivityResponse>;
-             *   readonly name: "MeasureActivity";
-             *   readonly path: "/raft.v1.Usage/MeasureActivity";
-             *   readonly requestType: "MeasureActivityRequest";
-             *   readonly responseType: "MeasureActivityResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls MeasureActivity.
-             * @name raft.v1.Usage#measureActivity
-             * @type {raft.v1.Usage.MeasureActivity}
-             */
-            $Object.defineProperties(Usage.prototype.measureActivity = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Usage.prototype.measureActivity, $root.raft.v1.MeasureActivityRequest, $root.raft.v1.MeasureActivityResponse, request, callback);
-            }, {
-                name: { value: "MeasureActivity" },
-                path: { value: "/raft.v1.Usage/MeasureActivity" },
-                requestType: { value: "MeasureActivityRequest" },
-                responseType: { value: "MeasureActivityResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            /**
-             * Callback as used by {@link raft.v1.Usage#countPrefixes}.
-             * @memberof raft.v1.Usage
-             * @typedef CountPrefixesCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.CountPrefixesResponse} [response] CountPrefixesResponse
-             */
-
-            /**
-             * Calls CountPrefixes.
-             * @memberof raft.v1.Usage
-             * @typedef CountPrefixes
-             * @type {{
-             *   (request: raft.v1.ICountPrefixesRequest, callback: raft.v1.Usage.CountPrefixesCallback): void;
-             *   (request: raft.v1.ICountPrefixesRequest): Promise<raft.v1.CountPrefixesResponse>;
-             *   readonly name: "CountPrefixes";
-             *   readonly path: "/raft.v1.Usage/CountPrefixes";
-             *   readonly requestType: "CountPrefixesRequest";
-             *   readonly responseType: "CountPrefixesResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls CountPrefixes.
-             * @name raft.v1.Usage#countPrefixes
-             * @type {raft.v1.Usage.CountPrefixes}
-             */
-            $Object.defineProperties(Usage.prototype.countPrefixes = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Usage.prototype.countPrefixes, $root.raft.v1.CountPrefixesRequest, $root.raft.v1.CountPrefixesResponse, request, callback);
-            }, {
-                name: { value: "CountPrefixes" },
-                path: { value: "/raft.v1.Usage/CountPrefixes" },
-                requestType: { value: "CountPrefixesRequest" },
-                responseType: { value: "CountPrefixesResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Usage;
         })();
 
         v1.MeasureActivityRequest = (function() {
@@ -50951,22 +39710,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             MeasureActivityRequest.prototype.tenant = "";
-
-            /**
-             * Creates a new MeasureActivityRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MeasureActivityRequest
-             * @static
-             * @param {raft.v1.MeasureActivityRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MeasureActivityRequest} MeasureActivityRequest instance
-             * @type {{
-             *   (properties: raft.v1.MeasureActivityRequest.$Shape): raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape;
-             *   (properties?: raft.v1.MeasureActivityRequest.$Properties): raft.v1.MeasureActivityRequest;
-             * }}
-             */
-            MeasureActivityRequest.create = function(properties) {
-                return new MeasureActivityRequest(properties);
-            };
 
             /**
              * Encodes the specified MeasureActivityRequest message. Does not implicitly {@link raft.v1.MeasureActivityRequest.verify|verify} messages.
@@ -51067,20 +39810,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MeasureActivityRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.MeasureActivityRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MeasureActivityRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MeasureActivityRequest";
-            };
-
             return MeasureActivityRequest;
         })();
 
@@ -51157,22 +39886,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             MeasureActivityResponse.prototype.members = 0;
-
-            /**
-             * Creates a new MeasureActivityResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.MeasureActivityResponse
-             * @static
-             * @param {raft.v1.MeasureActivityResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.MeasureActivityResponse} MeasureActivityResponse instance
-             * @type {{
-             *   (properties: raft.v1.MeasureActivityResponse.$Shape): raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape;
-             *   (properties?: raft.v1.MeasureActivityResponse.$Properties): raft.v1.MeasureActivityResponse;
-             * }}
-             */
-            MeasureActivityResponse.create = function(properties) {
-                return new MeasureActivityResponse(properties);
-            };
 
             /**
              * Encodes the specified MeasureActivityResponse message. Does not implicitly {@link raft.v1.MeasureActivityResponse.verify|verify} messages.
@@ -51295,20 +40008,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for MeasureActivityResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.MeasureActivityResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            MeasureActivityResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.MeasureActivityResponse";
-            };
-
             return MeasureActivityResponse;
         })();
 
@@ -51356,22 +40055,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             CountPrefixesRequest.prototype.tenant = "";
-
-            /**
-             * Creates a new CountPrefixesRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.CountPrefixesRequest
-             * @static
-             * @param {raft.v1.CountPrefixesRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.CountPrefixesRequest} CountPrefixesRequest instance
-             * @type {{
-             *   (properties: raft.v1.CountPrefixesRequest.$Shape): raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape;
-             *   (properties?: raft.v1.CountPrefixesRequest.$Properties): raft.v1.CountPrefixesRequest;
-             * }}
-             */
-            CountPrefixesRequest.create = function(properties) {
-                return new CountPrefixesRequest(properties);
-            };
 
             /**
              * Encodes the specified CountPrefixesRequest message. Does not implicitly {@link raft.v1.CountPrefixesRequest.verify|verify} messages.
@@ -51461,20 +40144,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for CountPrefixesRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.CountPrefixesRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            CountPrefixesRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.CountPrefixesRequest";
-            };
-
             return CountPrefixesRequest;
         })();
 
@@ -51559,22 +40228,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             CountPrefixesResponse.prototype.ageSeconds = 0;
-
-            /**
-             * Creates a new CountPrefixesResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.CountPrefixesResponse
-             * @static
-             * @param {raft.v1.CountPrefixesResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.CountPrefixesResponse} CountPrefixesResponse instance
-             * @type {{
-             *   (properties: raft.v1.CountPrefixesResponse.$Shape): raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape;
-             *   (properties?: raft.v1.CountPrefixesResponse.$Properties): raft.v1.CountPrefixesResponse;
-             * }}
-             */
-            CountPrefixesResponse.create = function(properties) {
-                return new CountPrefixesResponse(properties);
-            };
 
             /**
              * Encodes the specified CountPrefixesResponse message. Does not implicitly {@link raft.v1.CountPrefixesResponse.verify|verify} messages.
@@ -51708,20 +40361,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for CountPrefixesResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.CountPrefixesResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            CountPrefixesResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.CountPrefixesResponse";
-            };
-
             return CountPrefixesResponse;
         })();
 
@@ -51832,22 +40471,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             UsageFigures.prototype.connections = 0;
-
-            /**
-             * Creates a new UsageFigures instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.UsageFigures
-             * @static
-             * @param {raft.v1.UsageFigures.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.UsageFigures} UsageFigures instance
-             * @type {{
-             *   (properties: raft.v1.UsageFigures.$Shape): raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape;
-             *   (properties?: raft.v1.UsageFigures.$Properties): raft.v1.UsageFigures;
-             * }}
-             */
-            UsageFigures.create = function(properties) {
-                return new UsageFigures(properties);
-            };
 
             /**
              * Encodes the specified UsageFigures message. Does not implicitly {@link raft.v1.UsageFigures.verify|verify} messages.
@@ -52014,20 +40637,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for UsageFigures
-             * @function getTypeUrl
-             * @memberof raft.v1.UsageFigures
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            UsageFigures.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.UsageFigures";
-            };
-
             return UsageFigures;
         })();
 
@@ -52111,22 +40720,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             UserUsage.prototype.isCounted = false;
-
-            /**
-             * Creates a new UserUsage instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.UserUsage
-             * @static
-             * @param {raft.v1.UserUsage.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.UserUsage} UserUsage instance
-             * @type {{
-             *   (properties: raft.v1.UserUsage.$Shape): raft.v1.UserUsage & raft.v1.UserUsage.$Shape;
-             *   (properties?: raft.v1.UserUsage.$Properties): raft.v1.UserUsage;
-             * }}
-             */
-            UserUsage.create = function(properties) {
-                return new UserUsage(properties);
-            };
 
             /**
              * Encodes the specified UserUsage message. Does not implicitly {@link raft.v1.UserUsage.verify|verify} messages.
@@ -52257,20 +40850,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for UserUsage
-             * @function getTypeUrl
-             * @memberof raft.v1.UserUsage
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            UserUsage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.UserUsage";
-            };
-
             return UserUsage;
         })();
 
@@ -52345,22 +40924,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             PrefixUsage.prototype.isRest = false;
-
-            /**
-             * Creates a new PrefixUsage instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.PrefixUsage
-             * @static
-             * @param {raft.v1.PrefixUsage.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.PrefixUsage} PrefixUsage instance
-             * @type {{
-             *   (properties: raft.v1.PrefixUsage.$Shape): raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape;
-             *   (properties?: raft.v1.PrefixUsage.$Properties): raft.v1.PrefixUsage;
-             * }}
-             */
-            PrefixUsage.create = function(properties) {
-                return new PrefixUsage(properties);
-            };
 
             /**
              * Encodes the specified PrefixUsage message. Does not implicitly {@link raft.v1.PrefixUsage.verify|verify} messages.
@@ -52480,97 +41043,7 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for PrefixUsage
-             * @function getTypeUrl
-             * @memberof raft.v1.PrefixUsage
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            PrefixUsage.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.PrefixUsage";
-            };
-
             return PrefixUsage;
-        })();
-
-        v1.Volumes = (function() {
-
-            /**
-             * Constructs a new Volumes service.
-             * @memberof raft.v1
-             * @classdesc Represents a Volumes
-             * @extends $protobuf.rpc.Service
-             * @constructor
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             */
-            const Volumes = function(rpcImpl, requestDelimited, responseDelimited) {
-                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            $Object.defineProperty(Volumes.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Volumes, writable: true, enumerable: false, configurable: true });
-
-            /**
-             * Creates new Volumes service using the specified rpc implementation.
-             * @function create
-             * @memberof raft.v1.Volumes
-             * @static
-             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
-             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
-             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
-             * @returns {Volumes} RPC service. Useful where requests and/or responses are streamed.
-             */
-            Volumes.create = function(rpcImpl, requestDelimited, responseDelimited) {
-                return new this(rpcImpl, requestDelimited, responseDelimited);
-            };
-
-            /**
-             * Callback as used by {@link raft.v1.Volumes#describe}.
-             * @memberof raft.v1.Volumes
-             * @typedef DescribeCallback
-             * @type {function}
-             * @param {Error|null} error Error, if any
-             * @param {raft.v1.DescribeVolumeResponse} [response] DescribeVolumeResponse
-             */
-
-            /**
-             * Calls Describe.
-             * @memberof raft.v1.Volumes
-             * @typedef Describe
-             * @type {{
-             *   (request: raft.v1.IDescribeVolumeRequest, callback: raft.v1.Volumes.DescribeCallback): void;
-             *   (request: raft.v1.IDescribeVolumeRequest): Promise<raft.v1.DescribeVolumeResponse>;
-             *   readonly name: "Describe";
-             *   readonly path: "/raft.v1.Volumes/Describe";
-             *   readonly requestType: "DescribeVolumeRequest";
-             *   readonly responseType: "DescribeVolumeResponse";
-             *   readonly requestStream: undefined;
-             *   readonly responseStream: undefined;
-             * }}
-             */
-
-            /**
-             * Calls Describe.
-             * @name raft.v1.Volumes#describe
-             * @type {raft.v1.Volumes.Describe}
-             */
-            $Object.defineProperties(Volumes.prototype.describe = function(request, callback) {
-                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Volumes.prototype.describe, $root.raft.v1.DescribeVolumeRequest, $root.raft.v1.DescribeVolumeResponse, request, callback);
-            }, {
-                name: { value: "Describe" },
-                path: { value: "/raft.v1.Volumes/Describe" },
-                requestType: { value: "DescribeVolumeRequest" },
-                responseType: { value: "DescribeVolumeResponse" },
-                requestStream: { value: $undefined },
-                responseStream: { value: $undefined }
-            });
-
-            return Volumes;
         })();
 
         v1.DescribeVolumeRequest = (function() {
@@ -52607,22 +41080,6 @@ export const raft = $root.raft = (() => {
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Creates a new DescribeVolumeRequest instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DescribeVolumeRequest
-             * @static
-             * @param {raft.v1.DescribeVolumeRequest.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DescribeVolumeRequest} DescribeVolumeRequest instance
-             * @type {{
-             *   (properties: raft.v1.DescribeVolumeRequest.$Shape): raft.v1.DescribeVolumeRequest & raft.v1.DescribeVolumeRequest.$Shape;
-             *   (properties?: raft.v1.DescribeVolumeRequest.$Properties): raft.v1.DescribeVolumeRequest;
-             * }}
-             */
-            DescribeVolumeRequest.create = function(properties) {
-                return new DescribeVolumeRequest(properties);
             };
 
             /**
@@ -52697,20 +41154,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for DescribeVolumeRequest
-             * @function getTypeUrl
-             * @memberof raft.v1.DescribeVolumeRequest
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DescribeVolumeRequest.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DescribeVolumeRequest";
             };
 
             return DescribeVolumeRequest;
@@ -52797,22 +41240,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             DescribeVolumeResponse.prototype.configurationIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Creates a new DescribeVolumeResponse instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.DescribeVolumeResponse
-             * @static
-             * @param {raft.v1.DescribeVolumeResponse.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.DescribeVolumeResponse} DescribeVolumeResponse instance
-             * @type {{
-             *   (properties: raft.v1.DescribeVolumeResponse.$Shape): raft.v1.DescribeVolumeResponse & raft.v1.DescribeVolumeResponse.$Shape;
-             *   (properties?: raft.v1.DescribeVolumeResponse.$Properties): raft.v1.DescribeVolumeResponse;
-             * }}
-             */
-            DescribeVolumeResponse.create = function(properties) {
-                return new DescribeVolumeResponse(properties);
-            };
 
             /**
              * Encodes the specified DescribeVolumeResponse message. Does not implicitly {@link raft.v1.DescribeVolumeResponse.verify|verify} messages.
@@ -52946,20 +41373,6 @@ export const raft = $root.raft = (() => {
                 return message;
             };
 
-            /**
-             * Gets the type url for DescribeVolumeResponse
-             * @function getTypeUrl
-             * @memberof raft.v1.DescribeVolumeResponse
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            DescribeVolumeResponse.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.DescribeVolumeResponse";
-            };
-
             return DescribeVolumeResponse;
         })();
 
@@ -53025,22 +41438,6 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             VolumeOwner.prototype.storeId = "";
-
-            /**
-             * Creates a new VolumeOwner instance using the specified properties.
-             * @function create
-             * @memberof raft.v1.VolumeOwner
-             * @static
-             * @param {raft.v1.VolumeOwner.$Properties=} [properties] Properties to set
-             * @returns {raft.v1.VolumeOwner} VolumeOwner instance
-             * @type {{
-             *   (properties: raft.v1.VolumeOwner.$Shape): raft.v1.VolumeOwner & raft.v1.VolumeOwner.$Shape;
-             *   (properties?: raft.v1.VolumeOwner.$Properties): raft.v1.VolumeOwner;
-             * }}
-             */
-            VolumeOwner.create = function(properties) {
-                return new VolumeOwner(properties);
-            };
 
             /**
              * Encodes the specified VolumeOwner message. Does not implicitly {@link raft.v1.VolumeOwner.verify|verify} messages.
@@ -53150,20 +41547,6 @@ export const raft = $root.raft = (() => {
                 if (_end !== $undefined)
                     throw $Error("missing end group");
                 return message;
-            };
-
-            /**
-             * Gets the type url for VolumeOwner
-             * @function getTypeUrl
-             * @memberof raft.v1.VolumeOwner
-             * @static
-             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
-             * @returns {string} The type url
-             */
-            VolumeOwner.getTypeUrl = function(prefix) {
-                if (prefix === $undefined)
-                    prefix = "type.googleapis.com";
-                return prefix + "/raft.v1.VolumeOwner";
             };
 
             return VolumeOwner;

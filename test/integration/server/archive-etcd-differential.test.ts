@@ -35,7 +35,7 @@ const etcd = findEtcd();
 function range(client: TestClient, revision: number): Promise<etcdserverpb.RangeResponse> {
   const { RangeRequest, RangeResponse } = etcdserverpb;
   const codecs = { request: RangeRequest, response: RangeResponse };
-  return client.unary("/etcdserverpb.KV/Range", codecs, RangeRequest.create({ ...ALL, revision }));
+  return client.unary("/etcdserverpb.KV/Range", codecs, new RangeRequest({ ...ALL, revision }));
 }
 
 function show(record: etcdserverpb.RangeResponse["kvs"][number]): string {

@@ -302,7 +302,7 @@ async function tell(address: string): Promise<Told> {
   const { grpc } = client;
   const hash = async (revision: number): Promise<object> => {
     const codecs = { request: pb.HashKVRequest, response: pb.HashKVResponse };
-    const request = pb.HashKVRequest.create({ revision });
+    const request = new pb.HashKVRequest({ revision });
     return await client.unary("/etcdserverpb.Maintenance/HashKV", codecs, request).then(
       // The hash of keys is each server's own, but that of nothing.
       ({ header, hash: found, ...rest }) => ({
@@ -330,7 +330,7 @@ async function tell(address: string): Promise<Told> {
   const observed: string[] = [];
   observe.on("error", () => undefined);
   observe.on("data", ({ header, kv }: v3electionpb.LeaderResponse) => {
-    const found = pb.PutRequest.create(kv ?? {});
+    const found = new pb.PutRequest(kv ?? {});
     observed.push(
       `${text(found.key)}=${text(found.value)}@${kv?.modRevision} r${header?.revision}`,
     );
@@ -343,14 +343,14 @@ async function tell(address: string): Promise<Told> {
       await client.put(key ?? "", value);
       await eventually(() => expect(observed.at(-1)).toContain(`=${value}@`));
     }
-    const range = pb.DeleteRangeRequest.create({ key: bytes(key ?? "") });
+    const range = new pb.DeleteRangeRequest({ key: bytes(key ?? "") });
     const codecs = { request: pb.DeleteRangeRequest, response: pb.DeleteRangeResponse };
     await client.unary("/etcdserverpb.KV/DeleteRange", codecs, range);
   }
   observe.cancel();
   await client.put("k", "1");
   const codecs = { request: pb.CompactionRequest, response: pb.CompactionResponse };
-  const compaction = pb.CompactionRequest.create({ revision: 4, physical: true });
+  const compaction = new pb.CompactionRequest({ revision: 4, physical: true });
   await client.unary("/etcdserverpb.KV/Compact", codecs, compaction);
   for (const revision of [-1, 0, 1, 3, 4, 5, 8, 9, 100]) {
     hashes.push(await hash(revision));
