@@ -1,9 +1,8 @@
-import { raft } from "../../gen/proto.js";
+import { ADMIN } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import { checkInteger, type RpcMethod, unaryMethod } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { NodeAccess } from "../node-access.ts";
-
-const { v1 } = raft;
 
 /** `Snapshot` of `raft.v1.Admin`, which compacts this member's log. */
 export function compactLogMethod({ access }: { readonly access: NodeAccess }): RpcMethod {
@@ -21,8 +20,5 @@ export function compactLogMethod({ access }: { readonly access: NodeAccess }): R
     }
     return await node.compactLog();
   };
-  return unaryMethod(
-    { name: "Snapshot", request: v1.SnapshotRequest, response: v1.SnapshotResponse },
-    compactLog,
-  );
+  return unaryMethod(ADMIN.Snapshot, compactLog);
 }

@@ -1,9 +1,8 @@
-import { raft } from "../../gen/proto.js";
+import { ADMIN } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import { longUnaryMethod, type RpcContext, type RpcMethod } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { NodeAccess } from "../node-access.ts";
-
-const { v1 } = raft;
 
 /**
  * Creates the `HashState` method of `raft.v1.Admin`, which returns a hash of this member's state
@@ -26,8 +25,5 @@ export function hashStateMethod({ access }: { readonly access: NodeAccess }): Rp
       isHashing = false;
     }
   };
-  return longUnaryMethod(
-    { name: "HashState", request: v1.HashStateRequest, response: v1.HashStateResponse },
-    (_request, context) => hashState(context),
-  );
+  return longUnaryMethod(ADMIN.HashState, (_request, context) => hashState(context));
 }

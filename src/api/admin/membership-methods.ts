@@ -1,11 +1,10 @@
-import { raft } from "../../gen/proto.js";
+import { ADMIN } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import type { LogIndex, NodeId } from "../../raft/index.ts";
 import { checkMemberRequest, checkNodeId } from "../identity-request.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { type RpcContext, type RpcMethod, checkInteger, unaryMethod } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-
-const { v1 } = raft;
 
 /** The methods of `raft.v1.Admin` that change who is a member, who votes and who leads. */
 export function createMembershipMethods(dependencies: {
@@ -65,30 +64,10 @@ export function createMembershipMethods(dependencies: {
   };
 
   return [
-    unaryMethod(
-      {
-        name: "AddLearnerNode",
-        request: v1.AddLearnerNodeRequest,
-        response: v1.MembershipResponse,
-      },
-      addLearner,
-    ),
-    unaryMethod(
-      { name: "AddNode", request: v1.AddNodeRequest, response: v1.MembershipResponse },
-      addNode,
-    ),
-    unaryMethod(
-      { name: "RemoveNode", request: v1.RemoveNodeRequest, response: v1.MembershipResponse },
-      removeNode,
-    ),
-    unaryMethod(
-      {
-        name: "TransferLeadership",
-        request: v1.TransferLeadershipRequest,
-        response: v1.TransferLeadershipResponse,
-      },
-      transferLeadership,
-    ),
+    unaryMethod(ADMIN.AddLearnerNode, addLearner),
+    unaryMethod(ADMIN.AddNode, addNode),
+    unaryMethod(ADMIN.RemoveNode, removeNode),
+    unaryMethod(ADMIN.TransferLeadership, transferLeadership),
   ];
 }
 

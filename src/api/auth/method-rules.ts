@@ -1,3 +1,17 @@
+import {
+  AUTH,
+  CLIENT,
+  CLUSTER,
+  ELECTION,
+  HEALTH,
+  KV,
+  LEASE,
+  LOCK,
+  MAINTENANCE,
+  SERVER_REFLECTION,
+  WATCH,
+} from "../../gen/methods.ts";
+
 /**
  * Who may call a method:
  * - `open`: everybody.
@@ -13,52 +27,65 @@
  */
 export type MethodRule = "open" | "watch" | "user" | "keys" | "tenant" | "unconfined" | "root";
 
-const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
-  "etcdserverpb.KV": {
+type ServiceRules = Readonly<Partial<Record<string, MethodRule>>>;
+
+/** Returns an entry of `RULES`. The compiler checks that the service has the methods. */
+function rulesOf<Service extends { readonly name: string }>(
+  service: Service,
+  rules: Partial<Record<keyof Service, MethodRule>>,
+): [string, ServiceRules] {
+  return [service.name, rules];
+}
+
+const RULES: ReadonlyMap<string, ServiceRules> = new Map([
+  rulesOf(KV, {
     Range: "keys",
     RangeStream: "keys",
     Put: "keys",
     DeleteRange: "keys",
     Txn: "keys",
     Compact: "tenant",
-  },
-  "etcdserverpb.Watch": { Watch: "watch" },
-  "etcdserverpb.Lease": {
+  }),
+  rulesOf(WATCH, { Watch: "watch" }),
+  rulesOf(LEASE, {
     LeaseGrant: "user",
     LeaseRevoke: "keys",
     LeaseKeepAlive: "keys",
     LeaseTimeToLive: "keys",
     LeaseLeases: "keys",
-  },
-  "etcdserverpb.Cluster": { MemberList: "user" },
+  }),
+  rulesOf(CLUSTER, { MemberList: "user" }),
   // The Alarm method itself requires root for every action except listing alarms.
-  "etcdserverpb.Maintenance": { Status: "user", Alarm: "user", Defragment: "unconfined" },
-  "etcdserverpb.Auth": {
+  rulesOf(MAINTENANCE, { Status: "user", Alarm: "user", Defragment: "unconfined" }),
+  rulesOf(AUTH, {
     Authenticate: "open",
     AuthStatus: "open",
     UserGet: "keys",
     RoleGet: "keys",
-  },
-  "v3lockpb.Lock": { Lock: "keys", Unlock: "keys" },
-  "v3electionpb.Election": {
+  }),
+  rulesOf(LOCK, { Lock: "keys", Unlock: "keys" }),
+  rulesOf(ELECTION, {
     Campaign: "keys",
     Proclaim: "keys",
     Leader: "keys",
     Observe: "keys",
     Resign: "keys",
-  },
-  "raft.v1.Client": {
+  }),
+  rulesOf(CLIENT, {
     Members: "user",
     Propose: "unconfined",
     ProposeStream: "unconfined",
     Query: "unconfined",
-  },
-  "grpc.health.v1.Health": { Check: "open", Watch: "open", List: "open" },
-  "grpc.reflection.v1.ServerReflection": { ServerReflectionInfo: "user" },
-  "grpc.reflection.v1alpha.ServerReflection": { ServerReflectionInfo: "user" },
-};
+  }),
+  rulesOf(HEALTH, { Check: "open", Watch: "open", List: "open" }),
+  rulesOf(SERVER_REFLECTION, { ServerReflectionInfo: "user" }),
+  rulesOf(
+    { ...SERVER_REFLECTION, name: "grpc.reflection.v1alpha.ServerReflection" },
+    { ServerReflectionInfo: "user" },
+  ),
+]);
 
 /** Returns who may call a method. A method that `RULES` does not list needs root. */
 export function ruleOf(service: string, method: string): MethodRule {
-  return RULES[service]?.[method] ?? "root";
+  return RULES.get(service)?.[method] ?? "root";
 }

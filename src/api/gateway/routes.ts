@@ -1,76 +1,61 @@
-/**
- * The HTTP paths, after `/v3/`, that etcd's gateway uses for each gRPC method. If this node does
- * not serve a method's service, the path responds with UNIMPLEMENTED.
- */
-const ROUTES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  "etcdserverpb.KV": {
-    Range: ["kv/range"],
-    // This path is our addition. etcd's gateway does not offer RangeStream.
-    RangeStream: ["kv/rangestream"],
-    Put: ["kv/put"],
-    DeleteRange: ["kv/deleterange"],
-    Txn: ["kv/txn"],
-    Compact: ["kv/compaction"],
-  },
-  "etcdserverpb.Watch": { Watch: ["watch"] },
-  "etcdserverpb.Lease": {
-    LeaseGrant: ["lease/grant"],
-    LeaseRevoke: ["lease/revoke", "kv/lease/revoke"],
-    LeaseKeepAlive: ["lease/keepalive"],
-    LeaseTimeToLive: ["lease/timetolive", "kv/lease/timetolive"],
-    LeaseLeases: ["lease/leases", "kv/lease/leases"],
-  },
-  "etcdserverpb.Cluster": {
-    MemberAdd: ["cluster/member/add"],
-    MemberRemove: ["cluster/member/remove"],
-    MemberUpdate: ["cluster/member/update"],
-    MemberList: ["cluster/member/list"],
-    MemberPromote: ["cluster/member/promote"],
-  },
-  "etcdserverpb.Maintenance": {
-    Alarm: ["maintenance/alarm"],
-    Status: ["maintenance/status"],
-    Defragment: ["maintenance/defragment"],
-    Hash: ["maintenance/hash"],
-    HashKV: ["maintenance/hashkv"],
-    Snapshot: ["maintenance/snapshot"],
-    MoveLeader: ["maintenance/transfer-leadership"],
-    Downgrade: ["maintenance/downgrade"],
-  },
-  "etcdserverpb.Auth": {
-    AuthEnable: ["auth/enable"],
-    AuthDisable: ["auth/disable"],
-    AuthStatus: ["auth/status"],
-    Authenticate: ["auth/authenticate"],
-    UserAdd: ["auth/user/add"],
-    UserGet: ["auth/user/get"],
-    UserList: ["auth/user/list"],
-    UserDelete: ["auth/user/delete"],
-    UserChangePassword: ["auth/user/changepw"],
-    UserGrantRole: ["auth/user/grant"],
-    UserRevokeRole: ["auth/user/revoke"],
-    RoleAdd: ["auth/role/add"],
-    RoleGet: ["auth/role/get"],
-    RoleList: ["auth/role/list"],
-    RoleDelete: ["auth/role/delete"],
-    RoleGrantPermission: ["auth/role/grant"],
-    RoleRevokePermission: ["auth/role/revoke"],
-  },
-  "v3lockpb.Lock": { Lock: ["lock/lock"], Unlock: ["lock/unlock"] },
-  "v3electionpb.Election": {
-    Campaign: ["election/campaign"],
-    Proclaim: ["election/proclaim"],
-    Leader: ["election/leader"],
-    Observe: ["election/observe"],
-    Resign: ["election/resign"],
-  },
-};
+import { AUTH, CLUSTER, ELECTION, KV, LEASE, LOCK, MAINTENANCE, WATCH } from "../../gen/methods.ts";
 
-/** Maps each HTTP path after `/v3/` to its gRPC path, `/PACKAGE.SERVICE/METHOD`. */
-export const METHOD_PATHS: ReadonlyMap<string, string> = new Map(
-  Object.entries(ROUTES).flatMap(([service, methods]) =>
-    Object.entries(methods).flatMap(([method, paths]) =>
-      paths.map((path) => [path, `/${service}/${method}`] as const),
-    ),
-  ),
-);
+/**
+ * Maps each HTTP path of etcd's gateway, after `/v3/`, to the path of its gRPC method. If this node
+ * does not serve a method's service, the path responds with UNIMPLEMENTED.
+ */
+export const METHOD_PATHS: ReadonlyMap<string, string> = new Map([
+  ["kv/range", KV.Range.path],
+  // This path is our addition. etcd's gateway does not offer RangeStream.
+  ["kv/rangestream", KV.RangeStream.path],
+  ["kv/put", KV.Put.path],
+  ["kv/deleterange", KV.DeleteRange.path],
+  ["kv/txn", KV.Txn.path],
+  ["kv/compaction", KV.Compact.path],
+  ["watch", WATCH.Watch.path],
+  ["lease/grant", LEASE.LeaseGrant.path],
+  ["lease/revoke", LEASE.LeaseRevoke.path],
+  ["kv/lease/revoke", LEASE.LeaseRevoke.path],
+  ["lease/keepalive", LEASE.LeaseKeepAlive.path],
+  ["lease/timetolive", LEASE.LeaseTimeToLive.path],
+  ["kv/lease/timetolive", LEASE.LeaseTimeToLive.path],
+  ["lease/leases", LEASE.LeaseLeases.path],
+  ["kv/lease/leases", LEASE.LeaseLeases.path],
+  ["cluster/member/add", CLUSTER.MemberAdd.path],
+  ["cluster/member/remove", CLUSTER.MemberRemove.path],
+  ["cluster/member/update", CLUSTER.MemberUpdate.path],
+  ["cluster/member/list", CLUSTER.MemberList.path],
+  ["cluster/member/promote", CLUSTER.MemberPromote.path],
+  ["maintenance/alarm", MAINTENANCE.Alarm.path],
+  ["maintenance/status", MAINTENANCE.Status.path],
+  ["maintenance/defragment", MAINTENANCE.Defragment.path],
+  ["maintenance/hash", MAINTENANCE.Hash.path],
+  ["maintenance/hashkv", MAINTENANCE.HashKV.path],
+  ["maintenance/snapshot", MAINTENANCE.Snapshot.path],
+  ["maintenance/transfer-leadership", MAINTENANCE.MoveLeader.path],
+  ["maintenance/downgrade", MAINTENANCE.Downgrade.path],
+  ["auth/enable", AUTH.AuthEnable.path],
+  ["auth/disable", AUTH.AuthDisable.path],
+  ["auth/status", AUTH.AuthStatus.path],
+  ["auth/authenticate", AUTH.Authenticate.path],
+  ["auth/user/add", AUTH.UserAdd.path],
+  ["auth/user/get", AUTH.UserGet.path],
+  ["auth/user/list", AUTH.UserList.path],
+  ["auth/user/delete", AUTH.UserDelete.path],
+  ["auth/user/changepw", AUTH.UserChangePassword.path],
+  ["auth/user/grant", AUTH.UserGrantRole.path],
+  ["auth/user/revoke", AUTH.UserRevokeRole.path],
+  ["auth/role/add", AUTH.RoleAdd.path],
+  ["auth/role/get", AUTH.RoleGet.path],
+  ["auth/role/list", AUTH.RoleList.path],
+  ["auth/role/delete", AUTH.RoleDelete.path],
+  ["auth/role/grant", AUTH.RoleGrantPermission.path],
+  ["auth/role/revoke", AUTH.RoleRevokePermission.path],
+  ["lock/lock", LOCK.Lock.path],
+  ["lock/unlock", LOCK.Unlock.path],
+  ["election/campaign", ELECTION.Campaign.path],
+  ["election/proclaim", ELECTION.Proclaim.path],
+  ["election/leader", ELECTION.Leader.path],
+  ["election/observe", ELECTION.Observe.path],
+  ["election/resign", ELECTION.Resign.path],
+]);

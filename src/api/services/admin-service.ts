@@ -1,4 +1,5 @@
 import { isIP } from "node:net";
+import { ADMIN } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import type { NodeStatus } from "../../node.ts";
 import { setAuthModeMethod, toAuthStatus } from "../auth/auth-mode.ts";
@@ -117,77 +118,61 @@ export function createAdminService(
     await control.join(checkIdentityRequest(request));
     return {};
   };
-  const { v1 } = raft;
   return {
-    name: "raft.v1.Admin",
+    name: ADMIN.name,
     toStatus: toRaftStatus,
     methods: [
-      unaryMethod(
-        { name: "Status", request: v1.StatusRequest, response: v1.StatusResponse },
-        async (request) => {
-          const { claimBytes, peerPlaces, scaleCommand, historyBounds, tlsPolicy } = request;
-          const abandoned = checkAbandoned(request.abandonedClusters);
-          const places = checkPlaces(peerPlaces);
-          const command = checkAdvisedCommand("scale_command", scaleCommand);
-          const bounds = checkHistoryBounds(historyBounds);
-          const policy = checkTlsPolicy(tlsPolicy);
-          const schedule = checkSchedule(request.checkSchedule);
-          if (claimBytes > 0) {
-            control.claimVolume(checkClaim(claimBytes));
-          }
-          if (places.length > 0) {
-            control.setPeerPlaces(places);
-          }
-          if (command !== "") {
-            control.setScaleCommand(command);
-          }
-          if (bounds !== null) {
-            control.setHistoryBounds(bounds, { areDefault: request.historyBoundsAreDefault });
-          }
-          if (policy !== null) {
-            control.setTlsPolicy(policy);
-          }
-          if (abandoned !== null) {
-            control.setAbandonedClusters(abandoned);
-          }
-          if (schedule !== null) {
-            integrity?.setSchedule(schedule);
-          }
-          const status = control.status();
-          const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
-          return {
-            ...toStatusResponse(status, options),
-            ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
-            credentials: adminToken ? toCredentialsStatus(adminToken.tokens(), status) : null,
-          };
-        },
-      ),
-      unaryMethod(
-        { name: "Bootstrap", request: v1.BootstrapRequest, response: v1.BootstrapResponse },
-        bootstrap,
-      ),
-      unaryMethod({ name: "Join", request: v1.JoinRequest, response: v1.JoinResponse }, join),
-      unaryMethod(
-        { name: "Restart", request: v1.RestartRequest, response: v1.RestartResponse },
-        async () => {
-          control.restart();
-          return {};
-        },
-      ),
-      unaryMethod(
-        { name: "Recover", request: v1.RecoverRequest, response: v1.RecoverResponse },
-        async (request) => {
-          await control.recover(checkRecoveryRequest(request));
-          return {};
-        },
-      ),
-      unaryMethod(
-        { name: "GiveUpRecovery", request: v1.RecoverRequest, response: v1.RecoverResponse },
-        async (request) => {
-          await control.giveUpRecovery(checkRecoveryRequest(request));
-          return {};
-        },
-      ),
+      unaryMethod(ADMIN.Status, async (request) => {
+        const { claimBytes, peerPlaces, scaleCommand, historyBounds, tlsPolicy } = request;
+        const abandoned = checkAbandoned(request.abandonedClusters);
+        const places = checkPlaces(peerPlaces);
+        const command = checkAdvisedCommand("scale_command", scaleCommand);
+        const bounds = checkHistoryBounds(historyBounds);
+        const policy = checkTlsPolicy(tlsPolicy);
+        const schedule = checkSchedule(request.checkSchedule);
+        if (claimBytes > 0) {
+          control.claimVolume(checkClaim(claimBytes));
+        }
+        if (places.length > 0) {
+          control.setPeerPlaces(places);
+        }
+        if (command !== "") {
+          control.setScaleCommand(command);
+        }
+        if (bounds !== null) {
+          control.setHistoryBounds(bounds, { areDefault: request.historyBoundsAreDefault });
+        }
+        if (policy !== null) {
+          control.setTlsPolicy(policy);
+        }
+        if (abandoned !== null) {
+          control.setAbandonedClusters(abandoned);
+        }
+        if (schedule !== null) {
+          integrity?.setSchedule(schedule);
+        }
+        const status = control.status();
+        const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
+        return {
+          ...toStatusResponse(status, options),
+          ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
+          credentials: adminToken ? toCredentialsStatus(adminToken.tokens(), status) : null,
+        };
+      }),
+      unaryMethod(ADMIN.Bootstrap, bootstrap),
+      unaryMethod(ADMIN.Join, join),
+      unaryMethod(ADMIN.Restart, async () => {
+        control.restart();
+        return {};
+      }),
+      unaryMethod(ADMIN.Recover, async (request) => {
+        await control.recover(checkRecoveryRequest(request));
+        return {};
+      }),
+      unaryMethod(ADMIN.GiveUpRecovery, async (request) => {
+        await control.giveUpRecovery(checkRecoveryRequest(request));
+        return {};
+      }),
       ...createMembershipMethods(dependencies),
       setAuthModeMethod(dependencies),
       compactLogMethod(dependencies),

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { raft } from "../../gen/proto.js";
+import { ARCHIVE } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { formatVersionOfBackup } from "../../model/format-versions.ts";
@@ -30,19 +31,15 @@ export const registration: ServiceRegistration = {
  * carry: users and leases.
  */
 export function createArchiveService({ access }: { readonly access: NodeAccess }): RpcService {
-  const { ObserveRequest, ObserveResponse } = raft.v1;
   const startedMs = performance.now();
   return {
-    name: "raft.v1.Archive",
+    name: ARCHIVE.name,
     toStatus: toEtcdStatus,
     methods: [
-      unaryMethod(
-        { name: "Observe", request: ObserveRequest, response: ObserveResponse },
-        async (request, context) => ({
-          ...(await observe(request, context, access)),
-          uptimeMs: Math.floor(performance.now() - startedMs),
-        }),
-      ),
+      unaryMethod(ARCHIVE.Observe, async (request, context) => ({
+        ...(await observe(request, context, access)),
+        uptimeMs: Math.floor(performance.now() - startedMs),
+      })),
     ],
   };
 }

@@ -1,4 +1,5 @@
-import { authpb, etcdserverpb } from "../../gen/proto.js";
+import { AUTH } from "../../gen/methods.ts";
+import { authpb, type etcdserverpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
@@ -60,123 +61,72 @@ type Header = etcdserverpb.ResponseHeader.$Shape;
 /** The service `etcdserverpb.Auth`. */
 export function createAuthService(dependencies: AuthServiceDependencies): RpcService {
   const service = new AuthService(dependencies);
-  const pb = etcdserverpb;
   return {
-    name: "etcdserverpb.Auth",
+    name: AUTH.name,
     toStatus: toEtcdStatus,
     methods: [
+      unaryMethod(AUTH.AuthStatus, async (_request, context) => await service.status(context)),
       unaryMethod(
-        { name: "AuthStatus", request: pb.AuthStatusRequest, response: pb.AuthStatusResponse },
-        async (_request, context) => await service.status(context),
-      ),
-      unaryMethod(
-        {
-          name: "Authenticate",
-          request: pb.AuthenticateRequest,
-          response: pb.AuthenticateResponse,
-        },
+        AUTH.Authenticate,
         async (request, context) => await service.authenticate(request, context),
       ),
       unaryMethod(
-        { name: "AuthEnable", request: pb.AuthEnableRequest, response: pb.AuthEnableResponse },
+        AUTH.AuthEnable,
         async (_request, context) => await service.change({ type: "enable" }, context),
       ),
       unaryMethod(
-        { name: "AuthDisable", request: pb.AuthDisableRequest, response: pb.AuthDisableResponse },
+        AUTH.AuthDisable,
         async (_request, context) => await service.change({ type: "disable" }, context),
       ),
       unaryMethod(
-        { name: "UserAdd", request: pb.AuthUserAddRequest, response: pb.AuthUserAddResponse },
+        AUTH.UserAdd,
         async (request, context) => await service.addUser(request, context),
       ),
+      unaryMethod(AUTH.UserGet, async ({ name }, context) => await service.user(name, context)),
+      unaryMethod(AUTH.UserList, async (_request, context) => {
+        const { header, auth } = await service.readAs("root", context);
+        return { header, users: [...auth.users.keys()].toSorted() };
+      }),
       unaryMethod(
-        { name: "UserGet", request: pb.AuthUserGetRequest, response: pb.AuthUserGetResponse },
-        async ({ name }, context) => await service.user(name, context),
-      ),
-      unaryMethod(
-        { name: "UserList", request: pb.AuthUserListRequest, response: pb.AuthUserListResponse },
-        async (_request, context) => {
-          const { header, auth } = await service.readAs("root", context);
-          return { header, users: [...auth.users.keys()].toSorted() };
-        },
-      ),
-      unaryMethod(
-        {
-          name: "UserDelete",
-          request: pb.AuthUserDeleteRequest,
-          response: pb.AuthUserDeleteResponse,
-        },
+        AUTH.UserDelete,
         async ({ name }, context) => await service.change({ type: "userDelete", name }, context),
       ),
       unaryMethod(
-        {
-          name: "UserChangePassword",
-          request: pb.AuthUserChangePasswordRequest,
-          response: pb.AuthUserChangePasswordResponse,
-        },
+        AUTH.UserChangePassword,
         async (request, context) => await service.changePassword(request, context),
       ),
       unaryMethod(
-        {
-          name: "UserGrantRole",
-          request: pb.AuthUserGrantRoleRequest,
-          response: pb.AuthUserGrantRoleResponse,
-        },
+        AUTH.UserGrantRole,
         async ({ user: name, role }, context) =>
           await service.change({ type: "userGrantRole", name, role }, context),
       ),
       unaryMethod(
-        {
-          name: "UserRevokeRole",
-          request: pb.AuthUserRevokeRoleRequest,
-          response: pb.AuthUserRevokeRoleResponse,
-        },
+        AUTH.UserRevokeRole,
         async ({ name, role }, context) =>
           await service.change({ type: "userRevokeRole", name, role }, context),
       ),
       unaryMethod(
-        { name: "RoleAdd", request: pb.AuthRoleAddRequest, response: pb.AuthRoleAddResponse },
+        AUTH.RoleAdd,
         async ({ name }, context) => await service.change({ type: "roleAdd", name }, context),
       ),
+      unaryMethod(AUTH.RoleGet, async ({ role }, context) => await service.role(role, context)),
+      unaryMethod(AUTH.RoleList, async (_request, context) => {
+        const { header, auth } = await service.readAs("root", context);
+        return { header, roles: [...auth.roles.keys()].toSorted() };
+      }),
       unaryMethod(
-        { name: "RoleGet", request: pb.AuthRoleGetRequest, response: pb.AuthRoleGetResponse },
-        async ({ role }, context) => await service.role(role, context),
-      ),
-      unaryMethod(
-        { name: "RoleList", request: pb.AuthRoleListRequest, response: pb.AuthRoleListResponse },
-        async (_request, context) => {
-          const { header, auth } = await service.readAs("root", context);
-          return { header, roles: [...auth.roles.keys()].toSorted() };
-        },
-      ),
-      unaryMethod(
-        {
-          name: "RoleDelete",
-          request: pb.AuthRoleDeleteRequest,
-          response: pb.AuthRoleDeleteResponse,
-        },
+        AUTH.RoleDelete,
         async ({ role: name }, context) =>
           await service.change({ type: "roleDelete", name }, context),
       ),
       unaryMethod(
-        {
-          name: "RoleGrantPermission",
-          request: pb.AuthRoleGrantPermissionRequest,
-          response: pb.AuthRoleGrantPermissionResponse,
-        },
+        AUTH.RoleGrantPermission,
         async (request, context) => await service.change(toGrant(request), context),
       ),
-      unaryMethod(
-        {
-          name: "RoleRevokePermission",
-          request: pb.AuthRoleRevokePermissionRequest,
-          response: pb.AuthRoleRevokePermissionResponse,
-        },
-        async ({ role: name, key, rangeEnd }, context) => {
-          const keys = { key: toByteString(key), rangeEnd: toByteString(rangeEnd) };
-          return await service.change({ type: "roleRevokePermission", name, ...keys }, context);
-        },
-      ),
+      unaryMethod(AUTH.RoleRevokePermission, async ({ role: name, key, rangeEnd }, context) => {
+        const keys = { key: toByteString(key), rangeEnd: toByteString(rangeEnd) };
+        return await service.change({ type: "roleRevokePermission", name, ...keys }, context);
+      }),
     ],
   };
 }

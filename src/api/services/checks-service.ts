@@ -1,4 +1,4 @@
-import { raft } from "../../gen/proto.js";
+import { CHECKS } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import type { IntegrityPort } from "../integrity/integrity-port.ts";
@@ -18,18 +18,17 @@ export const registration: ServiceRegistration = {
  */
 function createChecksService(integrity: IntegrityPort): RpcService {
   return {
-    name: "raft.v1.Checks",
+    name: CHECKS.name,
     toStatus: toRaftStatus,
     methods: [
-      startMethod("StartScrub", (id) => integrity.startScrub(id)),
-      startMethod("StartComparison", (id) => integrity.startComparison(id)),
+      startMethod(CHECKS.StartScrub, (id) => integrity.startScrub(id)),
+      startMethod(CHECKS.StartComparison, (id) => integrity.startComparison(id)),
     ],
   };
 }
 
-function startMethod(name: string, start: (id: string) => void): RpcMethod {
-  const { StartCheckRequest: request, StartCheckResponse: response } = raft.v1;
-  return unaryMethod({ name, request, response }, async ({ id }) => {
+function startMethod(method: typeof CHECKS.StartScrub, start: (id: string) => void): RpcMethod {
+  return unaryMethod(method, async ({ id }) => {
     if (id.length === 0 || id.length > ID_LENGTH_MAX) {
       throw new RpcError(
         RPC_CODE.INVALID_ARGUMENT,

@@ -1,4 +1,4 @@
-import { etcdserverpb } from "../../gen/proto.js";
+import { CLUSTER } from "../../gen/methods.ts";
 import { type RpcMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { listMembers } from "./member-list.ts";
@@ -24,33 +24,29 @@ export const registration: ServiceRegistration = {
 export function createClusterService(dependencies: ClusterServiceDependencies): RpcService {
   const { access, control } = dependencies;
   const headers = new ResponseHeaders();
-  const pb = etcdserverpb;
   return {
-    name: "etcdserverpb.Cluster",
+    name: CLUSTER.name,
     toStatus: toEtcdStatus,
     methods: [
-      unaryMethod(
-        { name: "MemberList", request: pb.MemberListRequest, response: pb.MemberListResponse },
-        async ({ linearizable }, context) => {
-          const { node } = access.running();
-          if (linearizable) {
-            await node.read({ deadlineMs: context.deadlineMs });
-          }
-          return {
-            // As in etcd, the header of a member list has no revision.
-            header: headers.create(node, { revision: 0, term: null }),
-            members: listMembers(node.status(), access.transport().introductions(), {
-              // Clients may switch to the URLs in the member list, so the client URLs get the
-              // scheme of the current request. That way a TLS client is never redirected to
-              // plaintext.
-              client: context.header(":scheme") === "https" ? "https" : "http",
-              peer: control.status().tls.policy.peers === "Off" ? "http" : "https",
-            }),
-          };
-        },
-      ),
-      ...["MemberAdd", "MemberRemove", "MemberUpdate", "MemberPromote"].map((name) =>
-        refusal(name, control),
+      unaryMethod(CLUSTER.MemberList, async ({ linearizable }, context) => {
+        const { node } = access.running();
+        if (linearizable) {
+          await node.read({ deadlineMs: context.deadlineMs });
+        }
+        return {
+          // As in etcd, the header of a member list has no revision.
+          header: headers.create(node, { revision: 0, term: null }),
+          members: listMembers(node.status(), access.transport().introductions(), {
+            // Clients may switch to the URLs in the member list, so the client URLs get the
+            // scheme of the current request. That way a TLS client is never redirected to
+            // plaintext.
+            client: context.header(":scheme") === "https" ? "https" : "http",
+            peer: control.status().tls.policy.peers === "Off" ? "http" : "https",
+          }),
+        };
+      }),
+      ...[CLUSTER.MemberAdd, CLUSTER.MemberRemove, CLUSTER.MemberUpdate, CLUSTER.MemberPromote].map(
+        ({ name }) => refusal(name, control),
       ),
     ],
   };

@@ -1,3 +1,4 @@
+import { HEALTH } from "../../gen/methods.ts";
 import { grpc } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
@@ -17,27 +18,21 @@ export class GrpcHealth {
   /** `names` are the services that clients may ask about. They start as NOT_SERVING. */
   constructor(names: readonly string[]) {
     this.#names = new Set(names);
-    const check = { request: v1.HealthCheckRequest, response: v1.HealthCheckResponse };
     this.service = {
-      name: "grpc.health.v1.Health",
+      name: HEALTH.name,
       methods: [
-        unaryMethod({ name: "Check", ...check }, async ({ service }) => {
+        unaryMethod(HEALTH.Check, async ({ service }) => {
           if (!this.#names.has(service)) {
             throw new RpcError(RPC_CODE.NOT_FOUND, `this port has no service ${service}`);
           }
           return { status: this.#statusOf(service) };
         }),
-        unaryMethod(
-          { name: "List", request: v1.HealthListRequest, response: v1.HealthListResponse },
-          async () => ({
-            statuses: Object.fromEntries(
-              [...this.#names].map((name) => [name, { status: this.#statusOf(name) }]),
-            ),
-          }),
-        ),
-        streamMethod({ name: "Watch", shape: "server_stream", ...check }, (requests, context) =>
-          this.#watch(requests, context),
-        ),
+        unaryMethod(HEALTH.List, async () => ({
+          statuses: Object.fromEntries(
+            [...this.#names].map((name) => [name, { status: this.#statusOf(name) }]),
+          ),
+        })),
+        streamMethod(HEALTH.Watch, (requests, context) => this.#watch(requests, context)),
       ],
     };
   }

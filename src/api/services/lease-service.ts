@@ -1,3 +1,4 @@
+import { LEASE } from "../../gen/methods.ts";
 import { etcdserverpb } from "../../gen/proto.js";
 import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
@@ -60,37 +61,23 @@ export function createLeaseService(
   dependencies: LeaseServiceDependencies,
 ): RpcService {
   const leases = new LeaseService(options, dependencies);
-  const pb = etcdserverpb;
   const bytes = { encode: (answer: Uint8Array) => ({ finish: () => answer }) };
   return {
-    name: "etcdserverpb.Lease",
+    name: LEASE.name,
     toStatus: toEtcdStatus,
     methods: [
-      unaryMethod(
-        { name: "LeaseGrant", request: pb.LeaseGrantRequest, response: pb.LeaseGrantResponse },
-        (request, context) => leases.grant(request, context),
-      ),
-      unaryMethod(
-        { name: "LeaseRevoke", request: pb.LeaseRevokeRequest, response: pb.LeaseRevokeResponse },
-        (request, context) => leases.revoke(request, context),
-      ),
+      unaryMethod(LEASE.LeaseGrant, (request, context) => leases.grant(request, context)),
+      unaryMethod(LEASE.LeaseRevoke, (request, context) => leases.revoke(request, context)),
       resumable(
-        streamMethod(
-          {
-            name: "LeaseKeepAlive",
-            request: pb.LeaseKeepAliveRequest,
-            response: pb.LeaseKeepAliveResponse,
-          },
-          (requests, context) => leases.keepAlive(requests, context),
+        streamMethod(LEASE.LeaseKeepAlive, (requests, context) =>
+          leases.keepAlive(requests, context),
         ),
       ),
-      unaryMethod(
-        { name: "LeaseTimeToLive", request: pb.LeaseTimeToLiveRequest, response: bytes },
-        (request, context) => leases.timeToLive(request, context),
+      unaryMethod({ ...LEASE.LeaseTimeToLive, response: bytes }, (request, context) =>
+        leases.timeToLive(request, context),
       ),
-      unaryMethod(
-        { name: "LeaseLeases", request: pb.LeaseLeasesRequest, response: bytes },
-        (_request, context) => leases.list(context),
+      unaryMethod({ ...LEASE.LeaseLeases, response: bytes }, (_request, context) =>
+        leases.list(context),
       ),
     ],
   };

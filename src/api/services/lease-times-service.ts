@@ -1,4 +1,4 @@
-import { raft } from "../../gen/proto.js";
+import { LEASES } from "../../gen/methods.ts";
 import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { toLeftMs, toQuestions } from "../lease/lease-questions.ts";
 import { checkMeant } from "./meant-member.ts";
@@ -16,20 +16,16 @@ export const registration: ServiceRegistration = {
  * their clients.
  */
 export function createLeaseTimesService({ access }: { readonly access: NodeAccess }): RpcService {
-  const { LeaseTimesRequest, LeaseTimesResponse } = raft.v1;
   return {
-    name: "raft.v1.Leases",
+    name: LEASES.name,
     toStatus: toRaftStatus,
     methods: [
-      unaryMethod(
-        { name: "Times", request: LeaseTimesRequest, response: LeaseTimesResponse },
-        async (request, { deadlineMs }) => {
-          const { node, leases } = runningKv(access);
-          checkMeant(request, node.position());
-          const times = await leases.lessor.answer(toQuestions(request), { deadlineMs });
-          return { leftMs: toLeftMs(times) };
-        },
-      ),
+      unaryMethod(LEASES.Times, async (request, { deadlineMs }) => {
+        const { node, leases } = runningKv(access);
+        checkMeant(request, node.position());
+        const times = await leases.lessor.answer(toQuestions(request), { deadlineMs });
+        return { leftMs: toLeftMs(times) };
+      }),
     ],
   };
 }

@@ -1,4 +1,4 @@
-import { v3lockpb } from "../../gen/proto.js";
+import { LOCK } from "../../gen/methods.ts";
 import { longUnaryMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { LeaseQueue, type QueueOptions, storedRequest } from "../lock/lease-queue.ts";
 import type { QueueDependencies } from "../lock/queue-reader.ts";
@@ -30,27 +30,20 @@ export function createLockService(
   dependencies: QueueDependencies,
 ): RpcService {
   const queue = new LeaseQueue(options, dependencies);
-  const { LockRequest, LockResponse, UnlockRequest, UnlockResponse } = v3lockpb;
   return {
-    name: "v3lockpb.Lock",
+    name: LOCK.name,
     toStatus: toClientStatus,
     methods: [
-      longUnaryMethod(
-        { name: "Lock", request: LockRequest, response: LockResponse },
-        async (request, context) => {
-          const { key, firstHeader } = await queue.acquire(
-            { ...storedRequest(request, context), value: null },
-            { call: context, gone: EXPIRED },
-          );
-          return { header: firstHeader, key: keySpaceOf(context).shownKey(key) };
-        },
-      ),
-      unaryMethod(
-        { name: "Unlock", request: UnlockRequest, response: UnlockResponse },
-        async ({ key }, context) => ({
-          header: await queue.delete(keySpaceOf(context).storedKey(key), context),
-        }),
-      ),
+      longUnaryMethod(LOCK.Lock, async (request, context) => {
+        const { key, firstHeader } = await queue.acquire(
+          { ...storedRequest(request, context), value: null },
+          { call: context, gone: EXPIRED },
+        );
+        return { header: firstHeader, key: keySpaceOf(context).shownKey(key) };
+      }),
+      unaryMethod(LOCK.Unlock, async ({ key }, context) => ({
+        header: await queue.delete(keySpaceOf(context).storedKey(key), context),
+      })),
     ],
   };
 }

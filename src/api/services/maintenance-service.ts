@@ -1,3 +1,4 @@
+import { MAINTENANCE } from "../../gen/methods.ts";
 import { etcdserverpb } from "../../gen/proto.js";
 import {
   type RpcContext,
@@ -72,52 +73,25 @@ export function createMaintenanceService(
   dependencies: MaintenanceDependencies,
 ): RpcService {
   const service = new MaintenanceService(options, dependencies);
-  const pb = etcdserverpb;
   return {
-    name: "etcdserverpb.Maintenance",
+    name: MAINTENANCE.name,
     toStatus: toEtcdStatus,
     methods: [
-      unaryMethod(
-        { name: "Status", request: pb.StatusRequest, response: pb.StatusResponse },
-        async (_request, context) => service.statusFor(context),
+      unaryMethod(MAINTENANCE.Status, async (_request, context) => service.statusFor(context)),
+      unaryMethod(MAINTENANCE.Alarm, async (request, context) => service.alarm(request, context)),
+      longUnaryMethod(MAINTENANCE.Hash, (_request, context) => service.hash(context)),
+      longUnaryMethod(MAINTENANCE.HashKV, (request, context) => service.hashKv(request, context)),
+      unaryMethod(MAINTENANCE.Defragment, () => service.defragment()),
+      streamMethod({ ...MAINTENANCE.Snapshot, mayPause: true }, (_requests, context) =>
+        service.snapshot(context),
       ),
-      unaryMethod(
-        { name: "Alarm", request: pb.AlarmRequest, response: pb.AlarmResponse },
-        async (request, context) => service.alarm(request, context),
+      unaryMethod(MAINTENANCE.MoveLeader, (request, context) =>
+        service.moveLeader(request, context),
       ),
-      longUnaryMethod(
-        { name: "Hash", request: pb.HashRequest, response: pb.HashResponse },
-        (_request, context) => service.hash(context),
-      ),
-      longUnaryMethod(
-        { name: "HashKV", request: pb.HashKVRequest, response: pb.HashKVResponse },
-        (request, context) => service.hashKv(request, context),
-      ),
-      unaryMethod(
-        { name: "Defragment", request: pb.DefragmentRequest, response: pb.DefragmentResponse },
-        () => service.defragment(),
-      ),
-      streamMethod(
-        {
-          name: "Snapshot",
-          mayPause: true,
-          shape: "server_stream",
-          request: pb.SnapshotRequest,
-          response: pb.SnapshotResponse,
-        },
-        (_requests, context) => service.snapshot(context),
-      ),
-      unaryMethod(
-        { name: "MoveLeader", request: pb.MoveLeaderRequest, response: pb.MoveLeaderResponse },
-        (request, context) => service.moveLeader(request, context),
-      ),
-      unaryMethod(
-        { name: "Downgrade", request: pb.DowngradeRequest, response: pb.DowngradeResponse },
-        async (request) => ({
-          header: service.header(),
-          version: answerDowngrade(request, dependencies.etcdRelease()),
-        }),
-      ),
+      unaryMethod(MAINTENANCE.Downgrade, async (request) => ({
+        header: service.header(),
+        version: answerDowngrade(request, dependencies.etcdRelease()),
+      })),
     ],
   };
 }

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
-import { raft } from "../../gen/proto.js";
+import { MEMBER_CHECKS } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger, longUnaryMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import {
@@ -11,8 +12,6 @@ import { FETCHED_VALUES_MAX } from "../integrity/integrity-port.ts";
 import { checkMeant } from "./meant-member.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
-
-const { v1 } = raft;
 
 export const registration: ServiceRegistration = {
   port: "peer",
@@ -38,28 +37,22 @@ function createMemberChecksService({
     checkMeant(meant, identity);
   };
   return {
-    name: "raft.v1.MemberChecks",
+    name: MEMBER_CHECKS.name,
     toStatus: toRaftStatus,
     methods: [
-      unaryMethod(
-        { name: "FetchValues", request: v1.FetchValuesRequest, response: v1.FetchValuesResponse },
-        async (request, context) => {
-          checkReceiver(request);
-          if (request.values.length > FETCHED_VALUES_MAX) {
-            throw new RpcError(
-              RPC_CODE.INVALID_ARGUMENT,
-              `values must be at most ${FETCHED_VALUES_MAX}, found ${request.values.length}`,
-            );
-          }
-          const copies = await integrity.fetchValues(
-            request.values.map(fromWantedMessage),
-            context,
+      unaryMethod(MEMBER_CHECKS.FetchValues, async (request, context) => {
+        checkReceiver(request);
+        if (request.values.length > FETCHED_VALUES_MAX) {
+          throw new RpcError(
+            RPC_CODE.INVALID_ARGUMENT,
+            `values must be at most ${FETCHED_VALUES_MAX}, found ${request.values.length}`,
           );
-          return { copies: copies.map(toCopyMessage) };
-        },
-      ),
+        }
+        const copies = await integrity.fetchValues(request.values.map(fromWantedMessage), context);
+        return { copies: copies.map(toCopyMessage) };
+      }),
       longUnaryMethod(
-        { name: "HashAt", request: v1.HashAtRequest, response: v1.HashAtResponse },
+        MEMBER_CHECKS.HashAt,
         async (request, context): Promise<raft.v1.HashAtResponse.$Shape> => {
           checkReceiver(request);
           const answer = await integrity.hashAt(checkInteger(request.index, "index"), context);
@@ -68,19 +61,12 @@ function createMemberChecksService({
             : { appliedIndex: answer.appliedIndex };
         },
       ),
-      unaryMethod(
-        {
-          name: "ReportComparison",
-          request: v1.ReportComparisonRequest,
-          response: v1.ReportComparisonResponse,
-        },
-        async (request, context) => {
-          checkReceiver(request);
-          const comparison = fromComparisonMessage(request.comparison ?? {});
-          await integrity.report({ comparison, outvotedNodeIds: request.outvotedNodeIds }, context);
-          return {};
-        },
-      ),
+      unaryMethod(MEMBER_CHECKS.ReportComparison, async (request, context) => {
+        checkReceiver(request);
+        const comparison = fromComparisonMessage(request.comparison ?? {});
+        await integrity.report({ comparison, outvotedNodeIds: request.outvotedNodeIds }, context);
+        return {};
+      }),
     ],
   };
 }

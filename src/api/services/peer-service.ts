@@ -1,3 +1,4 @@
+import { TRANSPORT } from "../../gen/methods.ts";
 import { TransportError, type TransportErrorDetail } from "../../transport/transport-error.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { RpcService } from "../../grpc/rpc.ts";
@@ -17,7 +18,7 @@ export const registration: ServiceRegistration = {
  */
 export function createPeerService({ access }: { readonly access: NodeAccess }): RpcService {
   return {
-    name: "raft.v1.Transport",
+    name: TRANSPORT.name,
     toStatus: (error) =>
       toRaftStatus(
         error instanceof TransportError
@@ -27,12 +28,12 @@ export function createPeerService({ access }: { readonly access: NodeAccess }): 
     methods: [
       {
         kind: "stream",
-        name: "Messages",
+        name: TRANSPORT.Messages.name,
         call: (requests, context) => access.transport().serveMessages(requests, context),
       },
       {
         kind: "stream",
-        name: "SendSnapshot",
+        name: TRANSPORT.SendSnapshot.name,
         call: (requests, context) => access.transport().serveSnapshot(requests, context),
       },
     ],

@@ -1,9 +1,8 @@
-import { grpc } from "../../gen/proto.js";
+import { SERVER_REFLECTION } from "../../gen/methods.ts";
+import type { grpc } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { type RpcService, streamMethod } from "../../grpc/rpc.ts";
 import type { ProtoFiles } from "../proto-files.ts";
-
-const { v1 } = grpc.reflection;
 
 type Request = grpc.reflection.v1.ServerReflectionRequest;
 type Response = grpc.reflection.v1.ServerReflectionResponse.$Properties;
@@ -24,18 +23,9 @@ export function reflectionServices(names: readonly string[]): readonly RpcServic
       yield { validHost: request.host, originalRequest: request, ...answer };
     }
   }
-  return ["grpc.reflection.v1", "grpc.reflection.v1alpha"].map((version) => ({
-    name: `${version}.ServerReflection`,
-    methods: [
-      streamMethod(
-        {
-          name: "ServerReflectionInfo",
-          request: v1.ServerReflectionRequest,
-          response: v1.ServerReflectionResponse,
-        },
-        answerAll,
-      ),
-    ],
+  return [SERVER_REFLECTION.name, "grpc.reflection.v1alpha.ServerReflection"].map((name) => ({
+    name,
+    methods: [streamMethod(SERVER_REFLECTION.ServerReflectionInfo, answerAll)],
   }));
 }
 

@@ -1,4 +1,4 @@
-import { raft } from "../../gen/proto.js";
+import { SPACES } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
@@ -24,8 +24,6 @@ export const registration: ServiceRegistration = {
 
 /** Creates `raft.v1.Spaces`, which closes, fills and opens the whole cluster or one tenant. */
 function createSpacesService(environment: ServiceEnvironment): RpcService {
-  const pb = raft.v1;
-  const response = pb.SpaceChangeResponse;
   const headers = new ResponseHeaders();
   const propose = async (
     command: SpaceCommand,
@@ -46,22 +44,15 @@ function createSpacesService(environment: ServiceEnvironment): RpcService {
     }
   };
   return {
-    name: "raft.v1.Spaces",
+    name: SPACES.name,
     toStatus: toEtcdStatus,
     methods: [
-      unaryMethod(
-        { name: "Describe", request: pb.DescribeSpaceRequest, response: pb.DescribeSpaceResponse },
-        async ({ tenant }, context) => toDescription(await describe(tenant, context, environment)),
+      unaryMethod(SPACES.Describe, async ({ tenant }, context) =>
+        toDescription(await describe(tenant, context, environment)),
       ),
-      unaryMethod({ name: "Close", request: pb.CloseSpaceRequest, response }, (request, context) =>
-        propose(toClose(request), context),
-      ),
-      unaryMethod({ name: "Copy", request: pb.CopyToSpaceRequest, response }, (request, context) =>
-        propose(toCopy(request), context),
-      ),
-      unaryMethod({ name: "Open", request: pb.OpenSpaceRequest, response }, (request, context) =>
-        propose(toOpen(request), context),
-      ),
+      unaryMethod(SPACES.Close, (request, context) => propose(toClose(request), context)),
+      unaryMethod(SPACES.Copy, (request, context) => propose(toCopy(request), context)),
+      unaryMethod(SPACES.Open, (request, context) => propose(toOpen(request), context)),
     ],
   };
 }

@@ -1,4 +1,5 @@
-import { raft } from "../../gen/proto.js";
+import { VOLUMES } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import type { ProcessControl } from "../process-control.ts";
@@ -19,13 +20,12 @@ export function createVolumesService({
 }: {
   readonly control: Pick<ProcessControl, "status">;
 }): RpcService {
-  const { DescribeVolumeRequest, DescribeVolumeResponse } = raft.v1;
   return {
-    name: "raft.v1.Volumes",
+    name: VOLUMES.name,
     toStatus: toRaftStatus,
     methods: [
       unaryMethod(
-        { name: "Describe", request: DescribeVolumeRequest, response: DescribeVolumeResponse },
+        VOLUMES.Describe,
         async (): Promise<raft.v1.DescribeVolumeResponse.$Properties> => {
           const { identity, node } = control.status();
           const { storeId } = identity;

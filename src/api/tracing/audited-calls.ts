@@ -1,3 +1,14 @@
+import {
+  ADMIN,
+  ARCHIVE,
+  AUTH,
+  CLIENT,
+  KV,
+  MAINTENANCE,
+  MANAGED_USERS,
+  SPACES,
+  USAGE,
+} from "../../gen/methods.ts";
 import type { TracedCall } from "../../grpc/rpc.ts";
 import { RPC_CODE, rpcCodeName } from "../../grpc/rpc-error.ts";
 import { tenantOfCaller } from "../../model/caller.ts";
@@ -7,18 +18,14 @@ import { callerFields, type LogFields, loggedText } from "./log-fields.ts";
 
 /** The methods that programs call all the time, and that neither change nor return keys. */
 const POLLED: ReadonlySet<string> = new Set([
-  "raft.v1.Admin/Status",
-  "raft.v1.Archive/Observe",
-  "raft.v1.ManagedUsers/ListUsers",
-  "raft.v1.Spaces/Copy",
-  "raft.v1.Spaces/Describe",
-  "raft.v1.Usage/CountPrefixes",
-  "raft.v1.Usage/MeasureActivity",
+  ADMIN.Status.path,
+  ARCHIVE.Observe.path,
+  MANAGED_USERS.ListUsers.path,
+  SPACES.Copy.path,
+  SPACES.Describe.path,
+  USAGE.CountPrefixes.path,
+  USAGE.MeasureActivity.path,
 ]);
-const ALARM = "etcdserverpb.Maintenance/Alarm";
-const COMPACT = "etcdserverpb.KV/Compact";
-const DEFRAGMENT = "etcdserverpb.Maintenance/Defragment";
-const USER_CHANGE = /^(?:etcdserverpb\.Auth\/(?!\w+List$)|raft\.v1\.ManagedUsers\/)|\/SetAuthMode$/;
 
 /**
  * The fields of requests that may be logged. Only listed fields are, so that a new field with a
@@ -42,18 +49,22 @@ export function auditEventOf(
   service: string,
   name: string,
 ): AuditEvent | null {
-  const method = `${service}/${name}`;
-  if (method === "etcdserverpb.Auth/Authenticate") {
+  const path = `/${service}/${name}`;
+  if (path === AUTH.Authenticate.path) {
     return "loginFailed";
   }
   const isAdministrative =
     port === "admin" ||
-    [ALARM, COMPACT, DEFRAGMENT].includes(method) ||
-    (ruleOf(service, name) === "root" && service !== "raft.v1.Client");
-  if (!isAdministrative || POLLED.has(method)) {
+    [MAINTENANCE.Alarm.path, KV.Compact.path, MAINTENANCE.Defragment.path].includes(path) ||
+    (ruleOf(service, name) === "root" && service !== CLIENT.name);
+  if (!isAdministrative || POLLED.has(path)) {
     return null;
   }
-  return USER_CHANGE.test(method) ? "userChange" : "admin";
+  const changesUsers =
+    (service === AUTH.name && !name.endsWith("List")) ||
+    service === MANAGED_USERS.name ||
+    path === ADMIN.SetAuthMode.path;
+  return changesUsers ? "userChange" : "admin";
 }
 
 export interface EndedCall {
@@ -81,9 +92,10 @@ export function auditCall(
     }
     return;
   }
+  const path = `/${method}`;
   const hasNoEffect =
-    (method === ALARM && fieldOf(request, "action") === 0) ||
-    (method === COMPACT && tenantOfCaller(call.caller) !== null);
+    (path === MAINTENANCE.Alarm.path && fieldOf(request, "action") === 0) ||
+    (path === KV.Compact.path && tenantOfCaller(call.caller) !== null);
   if (hasNoEffect) {
     return;
   }
