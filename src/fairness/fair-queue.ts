@@ -9,7 +9,7 @@ export interface Place<Item> {
   isQueued: boolean;
 }
 
-interface Line<Item> {
+interface Line<Item> extends LineOwner {
   first: Place<Item>;
   last: Place<Item>;
   size: number;
@@ -39,6 +39,11 @@ export class FairQueue<Item> {
     return this.#lines.size;
   }
 
+  /** Returns the owners that have items, in the order in which they are served. */
+  listOwners(): readonly LineOwner[] {
+    return this.#lines.values();
+  }
+
   sizeOf(owner: LineOwner): number {
     return this.#lines.get(owner.id)?.size ?? 0;
   }
@@ -48,7 +53,7 @@ export class FairQueue<Item> {
     const before = line?.last ?? null;
     const place: Place<Item> = { item, lineId: owner.id, before, after: null, isQueued: true };
     if (line === undefined) {
-      this.#lines.set(owner.id, { first: place, last: place, size: 1 });
+      this.#lines.set(owner.id, { id: owner.id, first: place, last: place, size: 1 });
     } else {
       line.last.after = place;
       line.last = place;
@@ -94,8 +99,8 @@ export class FairQueue<Item> {
   skip(): void {
     const line = this.#lines.first();
     if (line !== undefined && this.#lines.size > 1) {
-      this.#lines.delete(line.first.lineId);
-      this.#lines.set(line.first.lineId, line);
+      this.#lines.delete(line.id);
+      this.#lines.set(line.id, line);
     }
   }
 

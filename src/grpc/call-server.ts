@@ -4,6 +4,7 @@ import { UNPROVEN } from "../model/caller.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
+import { IterationAllowance } from "../utils/iteration-allowance.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { CallMetrics, MessageTraffic, MethodCalls } from "./call-metrics.ts";
 import type { CallerConnection } from "./connection-shares.ts";
@@ -14,7 +15,7 @@ import { ERROR_CODE } from "./http2/protocol.ts";
 import type { RequestHeaders } from "./http2/request-headers.ts";
 import { Http2Call, type Http2CallOptions } from "./http2-call.ts";
 import { InflateQueue } from "./inflate-queue.ts";
-import { MessagePacer } from "./message-pacer.ts";
+import { MESSAGE_UNITS_PER_ITERATION } from "./limits.ts";
 import { RequestMemory } from "./request-memory.ts";
 import type { RpcMethod, RpcService, TracedCall } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
@@ -131,6 +132,10 @@ export interface IncomingRequest extends ConnectionLoad {
  * limits, status codes and metrics.
  */
 export class CallServer {
+  /** Spreads the requests of all streams over iterations of the event loop. */
+  readonly messageAllowance: IterationAllowance = new IterationAllowance({
+    units: MESSAGE_UNITS_PER_ITERATION,
+  });
   readonly #options: CallServerOptions;
   readonly #dependencies: CallServerDependencies;
   readonly #routes = new Map<string, Route>();
@@ -138,7 +143,6 @@ export class CallServer {
   /** Streams have their own memory limit, because they may stay open indefinitely. */
   readonly #streamMemory: RequestMemory;
   readonly #inflateQueue = new InflateQueue();
-  readonly #messagePacer = new MessagePacer();
   readonly #traffic: MessageTraffic;
   readonly #streams = new Set<StreamCall>();
   #callsInFlight = 0;
@@ -172,10 +176,6 @@ export class CallServer {
 
   get requestMemory(): RequestMemory {
     return this.#requestMemory;
-  }
-
-  get messagePacer(): MessagePacer {
-    return this.#messagePacer;
   }
 
   add(services: readonly RpcService[], kind: { readonly isCounted: boolean }): void {
@@ -298,7 +298,7 @@ export class CallServer {
     } else {
       const call: StreamCall = new StreamCall(options, {
         ...shared,
-        messagePacer: this.#messagePacer,
+        messageAllowance: this.messageAllowance,
         limitWait: () => this.#limitUnread(call, route),
       });
       call.limitBy(clientDeadlineMs);

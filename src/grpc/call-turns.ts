@@ -1,15 +1,10 @@
 import { FairQueue } from "../fairness/fair-queue.ts";
 import type { Party } from "../fairness/party.ts";
 import { yieldToIo } from "../utils/clock.ts";
-import { NumberMap } from "../utils/number-map.ts";
+import { IterationAllowance } from "../utils/iteration-allowance.ts";
+import { CALLS_PER_ITERATION } from "./limits.ts";
 
-/** The calls that one party may begin from its bursts in one iteration of the event loop. */
-export const CALLS_A_TURN = 16;
-
-interface Allowance {
-  readonly party: Party;
-  calls: number;
-}
+export const CALLS_A_TURN: number = CALLS_PER_ITERATION;
 
 /**
  * Spreads bursts of new calls over iterations of the event loop. One read from a socket can hold a
@@ -18,14 +13,14 @@ interface Allowance {
  * counts like a call.
  */
 export class CallTurns {
-  readonly #yieldToIo: () => Promise<void>;
-  /** What is left in this iteration, for each party that has begun a call in it or is waiting. */
-  readonly #allowances = new NumberMap<Allowance>();
+  readonly #calls: IterationAllowance;
   readonly #waiters = new FairQueue<() => void>();
-  #isScheduled = false;
 
   constructor(dependencies: { readonly yieldToIo: () => Promise<void> } = { yieldToIo }) {
-    this.#yieldToIo = dependencies.yieldToIo;
+    this.#calls = new IterationAllowance(
+      { unitsPerOwner: CALLS_PER_ITERATION },
+      { ...dependencies, onRenewed: () => this.#resume() },
+    );
   }
 
   /**
@@ -33,38 +28,20 @@ export class CallTurns {
    * Otherwise `resume` is called in a later iteration.
    */
   mayContinue(party: Party, resume: () => void): boolean {
-    let allowance = this.#allowances.get(party.id);
-    if (allowance === undefined) {
-      allowance = { party, calls: CALLS_A_TURN };
-      this.#allowances.set(party.id, allowance);
-    }
-    this.#schedule();
-    allowance.calls -= 1;
-    if (allowance.calls <= 0) {
+    this.#calls.spend(1, party);
+    const isUsedUp = this.#calls.isUsedUpBy(party);
+    if (isUsedUp) {
       this.#waiters.push(party, resume);
     }
-    return allowance.calls > 0;
+    return !isUsedUp;
   }
 
-  #schedule(): void {
-    if (!this.#isScheduled) {
-      this.#isScheduled = true;
-      void this.#yieldToIo().then(() => this.#nextTurn());
-    }
-  }
-
-  #nextTurn(): void {
-    this.#isScheduled = false;
-    for (const allowance of this.#allowances.values()) {
-      const { party } = allowance;
-      if (this.#waiters.sizeOf(party) === 0) {
-        this.#allowances.delete(party.id);
-        continue;
-      }
-      this.#schedule();
-      allowance.calls = CALLS_A_TURN;
+  #resume(): void {
+    for (const party of this.#waiters.listOwners()) {
+      // Those who are not resumed now need another iteration, even if nobody spends anything.
+      void this.#calls.renewal();
       // A connection stops after the headers of a call, so resuming it runs at least that call.
-      for (let resumed = 0; resumed < CALLS_A_TURN && allowance.calls > 0; resumed += 1) {
+      for (let left = CALLS_PER_ITERATION; left > 0 && !this.#calls.isUsedUpBy(party); left -= 1) {
         this.#waiters.shiftOf(party)?.();
       }
     }

@@ -21,6 +21,7 @@ import { awaitFirstBytes, type FirstProtocol } from "./http/first-bytes.ts";
 import { Http1Server } from "./http/http1-server.ts";
 import { Http2Exchange } from "./http/http2-exchange.ts";
 import type { HttpExchange, HttpService } from "./http/http-exchange.ts";
+import { REQUESTS_BYTES_MAX } from "./limits.ts";
 import { LocalCall } from "./local-call.ts";
 import { limitConnections } from "../utils/connection-limit.ts";
 import type { OpenFilesWatch } from "../utils/open-files.ts";
@@ -37,7 +38,6 @@ import { UNREAD_MS, UnreadLimit } from "./unread-limit.ts";
  * is slightly too large still reaches the service, which refuses it with etcd's error.
  */
 const MESSAGE_OVERHEAD_BYTES = 512 * 1024;
-const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 const KEEPALIVE_MS = 60_000;
 /**
  * Keepalive checks are rounded up to a multiple of this time. Each distinct deadline wakes the
@@ -457,7 +457,7 @@ export class GrpcFront {
         identity: load.identity ?? null,
         messageBytesMax: this.#calls.messageBytesMax,
         requestMemory: this.#calls.requestMemory,
-        messagePacer: this.#calls.messagePacer,
+        messageAllowance: this.#calls.messageAllowance,
         open: (options) => {
           const call = new LocalCall({ ...options, reader: exchange });
           this.#revoked?.noteCall(load.connection, call.headers);

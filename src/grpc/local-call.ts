@@ -4,11 +4,9 @@ import { decodeStatusMessage, messagePrefix } from "./grpc-wire.ts";
 import type { HeaderBlock } from "./http2/hpack-encoder.ts";
 import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.ts";
 import { RequestHeaders } from "./http2/request-headers.ts";
+import { STREAM_WINDOW_BYTES } from "./limits.ts";
 import { RPC_CODE, RpcError, rpcCodeOf } from "./rpc-error.ts";
 import type { ResponseReader } from "./unread-limit.ts";
-
-/** The most request bytes that the service may leave unread. It matches HTTP/2's stream window. */
-const UNREAD_BYTES_MAX = 512 * 1024;
 
 export interface LocalCallOptions {
   /** The method to call, as `/PACKAGE.SERVICE/METHOD`. */
@@ -75,7 +73,7 @@ export class LocalCall implements ResponseStream {
     const bytes = Buffer.concat([messagePrefix(message), message]);
     this.#unreadBytes += bytes.length;
     this.#listener?.receiveData(bytes);
-    while (this.isOpen && this.#unreadBytes > UNREAD_BYTES_MAX) {
+    while (this.isOpen && this.#unreadBytes > STREAM_WINDOW_BYTES) {
       await this.#read.wait();
     }
   }

@@ -1,9 +1,10 @@
 import { Buffer } from "node:buffer";
+import type { IterationAllowance } from "../utils/iteration-allowance.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import { MessageReader, ownedPart, wholeMessage, type WireMessage } from "./grpc-wire.ts";
 import { Http2Call, type Http2CallDependencies, type Http2CallOptions } from "./http2-call.ts";
-import type { MessagePacer } from "./message-pacer.ts";
+import { messageUnits } from "./limits.ts";
 import type { PiecedResponse, WriteResponse } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 
@@ -21,14 +22,14 @@ const STOPPING_TAKE_MS = 1000;
 const NOTHING = new Uint8Array(0);
 
 export interface StreamCallDependencies extends Http2CallDependencies {
-  readonly messagePacer: MessagePacer;
+  readonly messageAllowance: IterationAllowance;
   /** Limits how long the client may leave a response unread, until the result is disposed of. */
   readonly limitWait: () => Disposable;
 }
 
 /** A call with any number of requests and answers. */
 export class StreamCall extends Http2Call {
-  readonly #messagePacer: MessagePacer;
+  readonly #messageAllowance: IterationAllowance;
   readonly #limitWait: () => Disposable;
   readonly #mayContinue: StreamCallDependencies["connection"]["mayContinue"];
   readonly #reader: MessageReader;
@@ -64,7 +65,7 @@ export class StreamCall extends Http2Call {
 
   constructor(options: Http2CallOptions, dependencies: StreamCallDependencies) {
     super(options, dependencies);
-    this.#messagePacer = dependencies.messagePacer;
+    this.#messageAllowance = dependencies.messageAllowance;
     this.#limitWait = dependencies.limitWait;
     this.#mayContinue = dependencies.connection.mayContinue;
     this.#reader = new MessageReader(options);
@@ -83,8 +84,8 @@ export class StreamCall extends Http2Call {
             this.#messagesBytes = piece.length + message.bytes.length;
             this.#count();
             const request = message.isCompressed ? await this.#inflate(message) : message.bytes;
-            if (this.#messagePacer.take(request.length) !== null) {
-              await this.#messagePacer.begin(request.length);
+            while (!this.#messageAllowance.take(messageUnits(request.length))) {
+              await this.#messageAllowance.renewal();
             }
             // Only streams that count against a share take turns, which spares lease renewals.
             if (isInBurst && this.share !== null) {

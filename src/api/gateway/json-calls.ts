@@ -1,6 +1,7 @@
 import type { FairBudgetDependencies } from "../../fairness/fair-budget.ts";
 import type { Party } from "../../fairness/party.ts";
 import type { HttpExchange, LocalCalls } from "../../grpc/http/http-exchange.ts";
+import { messageUnits } from "../../grpc/limits.ts";
 import type { LocalCall } from "../../grpc/local-call.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
@@ -140,7 +141,9 @@ async function serveStream(requested: Requested): Promise<void> {
     try {
       using body = new RequestBody(requested);
       for await (const text of body.readDocuments()) {
-        await calls.messagePacer.begin(text.length);
+        while (!calls.messageAllowance.take(messageUnits(text.length))) {
+          await calls.messageAllowance.renewal();
+        }
         await call.send(messageFromJson(method.request, text));
       }
       call.endRequests();

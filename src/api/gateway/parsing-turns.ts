@@ -1,5 +1,6 @@
 import { FairBudget, type FairBudgetDependencies } from "../../fairness/fair-budget.ts";
 import type { Party } from "../../fairness/party.ts";
+import { restingPermit } from "../../fairness/resting-permit.ts";
 import type { RequestMemory } from "../../grpc/request-memory.ts";
 import type { Clock } from "../../utils/clock.ts";
 
@@ -42,13 +43,11 @@ export class ParsingTurns {
     // The buffer of a body can be twice as large as its contents.
     const share = request.memory.share(party, 2 * request.characters);
     const limit = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
-    const turn = await this.#turns.take(party, 1, limit);
-    const startMs = this.#clock.now();
+    using _permit = restingPermit(await this.#turns.take(party, 1, limit), this.#clock);
     try {
       return parse();
     } finally {
       share?.release();
-      this.#clock.after(this.#clock.now() - startMs, () => turn.release());
     }
   }
 }

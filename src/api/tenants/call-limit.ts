@@ -4,6 +4,7 @@ import type { Clock } from "../../utils/clock.ts";
 import type { DeadlineTimers } from "../../utils/deadline.ts";
 import { NumberMap } from "../../utils/number-map.ts";
 import { onAbort } from "../../utils/on-abort.ts";
+import { TokenBucket } from "../../utils/token-bucket.ts";
 import { NOT_DONE_TRAILER } from "../status.ts";
 
 /** For the rate limit, this many bytes of a request or response count as one additional call. */
@@ -33,6 +34,14 @@ interface Waiter {
 }
 
 /**
+ * Returns until when a user's call may wait to begin. That is half of its remaining time, because a
+ * write that began just before its deadline would have an unknown outcome.
+ */
+export function waitDeadlineMs(nowMs: number, deadlineMs: number): number {
+  return (nowMs + deadlineMs) / 2;
+}
+
+/**
  * Limits the calls per second of one user at this member, with a burst of one second's calls.
  * Excess calls wait in a queue, because no error would make etcd's clients slow down.
  */
@@ -48,8 +57,8 @@ export class CallLimit {
   readonly #waiters = new NumberMap<Waiter>();
   /** The allowed calls per second, or 0 for no limit. */
   #rate = 0;
-  #credit = 0;
-  #creditAtMs = 0;
+  /** The calls that the user may still make, or null if it has no limit. */
+  #credit: TokenBucket | null = null;
   #running = 0;
   #waitingBytes = 0;
   #timer: Disposable | null = null;
@@ -61,8 +70,8 @@ export class CallLimit {
   setRate(rate: number): void {
     if (rate !== this.#rate) {
       this.#rate = rate;
-      this.#credit = rate;
-      this.#creditAtMs = this.#dependencies.clock.now();
+      const options = { perSecond: rate, debtMax: DEBT_SECONDS_MAX * rate };
+      this.#credit = rate === 0 ? null : new TokenBucket(options, this.#dependencies.clock);
       this.#timer?.[Symbol.dispose]();
       this.#timer = null;
       this.#beginNext();
@@ -71,9 +80,7 @@ export class CallLimit {
 
   /**
    * Admits a call. Returns null if the call may begin at once, and otherwise a promise that
-   * resolves when it may. `leave` must be called when an admitted call ends. A call waits for at
-   * most half of its remaining time, because a write that began just before its deadline would have
-   * an unknown outcome.
+   * resolves when it may. `leave` must be called when an admitted call ends.
    *
    * @throws RpcError RESOURCE_EXHAUSTED if the queue is full. The promise rejects with the same
    * error if the wait is too long.
@@ -87,7 +94,7 @@ export class CallLimit {
       throw this.#refusal();
     }
     const { clock, timers } = this.#dependencies;
-    const untilMs = (clock.now() + deadlineMs) / 2;
+    const untilMs = waitDeadlineMs(clock.now(), deadlineMs);
     return this.#wait(bytes, (fail) => timers.add(untilMs, () => fail(this.#refusal())));
   }
 
@@ -118,10 +125,7 @@ export class CallLimit {
    * if the user was within its rate before.
    */
   chargeRequest(bytes: number): boolean {
-    this.#refill();
-    const isWithinRate = this.#rate === 0 || this.#credit > 0;
-    this.#spend(1 + bytes / BYTES_A_CALL);
-    return isWithinRate;
+    return this.#spend(1 + bytes / BYTES_A_CALL) > 0;
   }
 
   /** Charges the bytes of a response against the user's rate limit. */
@@ -159,8 +163,8 @@ export class CallLimit {
     while (this.#waiters.size > 0 && this.#isFree()) {
       this.#waiters.first()?.begin();
     }
-    if (this.#waiters.size > 0 && this.#credit <= 0) {
-      this.#timer ??= this.#dependencies.clock.after(1 - (1000 * this.#credit) / this.#rate, () => {
+    if (this.#waiters.size > 0 && this.#credit !== null && this.#credit.debtMs >= 0) {
+      this.#timer ??= this.#dependencies.clock.after(1 + this.#credit.debtMs, () => {
         this.#timer = null;
         this.#beginNext();
       });
@@ -168,11 +172,8 @@ export class CallLimit {
   }
 
   #isFree(): boolean {
-    if (this.#rate === 0) {
-      return true;
-    }
-    this.#refill();
-    return this.#credit > 0 && this.#running < Math.max(RUNNING_MIN, this.#rate * RUNNING_SHARE);
+    const runningMax = Math.max(RUNNING_MIN, this.#rate * RUNNING_SHARE);
+    return this.#credit === null || (this.#credit.refill() > 0 && this.#running < runningMax);
   }
 
   #begin(bytes: number): void {
@@ -180,19 +181,10 @@ export class CallLimit {
     this.#spend(1 + bytes / BYTES_A_CALL);
   }
 
-  #spend(calls: number): void {
+  /** Returns the credit that the user had before. */
+  #spend(calls: number): number {
     this.calls += calls;
-    if (this.#rate > 0) {
-      this.#refill();
-      this.#credit = Math.max(this.#credit - calls, -DEBT_SECONDS_MAX * this.#rate);
-    }
-  }
-
-  #refill(): void {
-    const nowMs = this.#dependencies.clock.now();
-    const earned = (this.#rate * (nowMs - this.#creditAtMs)) / 1000;
-    this.#credit = Math.min(this.#rate, this.#credit + earned);
-    this.#creditAtMs = nowMs;
+    return this.#credit?.spend(calls) ?? Infinity;
   }
 
   #refusal(): RpcError {

@@ -6,12 +6,15 @@ import {
 } from "../../fairness/fair-budget.ts";
 import type { Hold } from "../../fairness/holds.ts";
 import type { Party } from "../../fairness/party.ts";
+import { restingPermit } from "../../fairness/resting-permit.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { CallTrace } from "../../model/call-trace.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { assert } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { TokenBucket } from "../../utils/token-bucket.ts";
 import { BUDGET_TRAILER, NOT_DONE_TRAILER } from "../status.ts";
-import { BYTES_A_CALL } from "./call-limit.ts";
+import { BYTES_A_CALL, waitDeadlineMs } from "./call-limit.ts";
 
 /** Work is measured in small calls. Reading this many rows takes about as long as one of them. */
 export const ROWS_A_CALL = 25;
@@ -43,11 +46,15 @@ const FEW_ROWS = 50;
  * before they are read, so even a list that seems cheap needs a turn.
  */
 const LISTS_AT_ONCE = 3;
-/** A call that was shorter than this is not followed by a rest. */
-const REST_MS_MIN = 2;
-const REST_MS_MAX = 2000;
+/** The shortest and the longest rest after a list or an expensive call. */
+const REST = { minMs: 2, maxMs: 2000 };
 /** A member counts as shared for this long after the calls of two different users. */
 const SHARED_MS = 10_000;
+
+assert(FEW_ROWS < EXPENSIVE_ROWS, "the rows of an expensive call must count against the batch");
+assert(2 * EXPENSIVE_ROWS <= BATCHED_ROWS_MAX, "one expensive call must leave rows for another");
+assert(EXPENSIVE_ROWS <= SHARE_CALLS * ROWS_A_CALL, "an idle user must afford an expensive call");
+assert(RUNNING_WEIGHT_FLOOR <= BUSY_WEIGHT, "the floor must admit only one call of a busy user");
 
 type WaitingCall = WaitLimit & { readonly trace?: CallTrace | undefined };
 
@@ -129,13 +136,15 @@ export class UserWork {
   requests = 0;
   readonly #party: Party;
   readonly #shares: WorkShares;
-  #credit = SHARE_CALLS;
-  #creditAtMs: number;
+  readonly #credit: TokenBucket;
 
   constructor(party: Party, shares: WorkShares) {
     this.#party = party;
     this.#shares = shares;
-    this.#creditAtMs = shares.clock.now();
+    this.#credit = new TokenBucket(
+      { perSecond: SHARE_CALLS, debtMax: DEBT_CALLS_MAX },
+      shares.clock,
+    );
   }
 
   chargeRows(rows: number): void {
@@ -207,39 +216,24 @@ export class UserWork {
     const credit = this.#spend(calls);
     return rows < EXPENSIVE_ROWS || credit >= calls || !this.#shares.hasNeighbours(this.#party)
       ? null
-      : this.#takeTurn(this.#shares.expensive, call);
+      : this.#takePermit(this.#shares.expensive, call);
   }
 
   /** Like `afford`, for a call that only reads, and returns the values of a key range. */
   affordList(rows: number, call: WaitingCall): Promise<Disposable> | null {
     return (
       this.#affordExpensive(rows, call) ??
-      (this.#shares.hasNeighbours(this.#party) ? this.#takeTurn(this.#shares.lists, call) : null)
+      (this.#shares.hasNeighbours(this.#party) ? this.#takePermit(this.#shares.lists, call) : null)
     );
   }
 
-  async #takeTurn(budget: FairBudget, call: WaitingCall): Promise<Disposable> {
-    const { clock } = this.#shares;
-    const turn = budget.takeNow(this.#party, 1) ?? (await this.#wait(budget, 1, call));
-    const startMs = clock.now();
-    return {
-      [Symbol.dispose]: () => {
-        const restMs = Math.min(clock.now() - startMs, REST_MS_MAX);
-        if (restMs < REST_MS_MIN) {
-          turn.release();
-        } else {
-          clock.after(restMs, () => turn.release());
-        }
-      },
-    };
+  async #takePermit(budget: FairBudget, call: WaitingCall): Promise<Disposable> {
+    const hold = budget.takeNow(this.#party, 1) ?? (await this.#wait(budget, 1, call));
+    return restingPermit(hold, this.#shares.clock, REST);
   }
 
-  /**
-   * Waits for at most half of the call's remaining time, because a write that began just before its
-   * deadline would have an unknown outcome.
-   */
   async #wait(budget: FairBudget, amount: number, call: WaitingCall): Promise<Hold> {
-    const deadlineMs = (this.#shares.clock.now() + call.deadlineMs) / 2;
+    const deadlineMs = waitDeadlineMs(this.#shares.clock.now(), call.deadlineMs);
     call.trace?.enter("queue");
     try {
       return await budget.take(this.#party, amount, { signal: call.signal, deadlineMs });
@@ -258,12 +252,7 @@ export class UserWork {
 
   /** Returns the credit that the user had before. */
   #spend(calls: number): number {
-    const nowMs = this.#shares.clock.now();
-    const earned = (SHARE_CALLS * (nowMs - this.#creditAtMs)) / 1000;
-    const credit = Math.min(SHARE_CALLS, this.#credit + earned);
-    this.#credit = Math.max(credit - calls, -DEBT_CALLS_MAX);
-    this.#creditAtMs = nowMs;
     this.total += calls;
-    return credit;
+    return this.#credit.spend(calls);
   }
 }

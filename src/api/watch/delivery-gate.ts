@@ -7,6 +7,7 @@ import { FairQueue, type Place } from "../../fairness/fair-queue.ts";
 import type { Hold } from "../../fairness/holds.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import { assert } from "../../utils/assert.ts";
+import { IterationAllowance } from "../../utils/iteration-allowance.ts";
 import { NumberMap } from "../../utils/number-map.ts";
 
 /**
@@ -21,12 +22,12 @@ export const BATCH_BYTES: number = 4 * 1024 * 1024;
  * A party that has built this many bytes waits for the next batch, so that its large messages leave
  * time for the small messages of others.
  */
-export const PARTY_BYTES: number = 512 * 1024;
+export const PARTY_BYTES: number = BATCH_BYTES / 8;
 /**
  * Once a watch response has this many bytes, the events of further revisions go into the next
  * response.
  */
-const MESSAGE_BYTES = 64 * 1024;
+const MESSAGE_BYTES = PARTY_BYTES / 8;
 /**
  * The fraction of a party's remaining memory for undelivered watch messages that one message may
  * take. Messages shrink as that memory runs out, so that a few clients that stop reading cannot
@@ -67,7 +68,6 @@ interface Waiter {
 /** The state of a party that is waiting, or has built a message in the current batch. */
 interface Line {
   readonly party: Party;
-  batchBytes: number;
   /** A `queued` line waits for its turn, and a `starved` one for memory. */
   state: "idle" | "queued" | "starved";
 }
@@ -94,8 +94,11 @@ export class DeliveryGate {
   readonly #held = new NumberMap<Held>();
   /** The party that is building a message, and the memory that will count the message. */
   #current: { readonly line: Line; readonly hold: Hold } | null = null;
-  /** What is left of the current batch, or null if no batch has begun. */
-  #batch: { messages: number; bytes: number; readonly endMs: number } | null = null;
+  /** The bytes of the current batch, in total and for each party. */
+  readonly #batch: IterationAllowance;
+  #batchMessages = 0;
+  /** When the current batch has had its time, or null if no batch has begun. */
+  #batchEndMs: number | null = null;
   /** True while the memory is used up altogether, so that no party can have a turn. */
   #isFull = false;
   #isDisconnecting = false;
@@ -104,6 +107,10 @@ export class DeliveryGate {
 
   constructor({ bytesMax }: DeliveryGateOptions, dependencies: DeliveryGateDependencies) {
     this.#dependencies = dependencies;
+    this.#batch = new IterationAllowance(
+      { units: BATCH_BYTES, unitsPerOwner: PARTY_BYTES },
+      { yieldToIo: dependencies.yieldToIo, onRenewed: () => this.#endBatch() },
+    );
     this.#memory = new FairBudget(
       { name: "memory for watch events", unit: "bytes", capacity: Math.ceil(bytesMax) },
       dependencies.fairness,
@@ -140,11 +147,10 @@ export class DeliveryGate {
   enter(party: Party): TurnWait | null {
     let line = this.#lines.get(party.id);
     if (line === undefined) {
-      line = { party, batchBytes: 0, state: "idle" };
+      line = { party, state: "idle" };
       this.#lines.set(party.id, line);
     }
-    const isNext = this.#turns.size === 0 && line.state === "idle" && line.batchBytes < PARTY_BYTES;
-    if (isNext && this.#isOpen && this.#begin(line)) {
+    if (this.#turns.size === 0 && this.#isReady(line) && this.#isOpen && this.#begin(line)) {
       return null;
     }
     let waiter: Waiter;
@@ -173,10 +179,10 @@ export class DeliveryGate {
     const incompleteBytes = message.isIncomplete === true ? bytes : 0;
     this.#incompleteBytes += incompleteBytes;
     const now = this.#dependencies.fairness.clock.now();
-    line.batchBytes += bytes;
-    if (this.#batch !== null) {
-      this.#batch.bytes -= bytes;
-      this.#batch.messages = now >= this.#batch.endMs ? 0 : this.#batch.messages - 1;
+    this.#batch.spend(bytes, line.party);
+    this.#batchMessages += 1;
+    if (this.#batchMessages >= BATCH_MESSAGES || now >= (this.#batchEndMs ?? Infinity)) {
+      this.#batch.spend(BATCH_BYTES);
     }
     hold.resize(bytes);
     if (bytes > 0) {
@@ -197,9 +203,11 @@ export class DeliveryGate {
   }
 
   get #isOpen(): boolean {
-    const batch = this.#batch;
-    const isBatchOver = batch !== null && (batch.messages <= 0 || batch.bytes <= 0);
-    return this.#current === null && !this.#isFull && !isBatchOver;
+    return this.#current === null && !this.#isFull && !this.#batch.isUsedUp;
+  }
+
+  #isReady({ state, party }: Line): boolean {
+    return state === "idle" && !this.#batch.isUsedUpBy(party);
   }
 
   #endWait(waiter: Waiter, isGranted: boolean): void {
@@ -211,8 +219,7 @@ export class DeliveryGate {
 
   /** Lets a line wait for a turn, if it has a waiting stream and may build more in this batch. */
   #queue(line: Line): void {
-    const isReady = line.state === "idle" && line.batchBytes < PARTY_BYTES;
-    if (isReady && this.#waiters.sizeOf(line.party) > 0) {
+    if (this.#isReady(line) && this.#waiters.sizeOf(line.party) > 0) {
       line.state = "queued";
       this.#turns.push(line.party, line);
     }
@@ -231,18 +238,14 @@ export class DeliveryGate {
   }
 
   #beginBatch(): void {
-    if (this.#batch === null) {
-      const { fairness, yieldToIo } = this.#dependencies;
-      const endMs = fairness.clock.now() + BATCH_MS;
-      this.#batch = { messages: BATCH_MESSAGES, bytes: BATCH_BYTES, endMs };
-      void yieldToIo().then(() => this.#endBatch());
-    }
+    this.#batchEndMs ??= this.#dependencies.fairness.clock.now() + BATCH_MS;
+    void this.#batch.renewal();
   }
 
   #endBatch(): void {
-    this.#batch = null;
+    this.#batchMessages = 0;
+    this.#batchEndMs = null;
     for (const line of this.#lines.values()) {
-      line.batchBytes = 0;
       this.#queue(line);
       if (line.state === "idle" && line !== this.#current?.line) {
         this.#lines.delete(line.party.id);
@@ -264,7 +267,7 @@ export class DeliveryGate {
   #serve(line: Line): void {
     line.state = "idle";
     const waiter = this.#waiters.firstOf(line.party);
-    if (waiter === undefined || line.batchBytes >= PARTY_BYTES) {
+    if (waiter === undefined || this.#batch.isUsedUpBy(line.party)) {
       // The line sits out the rest of this batch, whose end queues it again or forgets it.
       this.#beginBatch();
     } else if (this.#begin(line)) {

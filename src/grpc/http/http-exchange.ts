@@ -1,6 +1,6 @@
 import type { Identity } from "../../tls/policy.ts";
+import type { IterationAllowance } from "../../utils/iteration-allowance.ts";
 import type { LocalCall, LocalCallOptions } from "../local-call.ts";
-import type { MessagePacer } from "../message-pacer.ts";
 import type { RequestMemory } from "../request-memory.ts";
 import type { RpcError } from "../rpc-error.ts";
 import type { ResponseReader } from "../unread-limit.ts";
@@ -49,7 +49,7 @@ export interface LocalCalls {
   readonly messageBytesMax: number;
   /** The memory budget that all HTTP and gRPC requests on this listening port share. */
   readonly requestMemory: RequestMemory;
-  readonly messagePacer: MessagePacer;
+  readonly messageAllowance: IterationAllowance;
   /**
    * Starts a call to a gRPC method from within the process. It has the same limits and metrics as a
    * call that arrives over the network.

@@ -4,7 +4,7 @@ import type { Clock } from "../../utils/clock.ts";
 import { refuseGarbage } from "../../utils/page-server.ts";
 import { CALL_BYTES, type RequestMemory } from "../request-memory.ts";
 import { RpcError } from "../rpc-error.ts";
-import { HEADER_LIST_BYTES_MAX } from "../http2/frame-receiver.ts";
+import { HEADER_LIST_BYTES_MAX } from "../limits.ts";
 import { Http1Exchange } from "./http1-exchange.ts";
 import type { HttpExchange } from "./http-exchange.ts";
 

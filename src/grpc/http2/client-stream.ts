@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream";
 import { totalBytes } from "../../utils/bytes.ts";
 import { toError } from "../../utils/thrown.ts";
+import { HEADER_LIST_BYTES_MAX } from "../limits.ts";
 import { FrameOutput } from "./frame-output.ts";
 import { FrameReader } from "./frame-reader.ts";
 import { HeaderAssembly } from "./header-assembly.ts";
@@ -22,7 +23,6 @@ import type { SlabPool } from "./slab-pool.ts";
 
 /** The id of a client's first stream. This client never opens a second one on a connection. */
 const STREAM_ID = 1;
-const HEADER_LIST_BYTES_MAX = 16 * 1024;
 /**
  * While the connection has this many bytes of frames that are not yet written to its socket,
  * further messages stay in the stream's queue and are not put into frames.

@@ -1,3 +1,5 @@
+import type { TokenBucket } from "../../utils/token-bucket.ts";
+import { CONNECTION_WINDOW_BYTES, HEADER_LIST_BYTES_MAX, STREAM_WINDOW_BYTES } from "../limits.ts";
 import { FrameReader } from "./frame-reader.ts";
 import type { FrameSender } from "./frame-sender.ts";
 import { HeaderAssembly, type HeaderSection } from "./header-assembly.ts";
@@ -17,26 +19,25 @@ import {
 } from "./protocol.ts";
 import { type RequestHeaders, RequestHeadersReader, trailersFault } from "./request-headers.ts";
 import type { ClosedBy, StreamTable } from "./stream-table.ts";
-import type { WorkBudget } from "./work-budget.ts";
 
-/**
- * The HTTP/2 flow control windows: how many unconsumed bytes a client may send on one stream and on
- * the whole connection. A stream carries at most one window in each round trip.
- */
+/** The HTTP/2 flow control windows of one stream and of the whole connection. */
 export interface ReceiveWindows {
   readonly streamBytes: number;
   readonly connectionBytes: number;
 }
 
 export const DEFAULT_RECEIVE_WINDOWS: ReceiveWindows = {
-  streamBytes: 512 * 1024,
-  connectionBytes: 4 * 1024 * 1024,
+  streamBytes: STREAM_WINDOW_BYTES,
+  connectionBytes: CONNECTION_WINDOW_BYTES,
 };
-export const HEADER_LIST_BYTES_MAX: number = 16 * 1024;
 /**
- * What each kind of frame that starts no call costs against a connection's WorkBudget, the rate
- * limit that stops frame floods. Clients that measure their bandwidth send thousands of PINGs a
- * second, but hardly any SETTINGS.
+ * Limits the work that a connection can cause without making a call, by frames that cost the client
+ * nothing (CVE-2019-9512 and similar, CVE-2023-44487).
+ */
+export const WORK_UNITS_PER_SECOND = 20_000;
+/**
+ * The units that each kind of frame costs if it starts no call. Clients that measure their
+ * bandwidth send thousands of PINGs a second, but hardly any SETTINGS.
  */
 export const WORK = {
   frame: 1,
@@ -61,7 +62,7 @@ export interface FrameReceiverOptions {
 export interface FrameReceiverDependencies extends Http2StreamDependencies {
   readonly sender: FrameSender;
   readonly streams: StreamTable;
-  readonly work: WorkBudget;
+  readonly work: TokenBucket;
   /** Called for each new request. Must not throw. */
   readonly onRequest: (stream: ResponseStream, headers: RequestHeaders) => void;
   /**
@@ -81,7 +82,7 @@ export class FrameReceiver {
   readonly #ofStreams: Http2StreamDependencies;
   readonly #sender: FrameSender;
   readonly #streams: StreamTable;
-  readonly #work: WorkBudget;
+  readonly #work: TokenBucket;
   readonly #onRequest: FrameReceiverDependencies["onRequest"];
   readonly #onReset: FrameReceiverDependencies["onReset"];
   readonly #reader = new FrameReader({ frameBytesMax: DEFAULT_FRAME_BYTES_MAX });
@@ -161,7 +162,7 @@ export class FrameReceiver {
    * @throws Http2Error ENHANCE_YOUR_CALM for the connection if the limit is exceeded.
    */
   spend(units: number): void {
-    if (!this.#work.spend(units)) {
+    if (!this.#work.spendLazily(units)) {
       throw connectionError(ERROR_CODE.ENHANCE_YOUR_CALM, "too many frames without a request");
     }
   }

@@ -1,4 +1,5 @@
 import { NumberMap } from "../../utils/number-map.ts";
+import { DATA_FRAME_BYTES_MAX, OUTPUT_HIGH_BYTES } from "../limits.ts";
 import type { FrameOutput } from "./frame-output.ts";
 import { type HeaderBlock, HpackEncoder } from "./hpack-encoder.ts";
 import { connectionError, streamError } from "./http2-error.ts";
@@ -14,14 +15,6 @@ import {
   WINDOW_BYTES_MAX,
 } from "./protocol.ts";
 
-/**
- * While a connection has this many bytes of frames that are not yet written to its socket, no more
- * response data is put into frames. That data stays in its stream's queue, where a reset of the
- * stream can still discard it.
- */
-const OUTPUT_HIGH_BYTES = 128 * 1024;
-/** The largest DATA frame, even if the client allows more, so that streams take turns. */
-const DATA_FRAME_BYTES_MAX = 64 * 1024;
 /**
  * A client can force us to send tiny DATA frames by keeping its flow control window small. So each
  * DATA frame that we send below this size counts against the client's rate limit for frame floods,

@@ -1,8 +1,7 @@
+import { HEADER_BLOCK_BYTES_MAX } from "../limits.ts";
 import { connectionError } from "./http2-error.ts";
 import { ERROR_CODE } from "./protocol.ts";
 
-/** The size limit for one encoded header block. */
-const BLOCK_BYTES_MAX = 32 * 1024;
 /**
  * The most CONTINUATION frames in one header block. Real clients need fewer; only attacks use more
  * (CVE-2024-27983 and similar).
@@ -69,10 +68,10 @@ export class HeaderAssembly {
 
   #add(part: Buffer): void {
     this.#bytes += part.length;
-    if (this.#bytes > BLOCK_BYTES_MAX || this.#parts.length > CONTINUATIONS_MAX) {
+    if (this.#bytes > HEADER_BLOCK_BYTES_MAX || this.#parts.length > CONTINUATIONS_MAX) {
       throw connectionError(
         ERROR_CODE.ENHANCE_YOUR_CALM,
-        `a header block is above ${BLOCK_BYTES_MAX} bytes or ${CONTINUATIONS_MAX} CONTINUATION frames`,
+        `a header block is above ${HEADER_BLOCK_BYTES_MAX} bytes or ${CONTINUATIONS_MAX} CONTINUATION frames`,
       );
     }
     this.#parts.push(part);

@@ -3,14 +3,16 @@ import type { Clock } from "../../utils/clock.ts";
 import type { DeadlineTimers } from "../../utils/deadline.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
+import { TokenBucket } from "../../utils/token-bucket.ts";
+import { HEADER_LIST_BYTES_MAX, OUTPUT_PAUSE_BYTES } from "../limits.ts";
 import type { Arriving, RequestMemory } from "../request-memory.ts";
 import { FrameOutput } from "./frame-output.ts";
 import {
   DEFAULT_RECEIVE_WINDOWS,
   FrameReceiver,
-  HEADER_LIST_BYTES_MAX,
   type ReceiveWindows,
   WORK,
+  WORK_UNITS_PER_SECOND,
 } from "./frame-receiver.ts";
 import { FrameSender } from "./frame-sender.ts";
 import { Http2Error, connectionError } from "./http2-error.ts";
@@ -19,14 +21,7 @@ import { DEFAULT_WINDOW_BYTES, ERROR_CODE, type Http2ErrorCode, SETTING } from "
 import type { RequestHeaders } from "./request-headers.ts";
 import type { SlabPool } from "./slab-pool.ts";
 import { type ClosedBy, StreamTable } from "./stream-table.ts";
-import { WorkBudget } from "./work-budget.ts";
 
-/**
- * While this many bytes are unsent, the socket is not read. So a client that does not read its
- * responses cannot send more requests.
- */
-const OUTPUT_PAUSE_BYTES = 512 * 1024;
-const WORK_UNITS_PER_SECOND = 20_000;
 /**
  * After we have ended a connection, we still read and discard up to this many bytes from the
  * client. Closing a socket that has unread data would discard the last frames that we sent.
@@ -123,7 +118,7 @@ export class Http2Connection implements StreamOwner, Arriving {
         owner: this,
         sender: this.#sender,
         streams: this.#streams,
-        work: new WorkBudget({ unitsPerSecond: WORK_UNITS_PER_SECOND }, dependencies),
+        work: new TokenBucket({ perSecond: WORK_UNITS_PER_SECOND }, dependencies.clock),
         onRequest: (stream, headers) => this.#begin(stream, headers),
         onReset: (stream, by) => this.#close(stream, by),
       },

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { createParty, type Party } from "../../../src/fairness/party.ts";
-import { CALLS_A_TURN, CallTurns } from "../../../src/grpc/call-turns.ts";
+import { CallTurns } from "../../../src/grpc/call-turns.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
+import { CALLS_PER_ITERATION } from "../../../src/grpc/limits.ts";
 import { frameBytes, REQUEST_BLOCK, TestConnection, turn } from "./http2/connection-harness.ts";
 
 const ANN = createParty("user", "ann");
@@ -46,11 +47,11 @@ it("spreads a burst over several turns, and keeps the order and the bodies of it
 
   await ann.feed(burst(100));
   await ann.feed(burst(100, 100));
-  expect(ann.requests).toHaveLength(1 + CALLS_A_TURN);
+  expect(ann.requests).toHaveLength(1 + CALLS_PER_ITERATION);
   expect(ann.memory.bytes).toBe(burst(100).length);
   await pass(1);
-  expect(ann.requests).toHaveLength(1 + 2 * CALLS_A_TURN);
-  await pass(200 / CALLS_A_TURN);
+  expect(ann.requests).toHaveLength(1 + 2 * CALLS_PER_ITERATION);
+  await pass(200 / CALLS_PER_ITERATION);
 
   expect(ann.requests.map(({ body }) => body[0])).toEqual([...Array(200).keys()]);
   expect(ann.memory.bytes).toBe(0);
@@ -66,8 +67,8 @@ it("gives all connections of a user one allowance, and does not delay another us
 
   await pass(2);
 
-  expect(first.requests).toHaveLength(1 + 2 * CALLS_A_TURN);
-  expect(second.requests).toHaveLength(2 + CALLS_A_TURN);
+  expect(first.requests).toHaveLength(1 + 2 * CALLS_PER_ITERATION);
+  expect(second.requests).toHaveLength(2 + CALLS_PER_ITERATION);
 });
 
 it("drops the rest of a burst when its connection closes", async () => {
@@ -78,6 +79,6 @@ it("drops the rest of a burst when its connection closes", async () => {
   ann.connection.destroy();
   await pass(2);
 
-  expect(ann.requests).toHaveLength(1 + CALLS_A_TURN);
+  expect(ann.requests).toHaveLength(1 + CALLS_PER_ITERATION);
   expect(ann.memory.bytes).toBe(0);
 });

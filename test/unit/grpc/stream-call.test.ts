@@ -3,11 +3,12 @@ import { createParty } from "../../../src/fairness/party.ts";
 import { unsharedConnection } from "../../../src/grpc/connection-shares.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
 import { InflateQueue } from "../../../src/grpc/inflate-queue.ts";
-import { MESSAGES_PER_TURN, MessagePacer } from "../../../src/grpc/message-pacer.ts";
+import { MESSAGE_UNITS_PER_ITERATION } from "../../../src/grpc/limits.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { StreamCall } from "../../../src/grpc/stream-call.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
+import { IterationAllowance } from "../../../src/utils/iteration-allowance.ts";
 import { eventually } from "../../support/eventually.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { fakeFairness } from "../../support/service-fakes.ts";
@@ -19,7 +20,7 @@ const MESSAGE_BYTES_MAX = 100_000;
 
 async function openStream(
   memory: RequestMemory,
-  messagePacer = new MessagePacer(),
+  messageAllowance = new IterationAllowance({ units: MESSAGE_UNITS_PER_ITERATION }),
   connection = unsharedConnection(),
 ): Promise<StreamCall> {
   const opened = await TestConnection.open({ streamsMax: 1 });
@@ -40,7 +41,7 @@ async function openStream(
       inflateQueue: new InflateQueue(),
       identity: null,
       limitWait: () => ({ [Symbol.dispose]: () => undefined }),
-      messagePacer,
+      messageAllowance,
     },
   );
 }
@@ -116,16 +117,19 @@ describe("the requests of a stream", () => {
   it("are divided among turns of the event loop, however many arrive at once", async () => {
     let turns = 0;
     let next: () => void = () => undefined;
-    const messagePacer = new MessagePacer({
-      yieldToIo: async () => {
-        await new Promise<void>((resolve) => {
-          next = resolve;
-        });
-        turns += 1;
+    const messageAllowance = new IterationAllowance(
+      { units: MESSAGE_UNITS_PER_ITERATION },
+      {
+        yieldToIo: async () => {
+          await new Promise<void>((resolve) => {
+            next = resolve;
+          });
+          turns += 1;
+        },
       },
-    });
-    const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }), messagePacer);
-    call.receiveData(Buffer.alloc(5 * 3 * MESSAGES_PER_TURN));
+    );
+    const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }), messageAllowance);
+    call.receiveData(Buffer.alloc(5 * 3 * MESSAGE_UNITS_PER_ITERATION));
     call.receiveEnd();
     const readIn = [0, 0, 0];
     const reading = (async () => {
@@ -135,7 +139,7 @@ describe("the requests of a stream", () => {
     })();
 
     for (const turn of readIn.keys()) {
-      await eventually(() => expect(readIn[turn]).toBe(MESSAGES_PER_TURN));
+      await eventually(() => expect(readIn[turn]).toBe(MESSAGE_UNITS_PER_ITERATION));
       next();
     }
     await reading;

@@ -1,3 +1,5 @@
+import { IterationAllowance } from "../../../utils/iteration-allowance.ts";
+
 /**
  * A read as a generator of short steps. A step may yield a promise that the next step must wait
  * for.
@@ -12,7 +14,7 @@ const STEPS_AT_FIRST = 4;
 /**
  * How many steps all reads together may run without yielding, in one iteration of the event loop.
  */
-const STEPS_PER_TURN = 32;
+const STEPS_PER_ITERATION = 8 * STEPS_AT_FIRST;
 
 /**
  * Runs long reads step by step, and yields to the event loop in between, so that they do not block
@@ -20,12 +22,10 @@ const STEPS_PER_TURN = 32;
  * client. A short list does not pause at all.
  */
 export class ReadPacer {
-  readonly #yieldToIo: () => Promise<void>;
-  #stepsLeft = STEPS_PER_TURN;
-  #next: Promise<void> | null = null;
+  readonly #steps: IterationAllowance;
 
   constructor(dependencies: { readonly yieldToIo: () => Promise<void> }) {
-    this.#yieldToIo = dependencies.yieldToIo;
+    this.#steps = new IterationAllowance({ units: STEPS_PER_ITERATION }, dependencies);
   }
 
   /**
@@ -41,23 +41,10 @@ export class ReadPacer {
       if (step.value !== undefined) {
         await step.value;
         check();
-        continue;
-      }
-      const next = this.#nextTurn();
-      if (taken < STEPS_AT_FIRST && this.#stepsLeft > 0) {
-        this.#stepsLeft -= 1;
-      } else {
-        await next;
+      } else if (taken >= STEPS_AT_FIRST || !this.#steps.take(1)) {
+        await this.#steps.renewal();
         check();
       }
     }
-  }
-
-  #nextTurn(): Promise<void> {
-    this.#next ??= this.#yieldToIo().then(() => {
-      this.#next = null;
-      this.#stepsLeft = STEPS_PER_TURN;
-    });
-    return this.#next;
   }
 }

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { RequestBody } from "../../../../src/api/gateway/request-body.ts";
 import type { HttpExchange, LocalCalls } from "../../../../src/grpc/http/http-exchange.ts";
-import { MessagePacer } from "../../../../src/grpc/message-pacer.ts";
+import { IterationAllowance } from "../../../../src/utils/iteration-allowance.ts";
 import { CALL_BYTES, RequestMemory } from "../../../../src/grpc/request-memory.ts";
 
 /** What of an exchange is read for a body. */
@@ -34,7 +34,7 @@ function callsWith(options: { readonly bytesMax?: number } = {}): LocalCalls {
     identity: null,
     messageBytesMax: 3000,
     requestMemory: new RequestMemory({ bytesMax: options.bytesMax ?? 1_000_000 }),
-    messagePacer: new MessagePacer(),
+    messageAllowance: new IterationAllowance({}),
     open: () => {
       throw new Error("not expected here");
     },

@@ -1,0 +1,25 @@
+import type { Clock } from "../utils/clock.ts";
+import type { Hold } from "./holds.ts";
+
+/**
+ * Turns a hold into a permit for work that begins now. Disposing of the permit releases the hold
+ * only after a rest as long as the work, so that such work takes at most half of the time. A rest
+ * is cut to `maxMs`, and skipped if it is shorter than `minMs`.
+ */
+export function restingPermit(
+  hold: Hold,
+  clock: Pick<Clock, "now" | "after">,
+  rest: { readonly minMs: number; readonly maxMs: number } = { minMs: 0, maxMs: Infinity },
+): Disposable {
+  const startMs = clock.now();
+  return {
+    [Symbol.dispose]: () => {
+      const restMs = Math.min(clock.now() - startMs, rest.maxMs);
+      if (restMs < rest.minMs) {
+        hold.release();
+      } else {
+        clock.after(restMs, () => hold.release());
+      }
+    },
+  };
+}
