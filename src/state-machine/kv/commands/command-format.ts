@@ -62,39 +62,26 @@ export const KV_FORMAT_CHECKPOINTS = 12;
  */
 const KV_COMMAND_FORMAT: number = KV_FORMAT_CHECKPOINTS;
 
+/** The cluster-wide format version that each command format after the second needs. */
+const FORMAT_VERSIONS_NEEDED = new Map([
+  [KV_FORMAT_COMPACTION, FORMAT_VERSION_COMPACTION],
+  [KV_FORMAT_LEASES, FORMAT_VERSION_LEASES],
+  [KV_FORMAT_COUNTED_KEYS, FORMAT_VERSION_COUNTED_KEYS],
+  [KV_FORMAT_LARGE_RANGES, FORMAT_VERSION_LARGE_RANGES],
+  [KV_FORMAT_LARGE_TXNS, FORMAT_VERSION_LARGE_TXNS],
+  [KV_FORMAT_USERS, FORMAT_VERSION_USERS],
+  [KV_FORMAT_TENANTS, FORMAT_VERSION_TENANTS],
+  [KV_FORMAT_COMPARES, FORMAT_VERSION_COMPARES],
+  [KV_FORMAT_SPACES, FORMAT_VERSION_SPACES],
+  [KV_FORMAT_CHECKPOINTS, FORMAT_VERSION_CHECKPOINTS],
+]);
+
 /**
  * Maps a command's encoding format to the cluster-wide format version that all members must support
- * before such a command may be appended to the Raft log.
+ * before such a command may be appended to the Raft log. An unknown format counts as the newest.
  */
 export function formatVersionOf(format: number): number {
-  if (format >= KV_FORMAT_CHECKPOINTS) {
-    return FORMAT_VERSION_CHECKPOINTS;
-  }
-  if (format >= KV_FORMAT_SPACES) {
-    return FORMAT_VERSION_SPACES;
-  }
-  if (format >= KV_FORMAT_COMPARES) {
-    return FORMAT_VERSION_COMPARES;
-  }
-  if (format >= KV_FORMAT_TENANTS) {
-    return FORMAT_VERSION_TENANTS;
-  }
-  if (format >= KV_FORMAT_USERS) {
-    return FORMAT_VERSION_USERS;
-  }
-  if (format >= KV_FORMAT_LARGE_TXNS) {
-    return FORMAT_VERSION_LARGE_TXNS;
-  }
-  if (format >= KV_FORMAT_LARGE_RANGES) {
-    return FORMAT_VERSION_LARGE_RANGES;
-  }
-  if (format >= KV_FORMAT_COUNTED_KEYS) {
-    return FORMAT_VERSION_COUNTED_KEYS;
-  }
-  if (format >= KV_FORMAT_LEASES) {
-    return FORMAT_VERSION_LEASES;
-  }
-  return format >= KV_FORMAT_COMPACTION ? FORMAT_VERSION_COMPACTION : FORMAT_VERSION_FIRST;
+  return FORMAT_VERSIONS_NEEDED.get(Math.min(format, KV_COMMAND_FORMAT)) ?? FORMAT_VERSION_FIRST;
 }
 
 /** @throws StateMachineError NEWER_FORMAT; UNDECODABLE for 0, which no version has ever written. */
