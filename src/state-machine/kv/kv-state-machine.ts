@@ -318,7 +318,8 @@ export class KvStateMachine implements StateMachine {
   valueBytes(key: Uint8Array): number | null {
     return this.#read((view) => {
       const row = view.get(latestKey(key));
-      return row === null || this.#deletions.deletionOf(key, row) !== null
+      const { deletions } = this.#rangeSource(view).past();
+      return row === null || deletions.deletionOf(key, row) !== null
         ? null
         : decodeHead(row).valueBytes;
     });

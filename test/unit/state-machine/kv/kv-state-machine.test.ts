@@ -7,6 +7,7 @@ import {
 } from "../../../../src/state-machine/kv/writing/deletion-rules.ts";
 import { KV_BATCH_BYTES_MAX } from "../../../../src/state-machine/kv/writing/kv-batch.ts";
 import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
+import { LARGE_DELETION_KEYS_MAX } from "../../../../src/state-machine/kv/rows/large-deletions.ts";
 import {
   RECORD_REFERENCE,
   latestKey,
@@ -427,6 +428,21 @@ describe("order of calls", () => {
 
     kv.store.inner.commit(batch, 2);
     expect(kv.range({})).toMatchObject({ revision: 3, count: 2 });
+  });
+
+  it("knows no size of a key that a large deletion has removed, before its batch is reported", async () => {
+    const kv = new KvDriver();
+    const count = LARGE_DELETION_KEYS_MAX + 1;
+    await kv.apply(...Array.from({ length: count }, (_, at) => put(`k${at}`)), put("z", "last"));
+    const batch = new MemoryStateBatch();
+    const counted = { revision: kv.machine.revision(), keys: count + 1 };
+    const data = encodeKvCommand({ type: "deleteLargeRange", ...ALL, counted });
+    await kv.machine.apply([{ index: kv.index + 1, term: 1, data }], batch);
+    expect(kv.machine.valueBytes(Buffer.from("z"))).toBe(4);
+
+    kv.store.inner.commit(batch, kv.index + 1);
+    expect(kv.range({})).toMatchObject({ count: 0 });
+    expect(kv.machine.valueBytes(Buffer.from("z"))).toBeNull();
   });
 });
 
