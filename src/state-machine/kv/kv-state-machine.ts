@@ -1,6 +1,5 @@
-import { type KeyValueWrite, postponeTails } from "../../model/key-value.ts";
+import type { KeyValueWrite } from "../../model/key-value.ts";
 import type { LogIndex } from "../../raft/types.ts";
-import { assert } from "../../utils/assert.ts";
 import { yieldToIo } from "../../utils/clock.ts";
 import { StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
@@ -14,7 +13,7 @@ import type {
   StateStage,
   StateStore,
 } from "../types.ts";
-import { AuthTable } from "./auth/auth-table.ts";
+import type { AuthTable } from "./auth/auth-table.ts";
 import { whyNotPropose } from "./commands/admission.ts";
 import { decodeKvCommand, formatVersionOfCommand } from "./commands/command.ts";
 import type {
@@ -31,49 +30,28 @@ import {
   type KvRangeResult,
 } from "./commands/query.ts";
 import { compacts, freesSpace } from "./commands/space-use.ts";
-import { BLOCK_KEYS, KeyCounts } from "./counting/key-counts.ts";
-import { StoredBytes } from "./counting/stored-bytes.ts";
+import { KvMemory } from "./kv-memory.ts";
 import { type KvStateMachineOptions, withDefaults } from "./kv-options.ts";
-import {
-  type ChangeListener,
-  ChangeReader,
-  type CompactedChanges,
-  type KvChange,
-} from "./reading/changes.ts";
+import { KvReader } from "./kv-reader.ts";
+import type { ChangeListener, ChangeReader } from "./reading/changes.ts";
 import { hashSteps, type KvHash } from "./reading/hash.ts";
 import { storedRecords } from "./reading/latest-records.ts";
-import {
-  isOfOneRecord,
-  type RecordSource,
-  readCachedRecord,
-  readOneRecord,
-} from "./reading/one-record.ts";
 import { openRange, type OpenRangeOptions } from "./reading/open-range.ts";
 import { isProbablyLong, type OpenRange, type RangeSource, rangeSteps } from "./reading/range.ts";
-import { recentRecords } from "./reading/recent-records.ts";
-import { RecordCache } from "./reading/record-cache.ts";
-import { type StoreView, StoreViews } from "./reading/store-views.ts";
+import { StoreViews } from "./reading/store-views.ts";
 import { withTailsLater } from "./reading/tail-steps.ts";
-import { areUnchanged } from "./reading/unchanged-keys.ts";
-import {
-  type UnfinishedDeletion,
-  withKnownKeys,
-  withUnknownKeys,
-} from "./reading/unfinished-deletions.ts";
-import { type Compaction, isSwept, type LastCompaction, whyNotCompact } from "./rows/compaction.ts";
-import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
+import type { UnfinishedDeletion } from "./reading/unfinished-deletions.ts";
+import { whyNotCompact } from "./rows/compaction.ts";
 import { type KeyBounds, keyBounds, isEmpty } from "./rows/key-bounds.ts";
-import { LargeDeletions } from "./rows/large-deletions.ts";
 import { latestBounds, latestKey } from "./rows/layout.ts";
-import { LeaseTable, countLeaseKeys, hasLeaseKeyWith, leaseKeySteps } from "./rows/leases.ts";
-import { PAGE_BYTES_MAX, runAtOnce } from "./rows/pages.ts";
+import { type LeaseTable, countLeaseKeys, hasLeaseKeyWith, leaseKeySteps } from "./rows/leases.ts";
+import { PAGE_BYTES_MAX } from "./rows/pages.ts";
 import { decodeHead } from "./rows/stored-record.ts";
-import { storedCompaction, storedRevision, storesOnce } from "./rows/stored-state.ts";
+import { storedRevision } from "./rows/stored-state.ts";
 import { findValue, type ValueVersion } from "./rows/value-copies.ts";
 import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
 import { snapshotInTurns } from "./snapshots/snapshot-turns.ts";
-import { applyTo, countedBounds, toRefusal } from "./writing/apply-commands.ts";
-import { KvBatch } from "./writing/kv-batch.ts";
+import { countedBounds, toRefusal } from "./writing/apply-commands.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
 import { whyNotWithLostValues } from "./writing/lost-values.ts";
 import { type Preparation, prepareSteps } from "./writing/prepared-compares.ts";
@@ -119,35 +97,13 @@ export interface ValueRepairs {
  * different result.
  */
 export class KvStateMachine implements StateMachine {
-  readonly #store: StateStore;
   readonly repairs: ValueRepairs | null;
-  readonly #views: StoreViews;
-  readonly #rangeBytesMax: number;
-  readonly #cache: RecordCache;
-  readonly #leases = new LeaseTable();
-  readonly #mayStoreOnce: () => boolean;
-  readonly #hasOlderMembers: () => boolean;
-  readonly #latestValueBytesMax: number;
-  #storesOnce: boolean;
-  /** The store's revision after the last batch of log entries that is known to be written. */
-  #revision: number;
-  #compaction: Compaction;
-  #forgotten: ForgottenDeletions;
-  #lastCompaction: LastCompaction | null = null;
-  #deletions: LargeDeletions;
-  #unfinished: readonly UnfinishedDeletion[];
   /** The users and roles. Only this state machine may change them. */
   readonly auth: AuthTable;
-  #counts = KeyCounts.NONE;
-  #storedBytes = new StoredBytes();
-  #appliedIndex: LogIndex;
-  /** The batch of log entries that has been applied but may not be written to the store yet. */
-  #pending: KvBatch | null = null;
-  #listener: ChangeListener | null = null;
-  readonly #deletionListeners = new Set<() => void>();
-  #notifiedRevision = 0;
-  #changeCount = 0;
-  #compactedChanges: CompactedChanges | null = null;
+  readonly #hasOlderMembers: () => boolean;
+  readonly #views: StoreViews;
+  readonly #memory: KvMemory;
+  readonly #reader: KvReader;
 
   /**
    * @throws RangeError for a limit that is not an integer from 0.
@@ -155,38 +111,14 @@ export class KvStateMachine implements StateMachine {
    */
   constructor(options: KvStateMachineOptions, dependencies: KvStateMachineDependencies) {
     const all = withDefaults(options);
-    this.#rangeBytesMax = all.rangeBytesMax;
-    this.#latestValueBytesMax = all.latestValueBytesMax;
-    this.#cache = new RecordCache({ bytesMax: all.cacheBytesMax });
-    this.#mayStoreOnce = all.mayStoreOnce;
+    const { store } = dependencies;
+    const views = new StoreViews({ store, yieldToIo: dependencies.yieldToIo ?? yieldToIo });
     this.#hasOlderMembers = all.hasOlderMembers;
-    this.#store = dependencies.store;
+    this.#views = views;
+    this.#memory = new KvMemory(all, { store, views });
+    this.#reader = new KvReader(all.rangeBytesMax, { views, memory: this.#memory });
     this.repairs = dependencies.repairs ?? null;
-    this.#views = new StoreViews({
-      store: this.#store,
-      yieldToIo: dependencies.yieldToIo ?? yieldToIo,
-    });
-    this.auth = new AuthTable({
-      openView: () => this.#views.open(),
-      leases: this.#leases,
-      revision: () => this.#pending?.revision ?? this.#revision,
-      compaction: () => this.compaction(),
-    });
-    const view = this.#views.open();
-    try {
-      this.#revision = storedRevision(view);
-      this.#compaction = storedCompaction(view);
-      this.#forgotten = ForgottenDeletions.load(view, this.#compaction);
-      this.#deletions = LargeDeletions.load(view);
-      this.#unfinished = this.#deletions.all.map(withUnknownKeys);
-      this.#leases.load(view);
-      this.auth.load(view);
-      this.#storedBytes.follow(this.auth.state.tenants, this.#revision);
-      this.#appliedIndex = view.appliedIndex;
-      this.#storesOnce = storesOnce(view);
-    } finally {
-      view.close();
-    }
+    this.auth = this.#memory.auth;
   }
 
   /**
@@ -194,7 +126,7 @@ export class KvStateMachine implements StateMachine {
    * changes a key increases it.
    */
   revision(): number {
-    return this.#revision;
+    return this.#memory.progress.revision;
   }
 
   /**
@@ -202,7 +134,7 @@ export class KvStateMachine implements StateMachine {
    * created.
    */
   changeCount(): number {
-    return this.#changeCount;
+    return this.#memory.changeCount;
   }
 
   /**
@@ -211,8 +143,7 @@ export class KvStateMachine implements StateMachine {
    * (sweeps).
    */
   settledRevision(): number {
-    const [first] = this.#deletions.all;
-    return first === undefined ? this.#revision : first.revision - 1;
+    return this.#memory.settledRevision();
   }
 
   /**
@@ -221,18 +152,13 @@ export class KvStateMachine implements StateMachine {
    * must be proposed.
    */
   compaction(): { readonly revision: number; readonly isSwept: boolean } {
-    return {
-      revision: this.#compaction.revision,
-      isSwept: isSwept(this.#compaction) && this.#deletions.isEmpty,
-    };
+    return this.#memory.compaction();
   }
 
   /** Why the applied state would refuse to be compacted up to `revision`; null if it would not. */
   refuseCompaction(revision: number): ProposalRefusal | null {
-    return whyNotCompact(revision, {
-      compactedRevision: this.#compaction.revision,
-      latestRevision: this.#revision,
-    });
+    const { compaction, revision: latestRevision } = this.#memory.progress;
+    return whyNotCompact(revision, { compactedRevision: compaction.revision, latestRevision });
   }
 
   /**
@@ -243,41 +169,7 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED.
    */
   countKeys(): boolean {
-    return this.#read((view) => {
-      // Background counting must read the same state that this object holds in memory. If the
-      // applied indexes differ, the store already contains a batch of log entries that this object
-      // has not been told about yet.
-      const isKnown = view.appliedIndex === this.#appliedIndex;
-      if (isKnown && this.#storedBytes.countNext(view, this.#compaction.revision)) {
-        return true;
-      }
-      const state = { view, deletions: this.#deletions };
-      const next = isKnown ? this.#counts.countNext(state, BLOCK_KEYS) : this.#counts;
-      this.#counts = next ?? this.#counts;
-      return next !== null;
-    });
-  }
-
-  /**
-   * Counts the keys within `bounds` that are not counted yet, before a command that needs their
-   * number is applied. There may be very many, so it pauses between steps. Otherwise a liveness
-   * probe would restart the node, which would then arrive at the same command again.
-   */
-  async #countWithin(bounds: KeyBounds): Promise<void> {
-    for (;;) {
-      const view = this.#views.open();
-      try {
-        const state = { view, deletions: this.#deletions, blockKeys: BLOCK_KEYS };
-        const next = this.#counts.countNextWithin(bounds, state);
-        if (next === null) {
-          return;
-        }
-        this.#counts = next;
-      } finally {
-        view.close();
-      }
-      await this.#views.pause();
-    }
+    return this.#views.read((view) => this.#memory.countKeys(view));
   }
 
   /**
@@ -285,41 +177,40 @@ export class KvStateMachine implements StateMachine {
    * has counted them.
    */
   storedBytes(prefix: string): number | null {
-    return this.#storedBytes.of(prefix, this.#compaction.revision);
+    return this.#memory.storedBytes.of(prefix, this.#memory.progress.compaction.revision);
   }
 
   storedKeys(prefix: string): number | null {
-    return this.#storedBytes.keysOf(prefix);
+    return this.#memory.storedBytes.keysOf(prefix);
   }
 
   /** Runs a short, synchronous read of the rows of the applied state. */
   readRows<Result>(read: (source: RangeSource) => Result): Result {
-    return this.#read((view) => read(this.#rangeSource(view)));
+    return this.#reader.read(read);
   }
 
   hasLeaseKeyWith(id: LeaseId, prefix: Uint8Array): boolean {
-    const lease = this.#leases.get(id);
-    return lease !== null && this.#read((view) => hasLeaseKeyWith(view, lease, prefix));
+    const lease = this.#memory.leases.get(id);
+    return lease !== null && this.#views.read((view) => hasLeaseKeyWith(view, lease, prefix));
   }
 
   /** Counts the keys of a range up to `max`, including those that a large deletion has left. */
   rangeKeyCount(range: Pick<KvRangeRequest, "key" | "rangeEnd">, max: number): number {
     const scan = { ...latestBounds(keyBounds(range)), limit: max, bytesMax: PAGE_BYTES_MAX };
-    return isEmpty(keyBounds(range)) ? 0 : this.#read((view) => view.scan(scan).length);
+    return isEmpty(keyBounds(range)) ? 0 : this.#views.read((view) => view.scan(scan).length);
   }
 
   /** Counts the keys of a lease, up to `max`. An unknown lease has none. */
   leaseKeyCount(id: LeaseId, max: number): number {
-    const lease = this.#leases.get(id);
-    return this.#read((view) => (lease === null ? 0 : countLeaseKeys(view, lease, max)));
+    const lease = this.#memory.leases.get(id);
+    return this.#views.read((view) => (lease === null ? 0 : countLeaseKeys(view, lease, max)));
   }
 
   /** Returns the size of a key's current value, or null if the key does not exist. */
   valueBytes(key: Uint8Array): number | null {
-    return this.#read((view) => {
+    return this.#views.read((view) => {
       const row = view.get(latestKey(key));
-      const { deletions } = this.#rangeSource(view).past();
-      return row === null || deletions.deletionOf(key, row) !== null
+      return row === null || this.#memory.stateAt(view).deletions.deletionOf(key, row) !== null
         ? null
         : decodeHead(row).valueBytes;
     });
@@ -327,7 +218,7 @@ export class KvStateMachine implements StateMachine {
 
   /** The leases of the applied state. */
   leases(): Omit<LeaseTable, "load" | "take"> {
-    return this.#leases;
+    return this.#memory.leases;
   }
 
   formatVersionOf(data: Uint8Array): number {
@@ -335,7 +226,7 @@ export class KvStateMachine implements StateMachine {
   }
 
   appliedIndex(): LogIndex {
-    return this.#appliedIndex;
+    return this.#memory.progress.appliedIndex;
   }
 
   checkProposal(data: Uint8Array): ProposalRefusal | null {
@@ -365,16 +256,7 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED, and the store's error if the value is damaged here, too.
    */
   findValue(version: ValueVersion): Uint8Array | null {
-    return this.#read((view) => findValue(view, version));
-  }
-
-  #read<Result>(read: (view: StoreView) => Result): Result {
-    const view = this.#views.open();
-    try {
-      return read(view);
-    } finally {
-      view.close();
-    }
+    return this.#views.read((view) => findValue(view, version));
   }
 
   freesSpace(data: Uint8Array): boolean {
@@ -396,10 +278,10 @@ export class KvStateMachine implements StateMachine {
       try {
         for (const { data } of commands) {
           for (const bounds of countedBounds(data)) {
-            await this.#countWithin(bounds);
+            await this.#memory.countWithin(bounds);
           }
         }
-        const results = this.#attempt(commands, {
+        const results = this.#memory.attempt(commands, {
           write: (write) => void writes.push(write),
         });
         for (const write of writes) {
@@ -416,66 +298,8 @@ export class KvStateMachine implements StateMachine {
     }
   }
 
-  /** Makes one attempt to apply the commands. A failed attempt leaves no lasting changes. */
-  #attempt(commands: readonly Command[], batch: StateBatch): readonly CommandResult[] {
-    this.#views.assertOpen();
-    assert(
-      this.#pending === null,
-      "apply was called before the last batch was reported as applied",
-    );
-    this.#storesOnce ||= this.#mayStoreOnce();
-    const pending = new KvBatch(
-      {
-        revision: this.#revision,
-        compaction: this.#compaction,
-        forgotten: this.#forgotten,
-        deletions: this.#deletions,
-        auth: this.auth.state,
-        counts: this.#counts,
-        collectsChanges: this.#listener !== null || this.auth.state.tenants.size > 0,
-        storesOnce: this.#storesOnce,
-        latestValueBytesMax: this.#latestValueBytesMax,
-      },
-      { store: this.#store, cache: this.#cache, leases: this.#leases, batch },
-    );
-    try {
-      const results = applyTo(pending, commands);
-      pending.finish();
-      this.#pending = pending;
-      this.auth.take(pending.auth);
-      // Watches may start at the compacted revision, so that revision's changes are kept in memory
-      // once their rows are removed. They are stored here instead of in `applied`, because a read
-      // may see that the rows are gone before `applied` is called for this batch of log entries.
-      this.#compactedChanges = pending.compactedChanges ?? this.#compactedChanges;
-      return results;
-    } finally {
-      pending.close();
-    }
-  }
-
   applied(index: LogIndex): void {
-    const pending = this.#pending;
-    this.#appliedIndex = index;
-    if (pending !== null) {
-      this.#revision = pending.revision;
-      this.#changeCount += pending.changeCount;
-      this.#compaction = pending.compaction;
-      this.#forgotten = pending.forgotten;
-      this.#lastCompaction = pending.lastCompaction ?? this.#lastCompaction;
-      this.#deletions = pending.deletions;
-      this.#counts = pending.countsAfter(this.#counts);
-      this.#pending = null;
-      if (pending.hasCopied) {
-        this.#views.forgetListed();
-      }
-      pending.moveTo({ cache: this.#cache, leases: this.#leases });
-      this.#storedBytes.take(pending.changes ?? [], this.#compaction.revision);
-      this.#storedBytes.follow(pending.auth.tenants, this.#revision);
-      this.#notifyListener(pending.changes);
-    }
-    for (const listener of this.#deletions.isEmpty ? [] : this.#deletionListeners) {
-      listener();
-    }
+    this.#memory.applied(index);
   }
 
   /**
@@ -483,8 +307,7 @@ export class KvStateMachine implements StateMachine {
    * in the background.
    */
   observeDeletions(listener: () => void): Disposable {
-    this.#deletionListeners.add(listener);
-    return { [Symbol.dispose]: () => void this.#deletionListeners.delete(listener) };
+    return this.#memory.feed.observeDeletions(listener);
   }
 
   /**
@@ -492,40 +315,12 @@ export class KvStateMachine implements StateMachine {
    * Without a listener, changes are not collected.
    */
   listen(listener: ChangeListener | null): void {
-    this.#listener = listener;
-    this.#notifiedRevision = this.#revision;
+    this.#memory.feed.listen(listener, this.revision());
   }
 
   /** Returns the large deletions whose changes are not all written yet, oldest first. */
   unfinishedDeletions(): readonly UnfinishedDeletion[] {
-    return this.#unfinished;
-  }
-
-  #notifyListener(collected: readonly KvChange[] | null): void {
-    const revision = this.#revision;
-    const isDeleting = this.#unfinished.length > 0 || !this.#deletions.isEmpty;
-    const changes = isDeleting ? this.#followDeletions(collected) : collected;
-    if (this.#listener !== null && (isDeleting || revision > this.#notifiedRevision)) {
-      this.#notifiedRevision = revision;
-      this.#listener.changed({ revision, changes });
-    }
-  }
-
-  /**
-   * Updates the unfinished deletions, and returns the changes without theirs. Later log entries
-   * write those under the deletion's original revision, so they would be out of order.
-   */
-  #followDeletions(changes: readonly KvChange[] | null): readonly KvChange[] | null {
-    const known = new Map(this.#unfinished.map((deletion) => [deletion.revision, deletion]));
-    this.#unfinished = this.#deletions.all.map(
-      (deletion) =>
-        known.get(deletion.revision) ??
-        (changes === null
-          ? withUnknownKeys(deletion)
-          : this.#read((view) => withKnownKeys(deletion, { changes, view }))),
-    );
-    const late = new Set([...known.keys(), ...this.#unfinished.map(({ revision }) => revision)]);
-    return changes?.filter(({ revision }) => !late.has(revision)) ?? null;
+    return this.#memory.feed.unfinished;
   }
 
   /**
@@ -535,10 +330,7 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED.
    */
   readChanges<Result>(read: (reader: ChangeReader) => Result): Result {
-    return this.#read((view) => {
-      const remembered = this.#compactedChanges;
-      return read(new ChangeReader(storedCompaction(view), { view, remembered }));
-    });
+    return this.#memory.feed.read(read);
   }
 
   /**
@@ -550,20 +342,7 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED.
    */
   unchangedThrough(bounds: KeyBounds, revision: number): number | null {
-    return this.#read((view) => {
-      // The compaction and deletion state in memory may be used only if it matches the store view.
-      // If the applied indexes differ, the store already contains a batch of log entries that this
-      // object has not been told about yet.
-      const isKnown = view.appliedIndex === this.#appliedIndex;
-      const compaction = isKnown ? this.#compaction : storedCompaction(view);
-      const state = {
-        view,
-        compaction,
-        deletions: isKnown ? this.#deletions : LargeDeletions.load(view),
-        forgotten: isKnown ? this.#forgotten : ForgottenDeletions.load(view, compaction),
-      };
-      return areUnchanged(state, { bounds, revision }) ? compaction.revision : null;
-    });
+    return this.#reader.unchangedThrough(bounds, revision);
   }
 
   /**
@@ -572,13 +351,7 @@ export class KvStateMachine implements StateMachine {
    * not.
    */
   range(request: KvRangeRequest): KvRangeResult {
-    // Open a view of the store even if the requested record is cached. Opening fails if the store
-    // no longer holds this state, and the read must then fail too instead of being served from the
-    // cache.
-    return this.#read(
-      (view) =>
-        this.#oneRecord(request, view) ?? runAtOnce(rangeSteps(request, this.#rangeSource(view))),
-    );
+    return this.#reader.range(request);
   }
 
   /**
@@ -590,46 +363,7 @@ export class KvStateMachine implements StateMachine {
     readonly result: KvRangeResult;
     readonly reading: Promise<void> | null;
   } {
-    const cached = this.#cachedRecord(request);
-    if (cached !== null) {
-      return { result: cached, reading: null };
-    }
-    const view = this.#views.open();
-    try {
-      const { result, readTails } = postponeTails(view, () => this.#oneRecord(request, view));
-      return result === null
-        ? { result: this.range(request), reading: null }
-        : { result, reading: readTails() };
-    } finally {
-      view.close();
-    }
-  }
-
-  #cachedRecord(request: KvRangeRequest): KvRangeResult | null {
-    this.#views.assertOpen();
-    // While a batch is being written, other reads may already see it, so the cache would be stale.
-    const isCurrent = this.#pending === null && this.#store.appliedIndex?.() === this.#appliedIndex;
-    return isCurrent && isOfOneRecord(request)
-      ? readCachedRecord(request.key, this.#recordSource())
-      : null;
-  }
-
-  #recordSource(): RecordSource {
-    return {
-      cache: this.#cache,
-      deletions: this.#deletions,
-      revision: this.#revision,
-      resultBytesMax: this.#rangeBytesMax,
-    };
-  }
-
-  #oneRecord(request: KvRangeRequest, view: StoreView): KvRangeResult | null {
-    // Use the record cache only if it is at the same applied index as the store view. A batch of
-    // log entries may already be written to the store, but the cache gets its writes only once it
-    // is reported as applied.
-    return view.appliedIndex === this.#appliedIndex && isOfOneRecord(request)
-      ? readOneRecord(request.key, this.#recordSource(), view)
-      : null;
+    return this.#reader.get(request);
   }
 
   /**
@@ -642,12 +376,10 @@ export class KvStateMachine implements StateMachine {
     request: KvRangeRequest,
     options: { readonly signal: AbortSignal; readonly bytesMax?: number },
   ): Promise<KvRangeResult> {
-    const resultBytesMax = Math.min(options.bytesMax ?? this.#rangeBytesMax, this.#rangeBytesMax);
-    return await this.#views.readInTurns(options.signal, (view) =>
-      withTailsLater(rangeSteps(request, { ...this.#rangeSource(view), resultBytesMax }), {
-        request,
-        view,
-      }),
+    const { resultBytesMax: bytesMax } = this.#reader;
+    const resultBytesMax = Math.min(options.bytesMax ?? bytesMax, bytesMax);
+    return await this.#reader.readInTurns(options.signal, (source, view) =>
+      withTailsLater(rangeSteps(request, { ...source, resultBytesMax }), { request, view }),
     );
   }
 
@@ -656,8 +388,8 @@ export class KvStateMachine implements StateMachine {
    * below, because keys at the ends of the range may not be counted.
    */
   countedKeys(range: Pick<KvRangeRequest, "key" | "rangeEnd">): number {
-    return this.#read(
-      (view) => this.#rangeSource(view).past().counts.within(keyBounds(range)).counted,
+    return this.#views.read(
+      (view) => this.#memory.stateAt(view).counts.within(keyBounds(range)).counted,
     );
   }
 
@@ -666,9 +398,7 @@ export class KvStateMachine implements StateMachine {
    * records.
    */
   isLongRange(request: KvRangeRequest, { bytesMax }: { readonly bytesMax: number }): boolean {
-    return this.#read((view) =>
-      isProbablyLong(request, { ...this.#rangeSource(view).past(), bytesMax }),
-    );
+    return this.#reader.read(({ past }) => isProbablyLong(request, { ...past(), bytesMax }));
   }
 
   /**
@@ -678,9 +408,7 @@ export class KvStateMachine implements StateMachine {
    * @throws like `rangeInTurns`; StateMachineError REJECTED.
    */
   async openRange(request: KvRangeRequest, options: OpenRangeOptions): Promise<OpenRange> {
-    const sourceOf = (view: StoreView): RangeSource => this.#rangeSource(view);
-    const appliedIndex = this.#appliedIndex;
-    return await openRange(request, options, { views: this.#views, sourceOf, appliedIndex });
+    return await openRange(request, options, this.#reader);
   }
 
   /**
@@ -694,7 +422,7 @@ export class KvStateMachine implements StateMachine {
     options: { readonly signal: AbortSignal },
   ): Promise<KvTxnResult | KvRefusal> {
     const { signal } = options;
-    const limits = { keysRead: Number.POSITIVE_INFINITY, answerBytes: this.#rangeBytesMax };
+    const limits = { keysRead: Number.POSITIVE_INFINITY, answerBytes: this.#reader.resultBytesMax };
     return await this.#readTxn(txn, { signal, limits, isFree: () => true });
   }
 
@@ -722,9 +450,7 @@ export class KvStateMachine implements StateMachine {
     txn: KvTxnCommand,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<Preparation> {
-    return await this.#views.readInTurns(signal, (view) =>
-      prepareSteps(txn, this.#rangeSource(view)),
-    );
+    return await this.#reader.readInTurns(signal, (source) => prepareSteps(txn, source));
   }
 
   /**
@@ -735,26 +461,23 @@ export class KvStateMachine implements StateMachine {
     txn: KvTxnCommand,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<ProposalRefusal | null> {
-    return await this.#views.readInTurns(signal, (view) =>
-      whyNotReadAtOnce(txn, this.#rangeSource(view)),
-    );
+    return await this.#reader.readInTurns(signal, (source) => whyNotReadAtOnce(txn, source));
   }
 
   async #readTxn(
     txn: KvTxnCommand,
     { signal, ...rules }: { readonly signal: AbortSignal } & Pick<TxnState, "limits" | "isFree">,
   ): Promise<KvTxnResult | KvRefusal> {
-    return await this.#views.readInTurns(signal, (view) => {
-      const { latest, past, revision, compactedRevision } = this.#rangeSource(view);
-      return txnSteps(txn, {
+    return await this.#reader.readInTurns(signal, ({ latest, past, revision, compactedRevision }) =>
+      txnSteps(txn, {
         latest,
         past,
         revision: () => revision,
         compactedRevision,
         ...rules,
         writes: null,
-      });
-    });
+      }),
+    );
   }
 
   /**
@@ -768,13 +491,11 @@ export class KvStateMachine implements StateMachine {
     revision: number,
     options: { readonly signal: AbortSignal },
   ): Promise<KvHash | KvRefusal> {
-    const last = this.#lastCompaction;
-    const answer = await this.#views.readInTurns(options.signal, (view) => {
-      const source = this.#rangeSource(view);
-      // The hash is meant to check the rows on disk, so the records are read from the store instead
-      // of the in-memory cache.
-      return hashSteps(revision, { ...source, latest: storedRecords(source.past()) });
-    });
+    const last = this.#memory.lastCompaction;
+    // The hash is meant to check the rows on disk, so it does not use the records in the cache.
+    const answer = await this.#reader.readInTurns(options.signal, (source) =>
+      hashSteps(revision, { ...source, latest: storedRecords(source.past()) }),
+    );
     return answer.type === "hash" && revision === last?.revision
       ? { ...answer, compactedRevision: last.before }
       : answer;
@@ -797,8 +518,8 @@ export class KvStateMachine implements StateMachine {
       readonly take: (keys: readonly Uint8Array[]) => void;
     },
   ): Promise<void> {
-    await this.#views.readInTurns(options.signal, (view) =>
-      leaseKeySteps(this.#rangeSource(view).past(), { id, ...options }),
+    await this.#reader.readInTurns(options.signal, ({ past }) =>
+      leaseKeySteps(past(), { id, ...options }),
     );
   }
 
@@ -845,67 +566,12 @@ export class KvStateMachine implements StateMachine {
   }
 
   installed(index: LogIndex): void {
-    this.#pending = null;
-    this.#counts = KeyCounts.NONE;
-    this.#cache.clear();
-    this.#views.forgetListed();
-    const view = this.#views.open();
-    try {
-      this.#compaction = storedCompaction(view);
-      this.#forgotten = ForgottenDeletions.load(view, this.#compaction);
-      this.#deletions = LargeDeletions.load(view);
-      this.#revision = storedRevision(view);
-      this.#appliedIndex = index;
-      this.#leases.load(view);
-      this.auth.load(view);
-      this.#storedBytes = new StoredBytes();
-      this.#storedBytes.follow(this.auth.state.tenants, this.#revision);
-      this.#storesOnce ||= storesOnce(view);
-    } finally {
-      view.close();
-    }
-    this.#notifyListener(null);
+    this.#memory.load(index);
   }
 
   /** Ends all running reads and snapshots with CLOSED. */
   async close(): Promise<void> {
     this.#views.close();
-    this.#cache.clear();
-  }
-
-  #rangeSource(view: StoreView): RangeSource {
-    // A batch of log entries may be written to the store before `applied` is called. The view is
-    // then newer than the state that this object holds in memory, so that state is read from the
-    // view instead.
-    const isKnown = view.appliedIndex === this.#appliedIndex;
-    const compaction = isKnown ? this.#compaction : storedCompaction(view);
-    const past = {
-      view,
-      deletions: isKnown ? this.#deletions : LargeDeletions.load(view),
-      counts: isKnown ? this.#counts : this.#countsAhead(),
-    };
-    return {
-      latest: isKnown
-        ? recentRecords({
-            ...past,
-            cache: this.#cache,
-            isCurrent: () => view.appliedIndex === this.#appliedIndex,
-          })
-        : storedRecords(past),
-      past: () => past,
-      revision: isKnown ? this.#revision : storedRevision(view),
-      compactedRevision: compaction.revision,
-      resultBytesMax: this.#rangeBytesMax,
-    };
-  }
-
-  /**
-   * A read may already see a batch of log entries in the store before `applied` is called for that
-   * batch. This returns the key counts for such a read, which include the batch. If no batch is
-   * pending, the store is ahead because a snapshot has just replaced the state, and nothing is
-   * counted yet.
-   */
-  #countsAhead(): KeyCounts {
-    return this.#pending?.countsAfter(this.#counts) ?? KeyCounts.NONE;
+    this.#memory.close();
   }
 }

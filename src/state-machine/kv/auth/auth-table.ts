@@ -2,6 +2,7 @@ import type { Caller } from "../../../model/caller.ts";
 import type { KeyValueView } from "../../../model/key-value.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import type { KvCommand, LeaseId } from "../commands/operations.ts";
+import type { StoreViews } from "../reading/store-views.ts";
 import type { LeaseTable } from "../rows/leases.ts";
 import { storedAuth } from "./auth-rows.ts";
 import { AuthState } from "./auth-state.ts";
@@ -13,8 +14,7 @@ import type { Rights } from "./rights.ts";
 import { TenantShield, type TenantShieldDependencies } from "./tenant-shield.ts";
 
 export interface AuthTableDependencies extends TenantShieldDependencies {
-  /** Opens a view of the store. The caller must close the view synchronously, before any await. */
-  readonly openView: () => KeyValueView;
+  readonly views: Pick<StoreViews, "read">;
   readonly leases: Pick<LeaseTable, "get">;
 }
 
@@ -121,9 +121,8 @@ export class AuthTable {
   }
 
   #mayUseLeases(ids: Iterable<LeaseId>, keys: KeyRanges, caller: Caller): boolean {
-    const { openView, leases } = this.#dependencies;
-    const view = openView();
-    try {
+    const { views, leases } = this.#dependencies;
+    return views.read((view) => {
       for (const id of ids) {
         const lease = leases.get(id);
         // A tenant's lease is closed to anonymous clients even while it has no keys.
@@ -135,8 +134,6 @@ export class AuthTable {
         }
       }
       return true;
-    } finally {
-      view.close();
-    }
+    });
   }
 }

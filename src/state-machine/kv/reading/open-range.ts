@@ -1,4 +1,3 @@
-import type { LogIndex } from "../../../raft/types.ts";
 import type { Loans } from "../../../utils/loans.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { KvRangeRequest } from "../commands/query.ts";
@@ -23,19 +22,19 @@ export interface OpenRangeOptions {
 export async function openRange(
   request: KvRangeRequest,
   { signal, loans }: OpenRangeOptions,
-  dependencies: {
+  reader: {
     readonly views: StoreViews;
-    readonly sourceOf: (view: StoreView) => RangeSource;
-    readonly appliedIndex: LogIndex;
+    sourceOf(view: StoreView): RangeSource;
+    isCurrent(view: StoreView): boolean;
   },
 ): Promise<OpenRange> {
-  const { views, sourceOf, appliedIndex } = dependencies;
+  const { views } = reader;
   const { view, release } = views.keep();
   try {
     // A view that is ahead of the state machine may show a snapshot that has just been installed.
     // There the values are in other rows than the cached references say.
-    const isCached = loans !== undefined && view.appliedIndex === appliedIndex;
-    const source = { ...sourceOf(view), listed: isCached ? views.listed(loans) : null };
+    const isCached = loans !== undefined && reader.isCurrent(view);
+    const source = { ...reader.sourceOf(view), listed: isCached ? views.listed(loans) : null };
     const isWhole = request.limit <= 0 && !hasBounds(request);
     // Before a range is streamed, a count-only request validates it and counts its keys. A range
     // without a limit or filter needs no such count: all its records will be read anyway, and

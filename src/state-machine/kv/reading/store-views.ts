@@ -49,6 +49,16 @@ export class StoreViews {
     return this.#store.view();
   }
 
+  /** Runs a synchronous read on a view of its own. It throws like `open`. */
+  read<Result>(read: (view: StoreView) => Result): Result {
+    const view = this.open();
+    try {
+      return read(view);
+    } finally {
+      view.close();
+    }
+  }
+
   /**
    * Opens a view that stays open until `release` is called. Closing this object also closes the
    * view, and reads from it then fail.

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { varintBytes, writeVarint } from "../../../utils/bytes.ts";
 import type { KeyValueView } from "../../../model/key-value.ts";
 import { type Compaction, decodeCompaction, NO_COMPACTION } from "./compaction.ts";
+import { LargeDeletions } from "./large-deletions.ts";
 import {
   COMPACTION_KEY,
   KV_ROW_FORMAT_FIRST,
@@ -12,6 +13,22 @@ import {
 
 /** The revision of an empty store. */
 export const FIRST_REVISION = 1;
+
+/** The facts about the whole store that nearly every read and command needs. */
+export interface StoredState {
+  readonly revision: number;
+  readonly compaction: Compaction;
+  readonly deletions: LargeDeletions;
+}
+
+/** @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW. */
+export function storedState(view: KeyValueView): StoredState {
+  return {
+    revision: storedRevision(view),
+    compaction: storedCompaction(view),
+    deletions: LargeDeletions.load(view),
+  };
+}
 
 export function storedRevision(view: KeyValueView): number {
   const row = view.get(REVISION_KEY);

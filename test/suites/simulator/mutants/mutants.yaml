@@ -1095,24 +1095,24 @@ mutants:
     source: "a known bug of other implementations"
     killedBy: sim
     edits:
-      - file: src/state-machine/kv/kv-state-machine.ts
+      - file: src/state-machine/kv/kv-memory.ts
         before: |-
-          this.#counts = KeyCounts.NONE;
-              this.#cache.clear();
+          this.#pending = null;
+          this.#cache.clear();
         after: |-
-          this.#counts = KeyCounts.NONE;
+          this.#pending = null;
   - name: revision-survives-snapshot
     group: state-machine
     rule: "an installed snapshot brings its revision"
     source: "a known bug of other implementations"
     killedBy: sim
     edits:
-      - file: src/state-machine/kv/kv-state-machine.ts
+      - file: src/state-machine/kv/kv-memory.ts
         before: |-
-          this.#revision = storedRevision(view);
-                this.#appliedIndex = index;
+          const stored = storedState(view);
         after: |-
-          this.#appliedIndex = index;
+          const kept = snapshotIndex === null ? {} : { revision: this.#state.revision };
+          const stored = { ...storedState(view), ...kept };
   - name: stale-stream-accepted
     group: transport
     rule: "a stream that is not newer than one seen before is refused: a MsgPropose is never delivered twice"
@@ -1530,16 +1530,12 @@ mutants:
     source: "etcd's Compact"
     killedBy: sim
     edits:
-      - file: src/state-machine/kv/kv-state-machine.ts
+      - file: src/state-machine/kv/kv-memory.ts
         before: |-
-          this.#views.forgetListed();
-              const view = this.#views.open();
-              try {
-                this.#compaction = storedCompaction(view);
+          const stored = storedState(view);
         after: |-
-          this.#views.forgetListed();
-              const view = this.#views.open();
-              try {
+          const kept = snapshotIndex === null ? {} : { compaction: this.#state.compaction };
+          const stored = { ...storedState(view), ...kept };
   - name: compacted-revisions-still-served
     group: state-machine
     rule: "after a compaction nobody answers a read of an older revision"
@@ -1638,14 +1634,13 @@ mutants:
     source: "etcd issue 14571"
     killedBy: sim
     edits:
-      - file: src/state-machine/kv/kv-state-machine.ts
+      - file: src/state-machine/kv/kv-memory.ts
         before: |-
-          this.#leases.load(view);
-                this.auth.load(view);
-                this.#storedBytes = new StoredBytes();
+          this.auth.load(view);
         after: |-
-          this.#leases.load(view);
-                this.#storedBytes = new StoredBytes();
+          if (snapshotIndex === null) {
+            this.auth.load(view);
+          }
   - name: events-of-a-snapshot-not-told
     group: state-machine
     rule: "watches are told of what a snapshot brings"
@@ -1653,11 +1648,23 @@ mutants:
     killedBy: sim
     quick: true
     edits:
-      - file: src/state-machine/kv/kv-state-machine.ts
+      - file: src/state-machine/kv/kv-memory.ts
         before: |-
-          this.#notifyListener(null);
+          this.feed.report(this.#state, null);
         after: |-
-          this.#notifiedRevision = this.settledRevision();
+          if (snapshotIndex === null) {
+            this.feed.report(this.#state, null);
+          } else {
+            this.feed.skipTo(this.settledRevision());
+          }
+      - file: src/state-machine/kv/reading/change-feed.ts
+        before: |-
+          get hasListener(): boolean {
+        after: |-
+          skipTo(revision: number): void {
+            this.#notifiedRevision = revision;
+          }
+          get hasListener(): boolean {
   - name: sessions-missing-from-snapshot
     group: sessions
     rule: "a snapshot has the results of sessions, so that its receiver recognises repeated commands"
