@@ -1,10 +1,10 @@
 import type { RpcService } from "../../grpc/rpc.ts";
 import { type AdminToken, requireToken } from "../admin-token.ts";
-import { actAsCluster, guardService } from "../auth/guarded-service.ts";
-import { honorLeaderRequirement } from "./leader-requirement.ts";
+import { actAsCluster, guardService } from "../pipeline/authenticate.ts";
+import { honorLeaderRequirement } from "../pipeline/require-leader.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { SERVICES } from "./services.ts";
-import { meterService } from "../tenants/metered-service.ts";
+import { meterService } from "../pipeline/user-steps.ts";
 
 export type PortServices = Readonly<Record<ServiceRegistration["port"], readonly RpcService[]>>;
 

@@ -11,7 +11,7 @@ import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toEtcdStatus } from "../status.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
-import { chargeWrites } from "../tenants/metered-service.ts";
+import { chargeWrites } from "../pipeline/user-steps.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { WatchEncoder } from "../watch/watch-encoder.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";

@@ -21,7 +21,7 @@ import { ClientPort } from "./client-port.ts";
 import { HttpServer } from "./http-server.ts";
 import type { NodeProcessOptions } from "../options.ts";
 import type { TokenHolder } from "../../api/auth/callers.ts";
-import { guardService } from "../../api/auth/guarded-service.ts";
+import { guardService } from "../../api/pipeline/authenticate.ts";
 import { GrpcHealth } from "../../api/services/grpc-health.ts";
 import { type HealthAccess, probeChecks } from "../../api/gateway/health.ts";
 import type { PortServices } from "../../api/services/port-services.ts";

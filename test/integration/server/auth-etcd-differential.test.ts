@@ -3,7 +3,7 @@ import { type Client, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Callers } from "../../../src/api/auth/callers.ts";
 import { AnonymousCalls } from "../../../src/api/auth/auth-status.ts";
-import { guardService } from "../../../src/api/auth/guarded-service.ts";
+import { guardService } from "../../../src/api/pipeline/authenticate.ts";
 import { Passwords } from "../../../src/api/auth/passwords.ts";
 import { Tokens } from "../../../src/api/auth/tokens.ts";
 import { createAuthService } from "../../../src/api/services/auth-service.ts";

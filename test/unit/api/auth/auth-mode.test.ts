@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { AnonymousCalls } from "../../../../src/api/auth/auth-status.ts";
 import { setAuthModeMethod } from "../../../../src/api/auth/auth-mode.ts";
-import { guardService } from "../../../../src/api/auth/guarded-service.ts";
+import { guardService } from "../../../../src/api/pipeline/authenticate.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";

@@ -1,5 +1,5 @@
 import { assert, describe, expect, it } from "vitest";
-import { honorLeaderRequirement } from "../../../../src/api/services/leader-requirement.ts";
+import { honorLeaderRequirement } from "../../../../src/api/pipeline/require-leader.ts";
 import { createLeaseService } from "../../../../src/api/services/lease-service.ts";
 import { createLeaseTimesService } from "../../../../src/api/services/lease-times-service.ts";
 import { LeaseTimes } from "../../../../src/api/lease/lease-times.ts";

@@ -1,7 +1,7 @@
 import protobuf from "protobufjs";
 import { describe, expect, it } from "vitest";
 import { AnonymousCalls } from "../../../../src/api/auth/auth-status.ts";
-import { guardService } from "../../../../src/api/auth/guarded-service.ts";
+import { guardService } from "../../../../src/api/pipeline/authenticate.ts";
 import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
 import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
 import { createPortServices } from "../../../../src/api/services/port-services.ts";

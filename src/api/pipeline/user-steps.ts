@@ -8,8 +8,8 @@ import type {
   WriteResponse,
 } from "../../grpc/rpc.ts";
 import { yieldToIo } from "../../utils/clock.ts";
-import { StorageLimitError } from "./storage-limit.ts";
-import type { UserMeter, UserMeters } from "./user-meters.ts";
+import { StorageLimitError } from "../tenants/storage-limit.ts";
+import type { UserMeter, UserMeters } from "../tenants/user-meters.ts";
 
 type Messages = AsyncIterable<Uint8Array>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { honorLeaderRequirement } from "../../../../src/api/services/leader-requirement.ts";
+import { honorLeaderRequirement } from "../../../../src/api/pipeline/require-leader.ts";
 import { toEtcdStatus } from "../../../../src/api/status.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";

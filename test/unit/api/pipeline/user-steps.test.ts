@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import { meterService } from "../../../../src/api/tenants/metered-service.ts";
+import { meterService } from "../../../../src/api/pipeline/user-steps.ts";
 import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import { ProposalStream } from "../../../../src/api/services/proposal-stream.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
