@@ -4,8 +4,6 @@ import { ACCEPTED_SUFFIX, ACCEPTED_TOKENS_MAX, parseTokens } from "../utils/acce
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import { errorText } from "../utils/thrown.ts";
-import type { RpcService } from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import { fileVersion } from "../utils/file-version.ts";
 
 const TOKEN_LENGTH_MIN = 16;
@@ -174,19 +172,4 @@ export class AdminToken {
   #filesVersion(): string {
     return [this.#path, `${this.#path}${ACCEPTED_SUFFIX}`].map(fileVersion).join(" ");
   }
-}
-
-/** Wraps a service so that it refuses calls that do not carry the admin token. */
-export function requireToken(service: RpcService, token: Pick<AdminToken, "accepts">): RpcService {
-  return {
-    ...service,
-    admit: (call) => {
-      if (!token.accepts(call.header("authorization"))) {
-        throw new RpcError(
-          RPC_CODE.UNAUTHENTICATED,
-          `${service.name} needs the cluster's admin token as metadata "authorization: Bearer <token>"`,
-        );
-      }
-    },
-  };
 }

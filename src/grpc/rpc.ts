@@ -38,8 +38,8 @@ export interface RpcContext {
    * unary calls.
    */
   readonly isClosed?: boolean;
-  /** The IP address and port of the client's end of the connection; missing within the process. */
-  readonly peer?: string;
+  /** The IP address and port of the client's end of the connection. */
+  readonly peer: string;
   /**
    * The identity in the client's TLS certificate. It is null without a certificate, and for calls
    * within the process.
@@ -108,9 +108,10 @@ export interface PiecedResponse {
 }
 
 /** Says who makes a traced call. `caller` is set only after the trace has begun. */
-export interface TracedCall extends Readonly<Pick<RpcContext, "caller" | "identity">> {
-  readonly peer: string;
-}
+export type TracedCall = Readonly<Pick<RpcContext, "caller" | "identity" | "peer">>;
+
+/** Begins the trace of each call of one method. */
+export type Tracer = (call: TracedCall, nowMs?: number) => CallTrace;
 
 /** A response that is produced in parts, so that it is never in memory as a whole. */
 export interface DividedAnswer {
@@ -173,8 +174,7 @@ export interface RpcService {
    * RpcError is INTERNAL.
    */
   readonly toStatus?: (error: unknown) => RpcError;
-  /** Returns the function that begins the trace of each call of a method. */
-  readonly tracerOf?: (method: RpcMethod) => (call: TracedCall, nowMs?: number) => CallTrace;
+  readonly tracerOf?: (method: RpcMethod) => Tracer;
 }
 
 /** The encoder and decoder of a protobuf message type, as generated in `gen/`. */
@@ -266,6 +266,7 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
     deadlineMs: context.deadlineMs,
     signal,
     stopping: context.stopping,
+    peer: context.peer,
     identity: context.identity,
     caller: context.caller,
     party: context.party,

@@ -10,12 +10,13 @@ import { createLogins, revocationsOf } from "../api/auth/callers.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
-import { createPortServices, type PortServices } from "../api/services/port-services.ts";
+import { createPipelines } from "../api/pipeline/pipelines.ts";
+import { createPortServices } from "../api/services/port-services.ts";
 import type { ProcessControl } from "../api/process-control.ts";
 import type { ServiceEnvironment } from "../api/service-environment.ts";
 import { isShared } from "../api/tenants/work-share.ts";
 import { AuditLog } from "../api/tracing/audit-log.ts";
-import { type Tracing, traceService } from "../api/tracing/call-tracer.ts";
+import type { Tracing } from "../api/tracing/call-tracer.ts";
 import { SlowLog } from "../api/tracing/slow-log.ts";
 import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
@@ -169,14 +170,21 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const calls = new CallMetrics({ registry });
   const etcdRegistry = createEtcdRegistry(registry, calls);
   const audit = new AuditLog({ clock, logger: parts.auditLogger ?? logger });
+  const tracing = {
+    slowMs: options.slowRequestMs,
+    auditedPrefixes: options.auditedPrefixes.map((prefix) => Buffer.from(prefix)),
+    slow: new SlowLog({ clock, logger }),
+    audit,
+    clock,
+    diskTime: parts.diskTime,
+    activity,
+    meters,
+    machine,
+  };
+  const pipelines = createPipelines(host, { tracing, token: adminToken });
   return new Ports(options, {
-    services: withTracing(createPortServices(host, { withdrawn, token: adminToken }), options, {
-      ...parts,
-      audit,
-      activity,
-      meters,
-      machine,
-    }),
+    services: createPortServices(host, { withdrawn, pipelines }),
+    healthSteps: pipelines.health,
     clientHttp: createGateway({
       audit,
       host,
@@ -215,29 +223,4 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     clock,
     logger,
   });
-}
-
-/** Connects the services for clients and administrators to the slow-request and audit logs. */
-function withTracing(
-  services: PortServices,
-  options: NodeProcessOptions,
-  parts: PortParts & Pick<Tracing, "audit" | "activity" | "meters" | "machine">,
-): PortServices {
-  const { clock, logger, audit, diskTime, activity, meters, machine } = parts;
-  const tracing = {
-    slowMs: options.slowRequestMs,
-    auditedPrefixes: options.auditedPrefixes.map((prefix) => Buffer.from(prefix)),
-    slow: new SlowLog({ clock, logger }),
-    audit,
-    clock,
-    diskTime,
-    activity,
-    meters,
-    machine,
-  };
-  return {
-    client: services.client.map((service) => traceService(service, "client", tracing)),
-    admin: services.admin.map((service) => traceService(service, "admin", tracing)),
-    peer: services.peer,
-  };
 }

@@ -2,7 +2,8 @@ import { Registry } from "prom-client";
 import { GrpcFront } from "../../src/grpc/grpc-front.ts";
 import type { NodeAccess } from "../../src/api/node-access.ts";
 import { createPeerService } from "../../src/api/services/peer-service.ts";
-import { requireToken } from "../../src/api/admin-token.ts";
+import { applySteps } from "../../src/api/pipeline/apply-steps.ts";
+import { requireToken } from "../../src/api/pipeline/authenticate.ts";
 import { PEER_WINDOWS } from "../../src/process/ports/ports.ts";
 import { CallMetrics } from "../../src/grpc/call-metrics.ts";
 import {
@@ -77,7 +78,9 @@ export async function createGrpcPeer(options: GrpcPeerOptions): Promise<GrpcPeer
     },
     {
       services: [
-        requireToken(service, { accepts: (authorization) => authorization === TEST_TOKEN }),
+        applySteps(service, [
+          requireToken({ accepts: (authorization) => authorization === TEST_TOKEN }),
+        ]),
       ],
       extensions: [],
       clock,

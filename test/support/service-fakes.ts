@@ -43,6 +43,7 @@ export function fakeContext(options: {
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
   readonly stopping?: AbortSignal;
+  readonly peer?: string;
   readonly identity?: Identity;
   readonly caller?: Caller;
   readonly party?: Party;
@@ -53,6 +54,7 @@ export function fakeContext(options: {
     deadlineMs: options.deadlineMs ?? 1000,
     signal: options.signal ?? new AbortController().signal,
     stopping: options.stopping ?? new AbortController().signal,
+    peer: options.peer ?? "127.0.0.1:50000",
     identity: options.identity ?? null,
     caller: options.caller ?? null,
     party: options.party ?? CONNECTION,

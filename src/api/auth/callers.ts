@@ -95,7 +95,7 @@ export function revocationsOf(current: () => AuthState | null): Revocations {
   };
 }
 
-type Call = Pick<RpcContext, "header" | "identity" | "peer">;
+type Call = Pick<RpcContext, "header" | "identity"> & Partial<Pick<RpcContext, "peer">>;
 
 /** Identifies the caller of each call from its token or client certificate. */
 export class Callers {

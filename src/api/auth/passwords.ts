@@ -117,7 +117,7 @@ export class Passwords {
     call: PasswordCall,
     work: (bcrypt: Bcrypt) => Promise<Answer>,
   ): Promise<Answer> {
-    const address = call.peer?.replace(/:\d+$/, "") ?? "this process";
+    const address = call.peer.replace(/:\d+$/, "");
     const key = this.#digest([address, name]);
     const entry = this.#parties.get(key) ?? {
       party: createParty("connection", `logins from ${address}`),

@@ -1,18 +1,18 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { type RpcContext, type RpcMethod, type RpcService, withSignal } from "../../grpc/rpc.ts";
+import { type RpcContext, withSignal } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { NodeAccess } from "../node-access.ts";
+import { PolledStreams } from "../polled-streams.ts";
 import { checkServedState } from "../served-state.ts";
 import { NO_LEADER_TEXT } from "../status.ts";
+import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
+import { isRenewal } from "./user-steps.ts";
 
 /**
  * Metadata of etcd clients (`clientv3.WithRequireLeader`): a node that knows no leader must refuse
  * the call at once, so that the client tries another member.
  */
 const REQUIRE_LEADER_HEADER = "hasleader";
-
-/** Renewals need the leader, whether or not the client says so. */
-const LEASE_STREAM = "LeaseKeepAlive";
 
 /**
  * How often a node checks that it can serve, while streams that need a leader are open. A client
@@ -34,75 +34,60 @@ const LEADERLESS_MAX_MS = 3000;
 const RETURNS_MS = 3000;
 const RETURNS_MAX = 8;
 
-export interface LeaderRequirementDependencies {
-  readonly access: NodeAccess;
+interface LeaderDependencies extends Pick<NodeAccess, "running"> {
   readonly clock: Pick<Clock, "now" | "every">;
 }
 
-interface StreamNeeds {
-  readonly requiresLeader: boolean;
-  readonly isLease: boolean;
+/**
+ * Refuses a call of an etcd service with UNAVAILABLE if its client requires a leader while this
+ * node knows none. An open stream that requires one is aborted when the node has known no leader
+ * for some time. Such streams, and all lease streams, are also refused and aborted while the node
+ * refuses clients because it cannot serve.
+ *
+ * The step also refuses all new streams while this member has not yet received the cluster's data,
+ * because a client stays with the member of its stream for a long time.
+ */
+export function requireLeader(dependencies: LeaderDependencies): CallStep {
+  const streams = new LeaderStreams(dependencies);
+  const checkLeader = (context: RpcContext): null => {
+    if (requiresLeader(context) && dependencies.running().node.status().leader === null) {
+      throw noLeader();
+    }
+    return null;
+  };
+  const beforeStream = (method: StepMethod): Enter => {
+    const returns = new Returns();
+    // Renewals need the leader, whether or not the client says so.
+    const isLease = isRenewal(method);
+    return (context) => {
+      const { node } = dependencies.running();
+      checkServedState(node.appliedState());
+      const isRequired = requiresLeader(context);
+      if (!isRequired && !isLease) {
+        return null;
+      }
+      checkLeader(context);
+      const { serving } = node.status();
+      if (serving.kind !== "refusing") {
+        return streams.add(context);
+      }
+      if (!isRequired) {
+        return { around: (requests) => failFirstRequest(requests, cannotServe(serving.reason)) };
+      }
+      const isStuck = !isLease && returns.isTooOften(context.peer, serving.forMs);
+      throw isStuck ? noLeader() : cannotServe(serving.reason);
+    };
+  };
+  return {
+    before: (method) => {
+      const enter = method.kind === "unary" ? checkLeader : beforeStream(method);
+      return method.isEtcd ? enter : null;
+    },
+  };
 }
 
-/**
- * Wraps a service so that a call that requires a leader fails at once with UNAVAILABLE while this
- * node knows no leader. An open stream that requires one is aborted when the node has known no
- * leader for some time. Such streams, and all lease streams, are also refused and aborted while the
- * node refuses clients because it cannot serve.
- *
- * The wrapper also refuses all new streams while this member has not yet received the cluster's
- * data, because a client stays with the member of its stream for a long time.
- */
-export function honorLeaderRequirement(
-  service: RpcService,
-  dependencies: LeaderRequirementDependencies,
-): RpcService {
-  const { access } = dependencies;
-  const requiresLeader = (context: RpcContext): boolean =>
-    context.header(REQUIRE_LEADER_HEADER) === "true";
-  const isRefused = (context: RpcContext): boolean =>
-    requiresLeader(context) && access.running().node.status().leader === null;
-  const streams = new LeaderStreams(dependencies);
-  const returns = new Returns();
-  const guarded = (method: RpcMethod): RpcMethod =>
-    method.kind === "stream"
-      ? {
-          ...method,
-          kind: "stream",
-          call: (requests, context) => {
-            const { node } = access.running();
-            checkServedState(node.appliedState());
-            const needs = {
-              requiresLeader: requiresLeader(context),
-              isLease: method.name === LEASE_STREAM,
-            };
-            if (!needs.requiresLeader && !needs.isLease) {
-              return method.call(requests, context);
-            }
-            const { serving } = node.status();
-            if (isRefused(context)) {
-              throw noLeader();
-            }
-            if (serving.kind === "refusing") {
-              if (!needs.requiresLeader) {
-                return failFirstRequest(requests, cannotServe(serving.reason));
-              }
-              const isStuck =
-                !needs.isLease && returns.isTooOften(context.peer ?? "", serving.forMs);
-              throw isStuck ? noLeader() : cannotServe(serving.reason);
-            }
-            return streams.run(needs, context, (limited) => method.call(requests, limited));
-          },
-        }
-      : {
-          kind: "unary",
-          name: method.name,
-          // Refuses a unary call that requires a leader while none is known. This is not an async
-          // function, which saves a promise for each of the many calls that are just passed on.
-          call: (request, context) =>
-            isRefused(context) ? Promise.reject(noLeader()) : method.call(request, context),
-        };
-  return { ...service, methods: service.methods.map(guarded) };
+function requiresLeader(context: RpcContext): boolean {
+  return context.header(REQUIRE_LEADER_HEADER) === "true";
 }
 
 function noLeader(): RpcError {
@@ -120,10 +105,7 @@ function cannotServe(reason: string): RpcError {
  * Refuses a stream once its first request has arrived. Python's gRPC library reports an internal
  * error, and not the stream's status, if the stream has ended before it could write.
  */
-function failFirstRequest(
-  requests: AsyncIterable<Uint8Array>,
-  refusal: RpcError,
-): AsyncIterable<Uint8Array> {
+function failFirstRequest(requests: Messages, refusal: RpcError): Messages {
   const next = async (): Promise<never> => {
     await requests[Symbol.asyncIterator]().next();
     throw refusal;
@@ -153,72 +135,48 @@ class Returns {
 
 /** Tracks the open gRPC streams that need the leader, and ends them if this node has lost it. */
 class LeaderStreams {
-  readonly #dependencies: LeaderRequirementDependencies;
-  readonly #open = new Map<AbortController, StreamNeeds>();
-  #timer: Disposable | null = null;
+  readonly #dependencies: LeaderDependencies;
+  readonly #open: PolledStreams<{ readonly isRequired: boolean; fail(reason: unknown): void }>;
   #leaderSeenMs = 0;
 
-  constructor(dependencies: LeaderRequirementDependencies) {
+  constructor(dependencies: LeaderDependencies) {
     this.#dependencies = dependencies;
+    this.#open = new PolledStreams(LOOK_INTERVAL_MS, dependencies.clock, () => this.#look());
   }
 
-  async *run(
-    needs: StreamNeeds,
-    context: RpcContext,
-    call: (limited: RpcContext) => AsyncIterable<Uint8Array>,
-  ): AsyncIterable<Uint8Array> {
+  add(context: RpcContext): Visit {
+    if (this.#open.streams.size === 0) {
+      this.#leaderSeenMs = this.#dependencies.clock.now();
+    }
     const leaderless = new AbortController();
-    this.#add(leaderless, needs);
-    try {
-      const signal = AbortSignal.any([context.signal, leaderless.signal]);
-      yield* call({ ...withSignal(context, signal), serverLimit: leaderless.signal });
-    } finally {
-      this.#remove(leaderless);
-    }
-  }
-
-  #add(stream: AbortController, needs: StreamNeeds): void {
-    const { clock } = this.#dependencies;
-    this.#open.set(stream, needs);
-    if (this.#timer === null) {
-      this.#leaderSeenMs = clock.now();
-      this.#timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
-    }
-  }
-
-  #remove(stream: AbortController): void {
-    this.#open.delete(stream);
-    if (this.#open.size === 0) {
-      this.#timer?.[Symbol.dispose]();
-      this.#timer = null;
-    }
+    const stream = {
+      isRequired: requiresLeader(context),
+      fail: (reason: unknown) => leaderless.abort(reason),
+    };
+    const signal = AbortSignal.any([context.signal, leaderless.signal]);
+    this.#open.add(stream);
+    return {
+      context: { ...withSignal(context, signal), serverLimit: leaderless.signal },
+      leave: () => this.#open.delete(stream),
+    };
   }
 
   #look(): void {
-    const { access, clock } = this.#dependencies;
-    try {
-      const status = access.running().node.status();
-      checkServedState(status);
-      const { leader, serving } = status;
-      if (leader !== null) {
-        this.#leaderSeenMs = clock.now();
-      }
-      const isLeaderless = clock.now() - this.#leaderSeenMs >= LEADERLESS_MAX_MS;
-      if (isLeaderless || serving.kind === "refusing") {
-        const other = serving.kind === "refusing" ? cannotServe(serving.reason) : null;
-        this.#end(({ requiresLeader }) => (requiresLeader && leader === null ? noLeader() : other));
-      }
-    } catch (error) {
-      this.#end(() => error);
+    const status = this.#dependencies.running().node.status();
+    checkServedState(status);
+    const { leader, serving } = status;
+    const nowMs = this.#dependencies.clock.now();
+    if (leader !== null) {
+      this.#leaderSeenMs = nowMs;
     }
-  }
-
-  /** Aborts each stream for which `reasonOf` returns a reason. */
-  #end(reasonOf: (needs: StreamNeeds) => unknown): void {
-    for (const [stream, needs] of this.#open) {
-      const reason = reasonOf(needs);
+    const refusal = serving.kind === "refusing" ? cannotServe(serving.reason) : null;
+    if (refusal === null && nowMs - this.#leaderSeenMs < LEADERLESS_MAX_MS) {
+      return;
+    }
+    for (const stream of this.#open.streams) {
+      const reason = stream.isRequired && leader === null ? noLeader() : refusal;
       if (reason !== null) {
-        stream.abort(reason);
+        stream.fail(reason);
       }
     }
   }

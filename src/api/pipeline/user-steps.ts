@@ -1,100 +1,107 @@
+/** The steps that charge a call to its user. `context.caller` must be set before they run. */
 import type { Hold } from "../../fairness/holds.ts";
 import { CALLS_A_TURN } from "../../grpc/call-turns.ts";
-import type {
-  DividedAnswer,
-  RpcContext,
-  RpcMethod,
-  RpcService,
-  WriteResponse,
-} from "../../grpc/rpc.ts";
+import type { RpcContext } from "../../grpc/rpc.ts";
 import { yieldToIo } from "../../utils/clock.ts";
 import { StorageLimitError } from "../tenants/storage-limit.ts";
 import type { UserMeter, UserMeters } from "../tenants/user-meters.ts";
+import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
 
-type Messages = AsyncIterable<Uint8Array>;
+type Meters = Pick<UserMeters, "of" | "partyOf">;
 
-interface MeteredCall {
-  readonly context: RpcContext;
-  readonly meter: UserMeter;
+const EXEMPT = { isExempt: true };
+
+export function isRenewal({ name }: StepMethod): boolean {
+  return name === "LeaseKeepAlive";
 }
 
-/**
- * Wraps a service so that it sets each call's party, charges users for their work, and enforces
- * their limits on calls and streams. `context.caller` must already be set when the wrapper runs.
- */
-export function meterService(
-  service: RpcService,
-  meters: Pick<UserMeters, "of" | "partyOf">,
-): RpcService {
-  const meterOf = (context: RpcContext, isRenewal = false): UserMeter | null => {
-    const meter = meters.of(context.caller);
-    context.party = meter?.party ?? meters.partyOf(context.caller) ?? context.party;
-    const isExempt = isRenewal && meter?.renewals.exempts(context) === true;
-    context.chargeParty?.(isExempt ? { isExempt } : undefined);
-    return meter;
+/** Decides on whose account a call uses the shared budgets. */
+export function chargeParty(meters: Meters): CallStep {
+  return {
+    before: (method) => (context) => {
+      context.party = meters.partyOf(context.caller) ?? context.party;
+      const isExempt = isRenewal(method) && meters.of(context.caller)?.renewals.exempts(context);
+      context.chargeParty?.(isExempt === true ? EXEMPT : undefined);
+      return null;
+    },
   };
-  const metered = (method: RpcMethod): RpcMethod =>
-    method.kind === "unary"
-      ? {
-          kind: "unary",
-          name: method.name,
-          call: (request, context) => {
-            const meter = meterOf(context);
-            return meter === null
-              ? method.call(request, context)
-              : callOnce(method, request, { context, meter });
-          },
-        }
-      : {
-          ...method,
-          kind: "stream",
-          call: (requests, context) => {
-            const isRenewal = method.name === "LeaseKeepAlive";
-            const meter = meterOf(context, isRenewal);
-            if (meter === null) {
-              return method.call(requests, context);
-            }
-            // The meter is looked up for each request, because the user's limits may change while
-            // the stream is open.
-            const current = (): UserMeter => meters.of(context.caller) ?? meter;
-            const call = (paced: Messages): Messages => method.call(paced, context);
-            return charge(
-              () =>
-                isRenewal ? renew(requests, call, current) : call(pace(requests, context, current)),
-              { meter, isRenewal },
-            );
-          },
-        };
-  return { ...service, methods: service.methods.map(metered) };
 }
 
-async function callOnce(
-  method: Extract<RpcMethod, { kind: "unary" }>,
-  request: Uint8Array,
-  { context, meter }: MeteredCall,
-): Promise<Uint8Array | DividedAnswer> {
-  const turn = meter.calls.enter(request.byteLength, context);
-  if (turn !== null) {
-    context.trace?.enter("queue");
-    await turn;
-    context.trace?.enter("other");
-  }
-  let place: Hold | null = null;
-  try {
-    const entering = meter.work.enter(request.byteLength, context);
-    place = entering instanceof Promise ? await entering : entering;
-    if (context.isClosed === true) {
-      context.signal.throwIfAborted();
+/** Counts a user's calls and bytes, and enforces the limits that are set for that user. */
+export function limitUser(meters: Meters): CallStep {
+  const unary: Enter = (context, bytes) => {
+    const meter = meters.of(context.caller);
+    if (meter === null) {
+      return null;
     }
-    const answer = await method.call(request, context);
-    meter.calls.charge(answer.byteLength);
-    meter.work.chargeBytes(answer.byteLength);
-    return answer;
-  } catch (error) {
-    throw counted(error, meter);
-  } finally {
-    place?.release();
-    meter.calls.leave();
+    const waiting = meter.calls.enter(bytes, context);
+    const visit = new ChargedVisit(meter, null);
+    if (waiting === null) {
+      return visit;
+    }
+    context.trace?.enter("queue");
+    return waiting.then(() => {
+      context.trace?.enter("other");
+      return visit;
+    });
+  };
+  const stream = (context: RpcContext, kind: { readonly isRenewal: boolean }): Visit | null => {
+    const meter = meters.of(context.caller);
+    if (meter === null) {
+      return null;
+    }
+    // The meter is looked up for each request, because the user's limits may change while the
+    // stream is open.
+    const current = (): UserMeter => meters.of(context.caller) ?? meter;
+    const around: Visit["around"] = (requests, next) =>
+      kind.isRenewal ? renew(requests, next, current) : next(pace(requests, context, current));
+    return Object.assign(new ChargedVisit(meter, meter.openStream(kind)), { around });
+  };
+  return {
+    before: (method) =>
+      method.kind === "unary"
+        ? unary
+        : (context) => stream(context, { isRenewal: isRenewal(method) }),
+  };
+}
+
+/** Makes the unary calls of a user wait while it has exceeded its share of the member's work. */
+export function shareFairly(meters: Meters): CallStep {
+  const holding = (place: Hold): Visit => ({ leave: () => place.release() });
+  const enter: Enter = (context, bytes) => {
+    const place = meters.of(context.caller)?.work.enter(bytes, context) ?? null;
+    return place instanceof Promise ? place.then(holding) : place && holding(place);
+  };
+  return { before: ({ kind }) => (kind === "unary" ? enter : null) };
+}
+
+/** Charges responses, but never delays them, because they hold memory that all clients share. */
+class ChargedVisit implements Visit {
+  readonly #meter: UserMeter;
+  /** The stream's place in the user's limit on streams, or null for a unary call. */
+  readonly #stream: Disposable | null;
+
+  constructor(meter: UserMeter, stream: Disposable | null) {
+    this.#meter = meter;
+    this.#stream = stream;
+  }
+
+  response(bytes: number): void {
+    this.#meter.chargeResponse(bytes);
+  }
+
+  failed(error: unknown): void {
+    if (error instanceof StorageLimitError) {
+      this.#meter.refusals.storage += 1;
+    }
+  }
+
+  leave(): void {
+    if (this.#stream === null) {
+      this.#meter.calls.leave();
+    } else {
+      this.#stream[Symbol.dispose]();
+    }
   }
 }
 
@@ -139,49 +146,4 @@ async function* renew(
     await delays.shift();
     yield response;
   }
-}
-
-/**
- * Counts a stream against the user's stream limit, and its response bytes against the user's rate
- * limit. Responses are never delayed, because they would hold memory that all clients share.
- */
-async function* charge(
-  call: () => Messages,
-  { meter, isRenewal }: { readonly meter: UserMeter; readonly isRenewal: boolean },
-): Messages {
-  using _stream = meter.openStream({ isRenewal });
-  try {
-    for await (const answer of call()) {
-      chargeResponse(answer, meter);
-      yield answer;
-    }
-  } catch (error) {
-    throw counted(error, meter);
-  }
-}
-
-/** Charges the responses of a `writingMethod`, which do not pass through `meterService`. */
-export function chargeWrites(write: WriteResponse, meter: UserMeter | null): WriteResponse {
-  if (meter === null) {
-    return write;
-  }
-  return (response) => {
-    chargeResponse(response, meter);
-    return write(response);
-  };
-}
-
-function chargeResponse(
-  { byteLength }: { readonly byteLength: number },
-  { calls, work }: UserMeter,
-): void {
-  calls.charge(byteLength);
-  work.chargeBytes(byteLength);
-}
-
-function counted(error: unknown, meter: UserMeter): unknown {
-  if (error instanceof StorageLimitError) {
-    meter.refusals.storage += 1;
-  }
-  return error;
 }

@@ -4,6 +4,7 @@ import { writingMethod } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { WatchRights } from "../watch/watch-rights.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
+import { PolledStreams } from "../polled-streams.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { resumable } from "../resumable-stream.ts";
 import type { ServedNode } from "../served-node.ts";
@@ -11,7 +12,6 @@ import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toEtcdStatus } from "../status.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
-import { chargeWrites } from "../pipeline/user-steps.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { WatchEncoder } from "../watch/watch-encoder.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";
@@ -38,54 +38,18 @@ export const registration: ServiceRegistration = {
 
 /**
  * How often open watch streams check whether this member has stopped serving clients or no longer
- * has a copy of the cluster's data.
+ * has a copy of the cluster's data. They then end, because they would wait for events that only
+ * other members can deliver.
  */
 const LOOK_INTERVAL_MS = 1000;
-
-/**
- * Tracks the open watch streams, and ends them when this member stops serving clients or no longer
- * has a copy of the cluster's data. Otherwise they would wait for events that only other members
- * can deliver.
- */
-class OpenStreams {
-  readonly #dependencies: Pick<WatchServiceDependencies, "access" | "clock">;
-  readonly #streams = new Set<WatchStream>();
-  #timer: Disposable | null = null;
-
-  constructor(dependencies: Pick<WatchServiceDependencies, "access" | "clock">) {
-    this.#dependencies = dependencies;
-  }
-
-  async run(stream: WatchStream): Promise<void> {
-    this.#streams.add(stream);
-    this.#timer ??= this.#dependencies.clock.every(LOOK_INTERVAL_MS, () => this.#look());
-    try {
-      await stream.run();
-    } finally {
-      this.#streams.delete(stream);
-      if (this.#streams.size === 0) {
-        this.#timer?.[Symbol.dispose]();
-        this.#timer = null;
-      }
-    }
-  }
-
-  #look(): void {
-    try {
-      checkServedState(runningKv(this.#dependencies.access).node.appliedState());
-    } catch (error) {
-      for (const stream of this.#streams) {
-        stream.fail(error);
-      }
-    }
-  }
-}
 
 /** The service `etcdserverpb.Watch` on the key-value state machine. */
 export function createWatchService(dependencies: WatchServiceDependencies): RpcService {
   const { access, hubs, meters } = dependencies;
   const headers = new ResponseHeaders();
-  const streams = new OpenStreams(dependencies);
+  const streams = new PolledStreams<WatchStream>(LOOK_INTERVAL_MS, dependencies.clock, () =>
+    checkServedState(runningKv(access).node.appliedState()),
+  );
   let shared: { readonly node: ServedNode; readonly encoder: WatchEncoder } | null = null;
   const encoderOf = (node: ServedNode): WatchEncoder => {
     if (shared?.node !== node) {
@@ -109,8 +73,10 @@ export function createWatchService(dependencies: WatchServiceDependencies): RpcS
     const hub = hubs.of(machine);
     const rights = new WatchRights(context, machine);
     const user = { rights, space: keySpaceOf(context), meter: meters.of(context.caller) };
-    const output = { encoder: encoderOf(node), write: chargeWrites(write, user.meter) };
-    return streams.run(new WatchStream({ hub, requests, context, ...output, ...user }));
+    const output = { encoder: encoderOf(node), write: user.meter?.chargeWrites(write) ?? write };
+    const stream = new WatchStream({ hub, requests, context, ...output, ...user });
+    streams.add(stream);
+    return stream.run().finally(() => streams.delete(stream));
   };
   return {
     name: "etcdserverpb.Watch",

@@ -17,7 +17,7 @@ const FIRST_REFUSAL_MS = new WeakMap<ClosedSpaces, number>();
 export async function pauseAtFreshFence(
   { trailers }: RpcError,
   closed: ClosedSpaces | null,
-  clock: Clock,
+  clock: Pick<Clock, "now" | "after">,
 ): Promise<void> {
   if (closed === null || trailers[CLOSED_SPACE_HEADER] !== "fenced") {
     return;

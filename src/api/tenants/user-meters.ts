@@ -1,6 +1,7 @@
 import type { FairBudgetDependencies } from "../../fairness/fair-budget.ts";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../fairness/party.ts";
 import type { ConnectionCounts } from "../../grpc/connection-shares.ts";
+import type { WriteResponse } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { NO_LIMITS, type UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
@@ -50,6 +51,20 @@ export class UserMeter {
 
   noteHeldBack(how: HeldBack): void {
     this.heldBack[how] += 1;
+  }
+
+  /** Charges the bytes of a response against both the user's rate limit and its share. */
+  chargeResponse(bytes: number): void {
+    this.calls.charge(bytes);
+    this.work.chargeBytes(bytes);
+  }
+
+  /** Charges the responses of a `writingMethod`, which do not pass through the pipeline. */
+  chargeWrites(write: WriteResponse): WriteResponse {
+    return (response) => {
+      this.chargeResponse(response.byteLength);
+      return write(response);
+    };
   }
 
   setLimits(limits: UserLimits): void {

@@ -1,4 +1,4 @@
-import type { RpcMethod, RpcService, TracedCall } from "../../grpc/rpc.ts";
+import type { RpcMethod, TracedCall, Tracer } from "../../grpc/rpc.ts";
 import { RPC_CODE, rpcCodeName } from "../../grpc/rpc-error.ts";
 import type { AuditedWrite, CallPhase, CallTrace, TracedKeys } from "../../model/call-trace.ts";
 import { CLUSTER, tenantOfCaller } from "../../model/caller.ts";
@@ -42,28 +42,22 @@ interface TracedMethod {
   readonly tracing: Tracing;
 }
 
-/** Makes the gRPC server trace each call of a service. */
-export function traceService(
-  service: RpcService,
+/** Returns the function that begins the trace of each call of a method. */
+export function createTracer(
+  { service, name, kind }: Pick<RpcMethod, "name" | "kind"> & { readonly service: string },
   port: TracedMethod["port"],
   tracing: Tracing,
-): RpcService {
-  const tracerOf = ({
-    name,
-    kind,
-  }: RpcMethod): ((call: TracedCall, nowMs?: number) => CallTrace) => {
-    // The other streaming methods, such as watches and locks, are meant to take long.
-    const isTimed = port === "client" && (kind === "unary" || name === "RangeStream");
-    const method = {
-      name: `${service.name}/${name}`,
-      port,
-      event: auditEventOf(port, service.name, name),
-      slowMs: isTimed && tracing.slowMs > 0 ? tracing.slowMs : Number.POSITIVE_INFINITY,
-      tracing,
-    };
-    return (call, nowMs = tracing.clock.now()) => new Trace(call, method, nowMs);
+): Tracer {
+  // The other streaming methods, such as watches and locks, are meant to take long.
+  const isTimed = port === "client" && (kind === "unary" || name === "RangeStream");
+  const method = {
+    name: `${service}/${name}`,
+    port,
+    event: auditEventOf(port, service, name),
+    slowMs: isTimed && tracing.slowMs > 0 ? tracing.slowMs : Number.POSITIVE_INFINITY,
+    tracing,
   };
-  return { ...service, tracerOf };
+  return (call, nowMs = tracing.clock.now()) => new Trace(call, method, nowMs);
 }
 
 /** Every call has a trace, so it only stores numbers and references until something is logged. */

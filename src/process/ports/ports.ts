@@ -21,7 +21,8 @@ import { ClientPort } from "./client-port.ts";
 import { HttpServer } from "./http-server.ts";
 import type { NodeProcessOptions } from "../options.ts";
 import type { TokenHolder } from "../../api/auth/callers.ts";
-import { guardService } from "../../api/pipeline/authenticate.ts";
+import type { CallStep } from "../../api/pipeline/call-step.ts";
+import { applySteps } from "../../api/pipeline/apply-steps.ts";
 import { GrpcHealth } from "../../api/services/grpc-health.ts";
 import { type HealthAccess, probeChecks } from "../../api/gateway/health.ts";
 import type { PortServices } from "../../api/services/port-services.ts";
@@ -31,6 +32,8 @@ import type { CallMetrics } from "../../grpc/call-metrics.ts";
 
 export interface PortsDependencies {
   readonly services: PortServices;
+  /** The pipeline of gRPC's health and reflection services. */
+  readonly healthSteps: readonly CallStep[];
   /** Handles the requests on the client port that are not gRPC. */
   readonly clientHttp: HttpService;
   /** What the health endpoints need to inspect the node and to authenticate their callers. */
@@ -125,7 +128,6 @@ export class Ports {
             dependencies,
           );
     this.#openFiles = openFiles;
-    const { callers } = dependencies.health;
     const entranceOf = (guarded: EntranceOptions): Entrance => {
       const { port } = guarded;
       const entrance = dependencies.tls.entranceOf(guarded, {
@@ -174,7 +176,7 @@ export class Ports {
           extensions:
             port === "client"
               ? [this.#health.service, ...reflectionServices(names)].map((service) =>
-                  guardService(service, { access: dependencies.health, callers }),
+                  applySteps(service, dependencies.healthSteps),
                 )
               : [],
           clock: dependencies.clock,

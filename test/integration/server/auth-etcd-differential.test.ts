@@ -3,7 +3,8 @@ import { type Client, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Callers } from "../../../src/api/auth/callers.ts";
 import { AnonymousCalls } from "../../../src/api/auth/auth-status.ts";
-import { guardService } from "../../../src/api/pipeline/authenticate.ts";
+import { applySteps } from "../../../src/api/pipeline/apply-steps.ts";
+import { authenticate } from "../../../src/api/pipeline/authenticate.ts";
 import { Passwords } from "../../../src/api/auth/passwords.ts";
 import { Tokens } from "../../../src/api/auth/tokens.ts";
 import { createAuthService } from "../../../src/api/services/auth-service.ts";
@@ -87,7 +88,9 @@ async function startOurs(): Promise<Server> {
   const services = { KV: harness.service, Lease: harness.leases, Auth: auth };
   return async ({ service, method, request }, token) => {
     const context = fakeContext(token === null ? {} : { headers: { token } });
-    const guarded = guardService(services[service], { access, callers });
+    const guarded = applySteps(services[service], [
+      authenticate({ ...access, callers, clock: new SystemClock() }),
+    ]);
     try {
       return await callUnary(guarded, method, request, context);
     } catch (error) {

@@ -176,7 +176,7 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
       expect(machine.auth.state.mode).toBe("Off");
       const { hash = "", roles } = machine.auth.state.users.get("root") ?? {};
       expect(roles).toEqual(["root"]);
-      const call = { signal: SIGNAL, deadlineMs: Infinity };
+      const call = { signal: SIGNAL, deadlineMs: Infinity, peer: "127.0.0.1:50000" };
       const passwords = new Passwords(fakeFairness(new SystemClock()));
       expect(await passwords.isRight({ name: "root", password: "secret", hash }, call)).toBe(true);
       const leases = [...machine.leases().entries()];

@@ -6,7 +6,8 @@ import {
 } from "node:http2";
 import { type Socket, connect } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
-import { requireToken } from "../../../src/api/admin-token.ts";
+import { applySteps } from "../../../src/api/pipeline/apply-steps.ts";
+import { requireToken } from "../../../src/api/pipeline/authenticate.ts";
 import type { RpcMethod } from "../../../src/grpc/rpc.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { UNPROVEN_MAX } from "../../../src/grpc/unproven-connections.ts";
@@ -31,7 +32,9 @@ async function start(
   const { isGuarded = false, ...rest } = options;
   const service = { name: "test.Service", methods: [ECHO, STREAM] };
   const { front, port } = await startTestFront(
-    isGuarded ? requireToken(service, { accepts: (found) => found === TOKEN }) : service,
+    isGuarded
+      ? applySteps(service, [requireToken({ accepts: (found) => found === TOKEN })])
+      : service,
     { connectionsMax: 1000, ...rest },
   );
   cleanups.push(() => front.close());

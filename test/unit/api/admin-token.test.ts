@@ -2,7 +2,9 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { AdminToken, AdminTokenError, requireToken } from "../../../src/api/admin-token.ts";
+import { AdminToken, AdminTokenError } from "../../../src/api/admin-token.ts";
+import { applySteps } from "../../../src/api/pipeline/apply-steps.ts";
+import { requireToken } from "../../../src/api/pipeline/authenticate.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
@@ -120,7 +122,7 @@ describe("admin token", () => {
 
   it("guards a service by the headers of its calls", () => {
     const { token } = setup();
-    const { admit } = requireToken({ name: "x.Y", methods: [] }, token);
+    const { admit } = applySteps({ name: "x.Y", methods: [] }, [requireToken(token)]);
     const call = (authorization: string | null): void =>
       admit?.({ header: (name) => (name === "authorization" ? authorization : null) });
 

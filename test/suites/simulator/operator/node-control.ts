@@ -76,6 +76,7 @@ export class NodeControl implements ProcessControl {
       deadlineMs: this.#life.clock.now() + deadlineMs,
       signal: ended.signal,
       stopping: NEVER.signal,
+      peer: "127.0.0.1:50000",
       identity: null,
       caller: null,
       party: CLUSTER_PARTY,

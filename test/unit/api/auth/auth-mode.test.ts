@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { AnonymousCalls } from "../../../../src/api/auth/auth-status.ts";
 import { setAuthModeMethod } from "../../../../src/api/auth/auth-mode.ts";
-import { guardService } from "../../../../src/api/pipeline/authenticate.ts";
+import { applySteps } from "../../../../src/api/pipeline/apply-steps.ts";
+import { authenticate } from "../../../../src/api/pipeline/authenticate.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
@@ -17,6 +18,7 @@ import type { RpcMethod } from "../../../../src/grpc/rpc.ts";
 import { type Caller, UNPROVEN } from "../../../../src/model/caller.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { callUnary, type FakeNode, fakeContext, fakeNode } from "../../../support/service-fakes.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
 
 const { AUTH_MODE_UNSPECIFIED, AUTH_MODE_OFF, AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE } =
@@ -102,7 +104,9 @@ describe("the last anonymous call", () => {
       const callers = { identify: (): Caller => ({ kind }) };
       const call = async (): Promise<Uint8Array> => await Promise.resolve(new Uint8Array());
       const methods = [{ kind: "unary", name, call }] as const;
-      const guarded = guardService({ name: "etcdserverpb.Auth", methods }, { access, callers });
+      const guarded = applySteps({ name: "etcdserverpb.Auth", methods }, [
+        authenticate({ ...access, callers, clock: new ManualClock() }),
+      ]);
       await callUnary(guarded, name, new Uint8Array(), { ...fakeContext({}), peer: "10.0.0.7:4" });
       const { last } = anonymousCalls;
       return last === null ? null : `${last.method} ${last.address}`;
@@ -123,13 +127,14 @@ it("lets a client resume its watch elsewhere if the member cannot check a login"
   const methods = [
     { kind: "stream", name: "Watch", call: (requests) => requests },
   ] satisfies RpcMethod[];
-  const guarded = guardService(
-    { name: "etcdserverpb.Watch", toStatus: toEtcdStatus, methods },
-    {
-      access: { ...access, anonymousCalls: new AnonymousCalls() },
+  const guarded = applySteps({ name: "etcdserverpb.Watch", toStatus: toEtcdStatus, methods }, [
+    authenticate({
+      ...access,
+      anonymousCalls: new AnonymousCalls(),
+      clock: new ManualClock(),
       callers: { identify: () => UNPROVEN },
-    },
-  );
+    }),
+  ]);
 
   await expect(callUnary(guarded, "Watch", new Uint8Array())).rejects.toThrow(
     "etcdserver: this member cannot serve",

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { honorLeaderRequirement } from "../../../../src/api/pipeline/require-leader.ts";
+import { applySteps } from "../../../../src/api/pipeline/apply-steps.ts";
+import { requireLeader } from "../../../../src/api/pipeline/require-leader.ts";
 import { toEtcdStatus } from "../../../../src/api/status.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
@@ -15,11 +16,8 @@ async function* answerOnce(): AsyncIterable<Uint8Array> {
   yield ANSWER;
 }
 
-function serviceOf(
-  leader: number | null,
-  status: Partial<NodeStatus> = {},
-): ReturnType<typeof honorLeaderRequirement> {
-  return honorLeaderRequirement(
+function serviceOf(leader: number | null, status: Partial<NodeStatus> = {}): RpcService {
+  return applySteps(
     {
       name: "etcdserverpb.KV",
       toStatus: toEtcdStatus,
@@ -29,10 +27,13 @@ function serviceOf(
         { kind: "stream", name: "LeaseKeepAlive", call: answerOnce },
       ],
     },
-    {
-      access: fakeAccess({ node: { status: () => ({ ...FAKE_STATUS, ...status, leader }) } }),
-      clock: new ManualClock(),
-    },
+    [
+      requireLeader({
+        ...fakeAccess({ node: { status: () => ({ ...FAKE_STATUS, ...status, leader }) } }),
+        clock: new ManualClock(),
+      }),
+    ],
+    { isEtcd: true },
   );
 }
 

@@ -1,6 +1,7 @@
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import { meterService } from "../../../../src/api/pipeline/user-steps.ts";
+import { applySteps } from "../../../../src/api/pipeline/apply-steps.ts";
+import { chargeParty, limitUser } from "../../../../src/api/pipeline/user-steps.ts";
 import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import { ProposalStream } from "../../../../src/api/services/proposal-stream.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
@@ -8,6 +9,11 @@ import type { RpcMethod } from "../../../../src/grpc/rpc.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
+
+function metered(inner: RpcMethod, meters: UserMeters): RpcMethod | undefined {
+  const steps = [chargeParty(meters), limitUser(meters)];
+  return applySteps({ name: "test", methods: [inner] }, steps).methods[0];
+}
 
 async function* endless(): AsyncIterable<Uint8Array> {
   for (;;) {
@@ -27,7 +33,7 @@ it("a user of etcd's API has the default limits, also for streams without a watc
     machine: () => driver.machine,
   });
   const inner: RpcMethod = { kind: "stream", name: "Watch", call: endless };
-  const [method] = meterService({ name: "test", methods: [inner] }, meters).methods;
+  const method = metered(inner, meters);
   const open = async (): Promise<AsyncIterator<Uint8Array>> => {
     const context = {
       ...fakeContext({}),
@@ -58,7 +64,7 @@ it.each([
     machine: () => driver.machine,
   });
   const inner: RpcMethod = { kind: "stream", name, call: endless };
-  const [method] = meterService({ name: "test", methods: [inner] }, meters).methods;
+  const method = metered(inner, meters);
   const exemptions: boolean[] = [];
 
   if (method?.kind === "stream") {
@@ -111,10 +117,7 @@ it("renews every lease at once beyond the rate limit, and delays only responses"
         { requests, stopping, propose },
       ).answers(),
   };
-  const [method] = meterService(
-    { name: "test", methods: [inner] },
-    await limitedMeters(clock),
-  ).methods;
+  const method = metered(inner, await limitedMeters(clock));
   const leases = [1, 1, 2, 1, 1, 1, 3];
   const read = async (): Promise<void> => {
     const requests = Readable.from(leases.map((id) => Uint8Array.of(8, id)));

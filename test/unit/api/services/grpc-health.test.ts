@@ -14,6 +14,7 @@ function contextOf(signal: AbortSignal = new AbortController().signal): RpcConte
     deadlineMs: Number.POSITIVE_INFINITY,
     signal,
     stopping: new AbortController().signal,
+    peer: "127.0.0.1:50000",
     identity: null,
     caller: null,
     party: CLUSTER_PARTY,

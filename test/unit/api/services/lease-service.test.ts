@@ -1,5 +1,6 @@
 import { assert, describe, expect, it } from "vitest";
-import { honorLeaderRequirement } from "../../../../src/api/pipeline/require-leader.ts";
+import { applySteps } from "../../../../src/api/pipeline/apply-steps.ts";
+import { requireLeader } from "../../../../src/api/pipeline/require-leader.ts";
 import { createLeaseService } from "../../../../src/api/services/lease-service.ts";
 import { createLeaseTimesService } from "../../../../src/api/services/lease-times-service.ts";
 import { LeaseTimes } from "../../../../src/api/lease/lease-times.ts";
@@ -261,7 +262,9 @@ describe("lease service", () => {
     }
     const { clock } = leases.cluster;
     const access = fakeAccess({ node: { status: () => ({ ...FAKE_STATUS, leader }) } });
-    const { methods } = honorLeaderRequirement(leases.service, { access, clock });
+    const { methods } = applySteps(leases.service, [requireLeader({ ...access, clock })], {
+      isEtcd: true,
+    });
     const method = methods.find(({ name }) => name === "LeaseKeepAlive");
     assert(method?.kind === "stream");
     const context = fakeContext({ headers: { hasleader: "true" } });

@@ -1,7 +1,9 @@
 import protobuf from "protobufjs";
 import { describe, expect, it } from "vitest";
 import { AnonymousCalls } from "../../../../src/api/auth/auth-status.ts";
-import { guardService } from "../../../../src/api/pipeline/authenticate.ts";
+import { applySteps } from "../../../../src/api/pipeline/apply-steps.ts";
+import { authenticate } from "../../../../src/api/pipeline/authenticate.ts";
+import { createPipelines } from "../../../../src/api/pipeline/pipelines.ts";
 import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
 import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
 import { createPortServices } from "../../../../src/api/services/port-services.ts";
@@ -15,6 +17,7 @@ import type { RpcMethod, RpcService } from "../../../../src/grpc/rpc.ts";
 import type { AuthChange } from "../../../../src/state-machine/kv/commands/auth-change.ts";
 import type { Caller } from "../../../../src/model/caller.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
+import { fakeTracing } from "../../../support/fake-tracing.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { callUnary, fakeContext, fakeNode, fakeFairness } from "../../../support/service-fakes.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
@@ -88,7 +91,10 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
   };
   return createPortServices(environment, {
     withdrawn: { ...environment, running: refuse("the withdrawn node was asked") },
-    token: { accepts: (authorization) => authorization === TOKEN },
+    pipelines: createPipelines(environment, {
+      tracing: fakeTracing(clock),
+      token: { accepts: (authorization) => authorization === TOKEN },
+    }),
   });
 }
 
@@ -212,7 +218,9 @@ async function refusedTo(caller: Caller): Promise<readonly string[]> {
   const names = client.map(({ name }) => name);
   const refused: string[] = [];
   for (const service of [...client, new GrpcHealth(names).service, ...reflectionServices(names)]) {
-    const guarded = guardService(answering(service), { access, callers });
+    const guarded = applySteps(answering(service), [
+      authenticate({ ...access, callers, clock: new ManualClock() }),
+    ]);
     for (const { name } of service.methods) {
       await callUnary(guarded, name, new Uint8Array(), fakeContext({})).catch(() => {
         refused.push(`${service.name}/${name}`);

@@ -15,6 +15,7 @@ const CONTEXT: RpcContext = {
   deadlineMs: Number.POSITIVE_INFINITY,
   signal: new AbortController().signal,
   stopping: new AbortController().signal,
+  peer: "127.0.0.1:50000",
   identity: null,
   caller: null,
   party: CLUSTER_PARTY,

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { proposeCommand } from "../../../../src/api/propose-command.ts";
 import { ResponseHeaders } from "../../../../src/api/response-header.ts";
 import { AuditLog } from "../../../../src/api/tracing/audit-log.ts";
-import { traceService } from "../../../../src/api/tracing/call-tracer.ts";
+import { createTracer } from "../../../../src/api/tracing/call-tracer.ts";
 import { SlowLog } from "../../../../src/api/tracing/slow-log.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import { BusyTime } from "../../../../src/utils/busy-time.ts";
@@ -18,18 +18,21 @@ function setup() {
   const write = (msg: string, fields?: object): void => void lines.push({ msg, ...fields });
   const logger = { ...SILENT_LOGGER, info: write, warn: write };
   const { machine } = new KvDriver();
-  const service = traceService({ name: "etcdserverpb.KV", methods: [] }, "client", {
-    slowMs: 500,
-    auditedPrefixes: [Buffer.from("a/")],
-    clock,
-    diskTime,
-    slow: new SlowLog({ clock, logger }),
-    audit: new AuditLog({ clock, logger }),
-    activity: { note: () => undefined },
-    meters: { of: () => null },
-    machine: () => machine,
-  });
-  const tracer = service.tracerOf!({ kind: "unary", name: "Put", call: async (bytes) => bytes });
+  const tracer = createTracer(
+    { service: "etcdserverpb.KV", name: "Put", kind: "unary" },
+    "client",
+    {
+      slowMs: 500,
+      auditedPrefixes: [Buffer.from("a/")],
+      clock,
+      diskTime,
+      slow: new SlowLog({ clock, logger }),
+      audit: new AuditLog({ clock, logger }),
+      activity: { note: () => undefined },
+      meters: { of: () => null },
+      machine: () => machine,
+    },
+  );
   const begin = (name = "ann", peer = "127.0.0.1:1") =>
     tracer({ caller: { kind: "user", name, revision: 1 }, identity: null, peer });
   return { clock, diskTime, lines, begin };
