@@ -8,11 +8,13 @@ import {
   encodeKvCommand,
 } from "../state-machine/kv/commands/command.ts";
 import type { KvCommand, KvResult } from "../state-machine/kv/commands/operations.ts";
+import { stepDeadline } from "./limits/step-limit.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { AuditedWrite, CallTrace } from "../model/call-trace.ts";
 import { ANONYMOUS, type Caller } from "../model/caller.ts";
 import type { ResponseHeaders } from "./response-header.ts";
 import { rejectionError, toRaftStatus } from "./status.ts";
+import { proposeWithinLimit, type StorageDependencies } from "./tenants/storage-limit.ts";
 
 /**
  * The most attempts to propose one command. Each election can overwrite a proposal at most once, so
@@ -32,7 +34,8 @@ export interface ProposalCall {
   readonly deadlineMs: number;
   /** The caller whose permissions every member checks, or null while authentication is off. */
   readonly caller: Caller | null;
-  readonly peer?: string;
+  /** The client's address. A member that is short of disk space or time serves clients by it. */
+  readonly peer: string;
   readonly trace?: CallTrace | undefined;
 }
 
@@ -78,6 +81,33 @@ export async function proposeCommand(
   const result = decodeKvResult(outcome.result.result);
   const header = headers.create(node, { revision: result.revision, term: outcome.term });
   return { header, result };
+}
+
+/**
+ * Proposes a client's write if it fits the storage limit of the client's tenant. It is deliberately
+ * not an async function, because that would use extra memory for each pending put.
+ */
+export function proposeWrite(
+  command: KvCommand,
+  call: ProposalCall,
+  dependencies: Parameters<typeof proposeCommand>[2] & StorageDependencies,
+): Promise<ProposedCommand> {
+  const { caller } = call;
+  return caller === null
+    ? proposeCommand(command, call, dependencies)
+    : proposeWithinLimit(
+        { command, caller, propose: () => proposeCommand(command, call, dependencies) },
+        dependencies,
+      );
+}
+
+/** Returns one step of a long call, such as a wait for a lock, with the server's timeout. */
+export function stepOf(
+  call: ProposalCall,
+  server: Parameters<typeof stepDeadline>[1],
+): ProposalCall {
+  const { caller, peer, trace } = call;
+  return { deadlineMs: stepDeadline(call, server), caller, peer, trace };
 }
 
 /** Records an audited write whose proposal has failed, unless it certainly had no effect. */

@@ -202,6 +202,8 @@ export const FAKE_STATUS: NodeStatus = {
 
 export interface FakeNode extends Pick<ServedNode, "propose" | "read" | "status" | "position"> {
   readonly proposed: { readonly data: Uint8Array; readonly deadlineMs: number }[];
+  /** The client of each proposal. */
+  readonly clients: (string | undefined)[];
   reads: number;
 }
 
@@ -212,8 +214,10 @@ export function fakeNode(behaviour: {
 }): FakeNode {
   const node: FakeNode = {
     proposed: [],
+    clients: [],
     reads: 0,
-    propose: async (data, { deadlineMs }) => {
+    propose: async (data, { deadlineMs, client }) => {
+      node.clients.push(client);
       node.proposed.push({ data, deadlineMs });
       return await (behaviour.propose?.(data) ??
         Promise.resolve({ index: 5, term: 4, result: { kind: "applied", result: data } }));

@@ -32,7 +32,7 @@ export function setAuthModeMethod({ access }: { readonly access: NodeAccess }): 
   const headers = new ResponseHeaders();
   return unaryMethod(
     { name: "SetAuthMode", request: v1.SetAuthModeRequest, response: v1.SetAuthModeResponse },
-    async (request, { deadlineMs }) => {
+    async (request, { deadlineMs, peer }) => {
       const wanted = toChange(request);
       const { node, machine } = runningKv(access);
       await node.read({ deadlineMs });
@@ -46,7 +46,7 @@ export function setAuthModeMethod({ access }: { readonly access: NodeAccess }): 
       // downgrade to an older release impossible.
       if (after !== state) {
         const command = { type: "auth", change } as const;
-        await proposeCommand(command, { deadlineMs, caller: CLUSTER }, { node, headers });
+        await proposeCommand(command, { deadlineMs, caller: CLUSTER, peer }, { node, headers });
       }
       return {};
     },

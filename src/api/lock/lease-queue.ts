@@ -15,13 +15,16 @@ import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
 import { assert } from "../../utils/assert.ts";
 import { checkRead, checkWrite } from "../auth/key-rights.ts";
 import { grantLease } from "../lease/grant-lease.ts";
-import { stepDeadline } from "../limits/step-limit.ts";
 import { runningKv } from "../node-access.ts";
-import { type ProposalCall, type ProposedCommand, proposeCommand } from "../propose-command.ts";
+import {
+  type ProposalCall,
+  type ProposedCommand,
+  proposeWrite,
+  stepOf,
+} from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
-import { proposeWithinLimit } from "../tenants/storage-limit.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
 import { keyOnly } from "../watch/watch-index.ts";
@@ -44,7 +47,9 @@ export interface QueueOptions {
 }
 
 /** The deadline, abort signal and caller of one Lock or Election call. */
-export interface QueueCall extends ReadingCall, Pick<ProposalCall, "deadlineMs" | "trace"> {}
+export interface QueueCall
+  extends ReadingCall,
+    Pick<ProposalCall, "deadlineMs" | "peer" | "trace"> {}
 
 type Watcher = Pick<QueueCall, "caller" | "party">;
 type Header = etcdserverpb.ResponseHeader.$Shape;
@@ -191,7 +196,7 @@ export class LeaseQueue {
    */
   async #withdraw(
     entry: JoinedEntry & { readonly name: Uint8Array; readonly wasBehind: boolean },
-    { party, trace }: QueueCall,
+    { party, peer, trace }: QueueCall,
   ): Promise<void> {
     const { name, key, revision, joinedAt, wasBehind } = entry;
     const { machine } = runningKv(this.#dependencies.access);
@@ -209,7 +214,7 @@ export class LeaseQueue {
       compares: [hasRevision(key, "mod", joinedAt)],
       success: [deletionOf(key)],
       failure: [],
-      call: { deadlineMs: Number.POSITIVE_INFINITY, signal, caller, party, trace },
+      call: { deadlineMs: Number.POSITIVE_INFINITY, signal, caller, party, peer, trace },
     });
   }
 
@@ -326,19 +331,14 @@ export class LeaseQueue {
     return { header, succeeded: result.succeeded, results: result.results };
   }
 
-  async #propose(
-    command: Parameters<typeof proposeCommand>[0],
-    call: QueueCall,
-  ): Promise<ProposedCommand> {
+  async #propose(command: KvCommand, call: QueueCall): Promise<ProposedCommand> {
     await this.#check(command, call);
-    const running = runningKv(this.#dependencies.access);
-    const { node } = running;
-    const { caller } = call;
-    const propose = (): Promise<ProposedCommand> =>
-      proposeCommand(command, this.#limit(call), { node, headers: this.#headers });
-    return await (caller === null
-      ? propose()
-      : proposeWithinLimit({ command, caller, propose }, running));
+    const { node, machine } = runningKv(this.#dependencies.access);
+    return await proposeWrite(command, this.#limit(call), {
+      node,
+      machine,
+      headers: this.#headers,
+    });
   }
 
   async #check(command: KvCommand, call: QueueCall): Promise<void> {
@@ -347,13 +347,8 @@ export class LeaseQueue {
     }
   }
 
-  /**
-   * Returns the deadline for one step of a call. A call that waits for a lock has no server timeout
-   * as a whole, but each of its steps has one.
-   */
   #limit(call: QueueCall): ProposalCall {
-    const deadlineMs = stepDeadline(call, { ...this.#options, ...this.#dependencies });
-    return { deadlineMs, caller: call.caller, trace: call.trace };
+    return stepOf(call, { ...this.#options, ...this.#dependencies });
   }
 }
 

@@ -24,9 +24,8 @@ import { checkAnonymousAccess, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
-import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
-import { auditFailure } from "../propose-command.ts";
+import { auditFailure, type ProposalCall, stepOf } from "../propose-command.ts";
 import type { ServedNode } from "../served-node.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts";
@@ -88,7 +87,7 @@ export function createClientService(
     methods: [
       unaryMethod(
         { name: "OpenSession", request: OpenSessionRequest, response: OpenSessionResponse },
-        async (_request, context) => await openSession(context.deadlineMs, dependencies),
+        async (_request, context) => await openSession(context, dependencies),
       ),
       unaryMethod(
         { name: "Propose", request: ProposeRequest, response: ProposeResponse },
@@ -116,18 +115,18 @@ export function createClientService(
  * session.
  */
 async function openSession(
-  deadlineMs: number,
+  { deadlineMs, peer }: ProposalCall,
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.OpenSessionResponse.$Shape> {
   const { node, stateMachine } = access.running();
   checkSessionsKept(stateMachine);
-  const outcome = await node.propose(encodeOpenSession(), { deadlineMs });
+  const outcome = await node.propose(encodeOpenSession(), { deadlineMs, client: peer });
   return { clientId: decodeOpenResult(appliedResult(outcome)) };
 }
 
 async function propose(
   request: raft.v1.ProposeRequest,
-  { deadlineMs, caller, trace }: Pick<RpcContext, "deadlineMs" | "caller" | "trace">,
+  { deadlineMs, caller, peer, trace }: ProposalCall,
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.ProposeResponse.$Shape> {
   const sequence = checkInteger(request.sequence, "sequence");
@@ -151,7 +150,7 @@ async function propose(
   trace?.enter("consensus");
   let outcome: ProposalResult;
   try {
-    outcome = await node.propose(data, { deadlineMs });
+    outcome = await node.propose(data, { deadlineMs, client: peer });
   } catch (error) {
     auditFailure(audited, error);
     throw error;
@@ -176,13 +175,9 @@ function proposeStream(
       requests,
       stopping: context.stopping,
       propose: async (request) => {
-        const deadlineMs = stepDeadline(context, { ...options, ...dependencies });
+        const step = stepOf(context, { ...options, ...dependencies });
         try {
-          return await propose(
-            request,
-            { deadlineMs, caller: context.caller, trace: context.trace },
-            dependencies,
-          );
+          return await propose(request, step, dependencies);
         } catch (error) {
           // An open stream would keep its client at a member that refuses all proposals.
           if (error instanceof RefusalError) {

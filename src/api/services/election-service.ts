@@ -154,8 +154,8 @@ class ElectionService {
     const { name } = storedRequest(await onlyRequest("Observe", requests), context);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
-    const { deadlineMs, caller, party } = context;
-    const call = { deadlineMs, signal, caller, party };
+    const { deadlineMs, caller, party, peer } = context;
+    const call = { deadlineMs, signal, caller, party, peer };
     using reader = await this.#queue.openReader(name, call);
     for (let seen: mvccpb.KeyValue | null = null; ; ) {
       const { record, revision } = await reader.first().catch(throwResumable);

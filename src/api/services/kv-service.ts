@@ -65,13 +65,14 @@ import { mainKeysOf, rowsReadByTxn, traceKeys, traceRows } from "../kv/traced-ke
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import { holdUntilRead } from "../limits/response-memory.ts";
-import { stepDeadline } from "../limits/step-limit.ts";
 import { runningKv } from "../node-access.ts";
 import {
   checkProposable,
   type ProposalCall,
   type ProposedCommand,
   proposeCommand,
+  proposeWrite,
+  stepOf,
 } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
@@ -79,7 +80,6 @@ import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
 import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
-import { proposeWithinLimit } from "../tenants/storage-limit.ts";
 import { checkOpen } from "../spaces/closed-calls.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
@@ -389,8 +389,7 @@ class KvService {
   }
 
   #limitStep(context: RpcContext): ProposalCall {
-    const deadlineMs = stepDeadline(context, { ...this.#options, ...this.#dependencies });
-    return { deadlineMs, caller: context.caller, trace: context.trace };
+    return stepOf(context, { ...this.#options, ...this.#dependencies });
   }
 
   /**
@@ -535,20 +534,9 @@ class KvService {
     return { machine, propose, call: context };
   }
 
-  /**
-   * Proposes a client's command. It is deliberately not an async function, because that would use
-   * extra memory for each pending put.
-   */
   #propose(command: KvCommand, context: RpcContext): Promise<ProposedCommand> {
-    const running = runningKv(this.#dependencies.access);
-    const proposing = { node: running.node, headers: this.#headers };
-    const { caller } = context;
-    return caller === null
-      ? proposeCommand(command, context, proposing)
-      : proposeWithinLimit(
-          { command, caller, propose: () => proposeCommand(command, context, proposing) },
-          running,
-        );
+    const { node, machine } = runningKv(this.#dependencies.access);
+    return proposeWrite(command, context, { node, machine, headers: this.#headers });
   }
 }
 

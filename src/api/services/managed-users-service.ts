@@ -230,9 +230,9 @@ class ManagedUsersService {
     return machine.auth.state;
   }
 
-  async #propose(command: KvCommand, { deadlineMs }: RpcContext): Promise<ProposedCommand> {
+  async #propose(command: KvCommand, { deadlineMs, peer }: RpcContext): Promise<ProposedCommand> {
     const { node } = runningKv(this.#dependencies.access);
-    const call = { deadlineMs, caller: CLUSTER };
+    const call = { deadlineMs, caller: CLUSTER, peer };
     return await proposeCommand(command, call, { node, headers: this.#headers });
   }
 }

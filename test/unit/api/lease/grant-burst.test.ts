@@ -24,7 +24,11 @@ it.each([
     headers: new ResponseHeaders(),
   };
   const grant = async (id: number) =>
-    await grantLease({ id, ttl: 60 }, { deadlineMs: 1000, caller }, dependencies);
+    await grantLease(
+      { id, ttl: 60 },
+      { deadlineMs: 1000, caller, peer: "127.0.0.1:1" },
+      dependencies,
+    );
   await grant(1);
   await expect(grant(1)).rejects.toThrow("lease already exists");
   await Promise.allSettled(Array.from({ length: 30 }, () => grant(0)));

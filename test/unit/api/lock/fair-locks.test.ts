@@ -134,3 +134,13 @@ describe("the waiters of a lock", () => {
     await older.answer;
   });
 });
+
+it("tells the node which client each proposal of a lock or election is for", async () => {
+  const driver = await LockDriver.create();
+
+  const { key } = await driver.lock(1).answer;
+  await driver.unlock(key);
+  await driver.campaign(2).answer;
+
+  expect(driver.clients).toEqual(["127.0.0.1:50000", "127.0.0.1:50000", "127.0.0.1:50000"]);
+});

@@ -52,6 +52,8 @@ export class LockDriver {
   afterProposal: (() => Promise<unknown>) | null = null;
   status: NodeStatus = FAKE_STATUS;
   readonly hub: WatchHub;
+  /** The client of each proposal. */
+  readonly clients: readonly (string | undefined)[];
   #proposals = 0;
 
   private constructor(kv: StoredKv, watchesBytesMax: number) {
@@ -81,6 +83,7 @@ export class LockDriver {
         return 1;
       },
     });
+    this.clients = node.clients;
     node.status = () => this.status;
     this.meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => kv.machine });
     const dependencies = {

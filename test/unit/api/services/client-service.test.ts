@@ -81,6 +81,18 @@ describe("client Propose", () => {
     expect(node.proposed[0]?.deadlineMs).toBe(1000);
   });
 
+  it.each(["Propose", "ProposeStream"])(
+    "tells the node which client has sent a %s",
+    async (name) => {
+      const { service, node } = setup();
+      const request = ProposeRequest.encode({ data: bytes("x") }).finish();
+
+      await callUnary(service, name, request, fakeContext({ peer: "10.0.0.7:4" }));
+
+      expect(node.clients).toEqual(["10.0.0.7:4"]);
+    },
+  );
+
   it("fails with the state machine's rejection", async () => {
     const rejected = { kind: "rejected", code: "OUT_OF_RANGE", message: "no" } as const;
     const { service } = setup(

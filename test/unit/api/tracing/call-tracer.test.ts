@@ -96,7 +96,7 @@ it.each([
 ])("records a write that failed with code %i only if it may be applied", async (code, expected) => {
   const { lines, begin } = setup();
   const node = fakeNode({ propose: () => Promise.reject(new RpcError(code, "failed")) });
-  const call = { deadlineMs: 1, caller: null, trace: begin() };
+  const call = { deadlineMs: 1, caller: null, peer: "127.0.0.1:1", trace: begin() };
 
   await expect(
     proposeCommand(put("a/1", "v"), call, { node, headers: new ResponseHeaders() }),
