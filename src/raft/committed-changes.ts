@@ -1,6 +1,10 @@
 import { decodeConfChange } from "./conf-change-codec.ts";
+import { describeConfiguration, describeRefusal, hex } from "./formatter.ts";
+import { broadcastAppend, followConfiguration, maybeCommit } from "./leader.ts";
+import { changeMembership, isVoter } from "./membership.ts";
 import type { Raft } from "./raft.ts";
-import type { Entry, LogIndex } from "./types.ts";
+import { releaseConfirmedReads } from "./read-index.ts";
+import type { ConfChangeRequest, ConfState, Entry, LogIndex, NodeId } from "./types.ts";
 
 /**
  * Yields, in order, the committed configuration changes above index `after`. They are read page by
@@ -43,8 +47,51 @@ export function followCommittedChanges(raft: Raft): void {
   for (; next.done !== true; next = changes.next()) {
     const { type, data } = next.value;
     if (type !== "normal") {
-      raft.applyConfChange(decodeConfChange(type, data));
+      applyConfChange(raft, decodeConfChange(type, data));
     }
   }
   raft.followedTo = next.value;
+}
+
+/**
+ * Applies a committed configuration change. An invalid change is ignored, in the same way on
+ * every node, because stopping at it would stop all nodes for ever. A leader appends an invalid
+ * change only if `disableConfChangeValidation` is set.
+ */
+export function applyConfChange(raft: Raft, change: ConfChangeRequest): ConfState {
+  const result = changeMembership(raft.confState, change);
+  if (result.kind === "refused") {
+    raft.logger.error(
+      `${hex(raft.id)} cannot apply conf change at config ${describeConfiguration(raft.confState)}: ${describeRefusal(result.reason)}`,
+    );
+  } else {
+    switchConfiguration(raft, result.confState, result.dropped);
+  }
+  return raft.confState;
+}
+
+function switchConfiguration(raft: Raft, confState: ConfState, dropped: ReadonlySet<NodeId>): void {
+  raft.setConfiguration(confState);
+  const { role } = raft;
+  if (role.name !== "leader") {
+    return;
+  }
+  followConfiguration(raft, role, dropped);
+  const canLead = isVoter(confState, raft.id);
+  if (!canLead && raft.config.stepDownOnRemoval) {
+    raft.becomeFollower(raft.term, null);
+    return;
+  }
+  if (!canLead || confState.voters.length === 0) {
+    return;
+  }
+  if (maybeCommit(raft, role)) {
+    broadcastAppend(raft, role);
+  } else {
+    broadcastAppend(raft, role, { evenIfEmpty: false });
+  }
+  releaseConfirmedReads(raft, role);
+  if (role.transferee !== null && !isVoter(confState, role.transferee)) {
+    role.transferee = null;
+  }
 }

@@ -1,9 +1,8 @@
 import type { Message, MessageType } from "./message.ts";
 import type { MembershipRefusal } from "./membership.ts";
 import { decodeConfChange } from "./conf-change-codec.ts";
-import type { Progress } from "./progress.ts";
+import type { Progress, ProgressStatus } from "./progress.ts";
 import type { Ready, RoleName } from "./ready.ts";
-import type { ProgressStatus } from "./status.ts";
 import type {
   ConfChangeRequest,
   ConfChangeSingle,

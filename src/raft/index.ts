@@ -7,6 +7,7 @@ export { whyNotValidRaftConfig, DEFAULT_RAFT_CONFIG, type RaftConfig } from "./c
 export type { RaftDependencies, RaftLogger } from "./dependencies.ts";
 export { DivergedError, type Divergence } from "./divergence.ts";
 export type { Message, MessageOf, MessageType } from "./message.ts";
+export type { ProgressStatus, Shortfall } from "./progress.ts";
 export { type Proposal, RawNode } from "./raw-node.ts";
 export type {
   LightReady,
@@ -20,7 +21,7 @@ export type {
   ProposeResult,
   StepResult,
 } from "./results.ts";
-export type { ProgressStatus, RaftStatus, Shortfall } from "./status.ts";
+export type { RaftStatus } from "./status.ts";
 export type {
   EntriesResult,
   InitialState,

@@ -11,13 +11,14 @@ import {
 import { changeMembership, isJoint, memberIds } from "./membership.ts";
 import type { Message, MessageOf } from "./message.ts";
 import type { Progress } from "./progress.ts";
-import { jointVoteResult } from "./quorum.ts";
+import { jointCommittedIndex, jointVoteResult } from "./quorum.ts";
 import type { Raft } from "./raft.ts";
 import {
   decodeReadSequence,
   encodeReadSequence,
   receiveRead,
   releaseConfirmedReads,
+  releasePostponedReads,
 } from "./read-index.ts";
 import { COMMIT, sendAppend, sendAppendToAll, type SendOptions } from "./replication.ts";
 import {
@@ -425,7 +426,7 @@ function receiveAcknowledgement(
     default:
       progress.inflights.freeUpTo(message.index);
   }
-  if (raft.maybeCommit(role)) {
+  if (maybeCommit(raft, role)) {
     sendAppendToAll(raft, role, COMMIT);
   } else if (from !== raft.id && progress.canBumpCommit(raft.log.committed)) {
     sendAppend(raft, from, progress, COMMIT);
@@ -537,4 +538,14 @@ function transferLeader(
 
 function sendTimeoutNow(raft: Raft, to: NodeId): void {
   raft.send({ type: "timeoutNow", from: raft.id, to, term: raft.term });
+}
+
+/** Commits what a quorum has acknowledged; returns true if the commit index has increased. */
+export function maybeCommit(raft: Raft, role: LeaderRole): boolean {
+  const index = jointCommittedIndex(raft.confState, role.matchIndexes);
+  if (!raft.log.maybeCommit({ term: raft.term, index })) {
+    return false;
+  }
+  releasePostponedReads(raft, role);
+  return true;
 }

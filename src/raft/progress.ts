@@ -1,7 +1,56 @@
 import { assert, assertNever } from "../utils/assert.ts";
 import { Inflights } from "./inflights.ts";
-import type { OpenAppend } from "./replication.ts";
-import type { LogIndex } from "./types.ts";
+import type { MessageOf } from "./message.ts";
+import type { Entry, LogIndex, NodeId } from "./types.ts";
+
+/**
+ * How a member has failed to keep up with its leader for several election timeouts: it has not
+ * responded (`silent`), it has stored none of the entries that it lacks (`stalled`), or it stores
+ * entries but still lacks some that were committed that long ago (`behind`).
+ */
+export type Shortfall = "silent" | "stalled" | "behind";
+
+/** What a leader knows of one member. */
+export interface ProgressStatus {
+  readonly id: NodeId;
+  readonly state: "probe" | "replicate" | "snapshot";
+  /** The highest log index that the leader knows this member to have stored durably. */
+  readonly match: LogIndex;
+  /** The index of the next log entry that the leader will send to this member. */
+  readonly next: LogIndex;
+  /** Entries that the member lacks: the leader's last index minus `match`. */
+  readonly lag: number;
+  readonly isLearner: boolean;
+  readonly isPaused: boolean;
+  /**
+   * True if the member has responded since the last quorum check, which is at most two election
+   * timeouts ago.
+   */
+  readonly recentActive: boolean;
+  /**
+   * The index of the snapshot that is being sent to the member; null unless the state is
+   * `snapshot`.
+   */
+  readonly pendingSnapshot: LogIndex | null;
+  readonly inflightMessages: number;
+  readonly isInflightFull: boolean;
+  /**
+   * Why the member does not keep up with the leader, or absent if it does. This takes a history to
+   * judge, so the algorithm never sets it, and the node that drives the algorithm does.
+   */
+  readonly shortfall?: Shortfall;
+}
+
+/** The newest append message to a peer. It can be extended until it is sent. */
+export interface OpenAppend {
+  readonly outboxNumber: number;
+  readonly entries: Entry[];
+  bytes: number;
+  readonly message: MessageOf<"append"> & {
+    commit: LogIndex;
+    isQuiet: boolean | undefined;
+  };
+}
 
 /**
  * What a leader knows of one peer. Transitions:

@@ -1,46 +1,16 @@
-import { assert, assertNever } from "../utils/assert.ts";
-import { stepCandidate } from "./candidate.ts";
-import { followCommittedChanges } from "./committed-changes.ts";
+import { assert } from "../utils/assert.ts";
 import type { RaftConfig } from "./config.ts";
 import type { RaftDependencies, RaftLogger } from "./dependencies.ts";
-import { campaignIfAllowed, receiveVoteRequest } from "./election.ts";
-import { stepFollower } from "./follower.ts";
-import {
-  describeConfiguration,
-  describeConfStateFields,
-  describeRefusal,
-  hex,
-  messageName,
-} from "./formatter.ts";
-import {
-  broadcastAppend,
-  broadcastHeartbeat,
-  checkQuorum,
-  followConfiguration,
-  proposeLeavingJoint,
-  stepLeader,
-} from "./leader.ts";
-import {
-  changeMembership,
-  isMember,
-  isVoter,
-  memberIds,
-  normalizeConfState,
-  voterIds,
-} from "./membership.ts";
+import { describeConfiguration, describeConfStateFields, hex } from "./formatter.ts";
+import { isMember, isVoter, memberIds, normalizeConfState, voterIds } from "./membership.ts";
 import type { Message } from "./message.ts";
 import { Progress } from "./progress.ts";
-import { jointCommittedIndex } from "./quorum.ts";
 import { RaftLog } from "./raft-log.ts";
-import { releaseConfirmedReads, releasePostponedReads } from "./read-index.ts";
 import type { ReadState } from "./ready.ts";
-import { ignored, type StepResult } from "./results.ts";
 import { type FollowerRole, LeaderRole, type Role } from "./role.ts";
 import {
-  type ConfChangeRequest,
   type ConfState,
   EMPTY_BYTES,
-  type EntryId,
   type HardState,
   type LogIndex,
   type NodeId,
@@ -49,16 +19,11 @@ import {
 } from "./types.ts";
 
 const NO_READ_STATES: readonly ReadState[] = [];
-/**
- * A node that has deleted its applied state to make space for a snapshot waits this many times as
- * long as usual before it starts an election, so that another node wins if it can.
- */
-const PATIENCE_WITHOUT_STATE = 4;
 
 /**
- * The Raft algorithm: a state that only `tick` and `step` change, and lists of messages to send. A
- * node's votes and acknowledgements for itself are messages too. They are stepped once they are
- * durable, so the node's own part of a quorum never counts before it would survive a crash. The
+ * The state of the Raft algorithm, which the inputs in `step.ts` change, and lists of messages to
+ * send. A node's votes and acknowledgements for itself are messages too. They are stepped once they
+ * are durable, so the node's own part of a quorum never counts before it would survive a crash. The
  * fields are open to the other files of this folder; callers use `RawNode`.
  */
 export class Raft {
@@ -133,7 +98,7 @@ export class Raft {
     this.#termsSkippedMax =
       this.log.lastIndex() < this.log.firstIndex() ? 0 : config.termsSkippedMax;
     this.confState = normalizeConfState(confState);
-    this.#switchConfiguration(this.confState, new Set());
+    this.setConfiguration(this.confState);
     this.vote = hardState.vote;
     this.term = hardState.term;
     this.becomeFollower(this.term, null);
@@ -204,178 +169,6 @@ export class Raft {
   /** The log index up to which `confState` includes all configuration changes. */
   get configuredTo(): LogIndex {
     return Math.max(this.log.applied, this.followedTo);
-  }
-
-  // Time.
-
-  tick(): void {
-    this.log.retryDamaged();
-    if (this.log.isStateMissing) {
-      followCommittedChanges(this);
-    }
-    this.electionElapsed += 1;
-    if (this.role.name === "leader") {
-      this.#tickLeader(this.role);
-    } else if (this.isPromotable() && this.electionElapsed >= this.#campaignTicks) {
-      this.electionElapsed = 0;
-      this.campaign();
-    }
-  }
-
-  /**
-   * The ticks without a leader after which this node starts an election. A node that has deleted
-   * its applied state and waits for a snapshot waits longer, so that it leads only if nobody else
-   * can. That may be necessary, because its log may hold committed entries that the others lack.
-   */
-  get #campaignTicks(): number {
-    return this.randomizedElectionTicks * (this.log.isStateMissing ? PATIENCE_WITHOUT_STATE : 1);
-  }
-
-  #tickLeader(role: LeaderRole): void {
-    this.heartbeatElapsed += 1;
-    if (this.electionElapsed >= this.config.electionTicks) {
-      this.electionElapsed = 0;
-      if (this.config.checkQuorum) {
-        checkQuorum(this, role);
-      }
-      // A leadership transfer is given up after an election timeout, or proposals would be refused
-      // for ever.
-      role.transferee = null;
-    }
-    if (this.role.name === "leader" && this.heartbeatElapsed >= this.config.heartbeatTicks) {
-      this.heartbeatElapsed = 0;
-      broadcastHeartbeat(this, role);
-    }
-  }
-
-  // Messages.
-
-  campaign(): StepResult {
-    return campaignIfAllowed(this, this.config.preVote ? "preElection" : "election");
-  }
-
-  step(message: Message): StepResult {
-    if (message.term > this.term) {
-      const refused = this.#enterHigherTerm(message);
-      if (refused !== null) {
-        return refused;
-      }
-    } else if (message.term !== 0 && message.term < this.term) {
-      return this.#answerLowerTerm(message);
-    }
-    switch (message.type) {
-      case "requestVote":
-      case "requestPreVote":
-        return receiveVoteRequest(this, message);
-      default:
-        return this.#stepInRole(message);
-    }
-  }
-
-  #stepInRole(message: Message): StepResult {
-    const { role } = this;
-    switch (role.name) {
-      case "follower":
-        return stepFollower(this, role, message);
-      case "preCandidate":
-      case "candidate":
-        return stepCandidate(this, role, message);
-      case "leader":
-        return stepLeader(this, role, message);
-      default:
-        return assertNever(role);
-    }
-  }
-
-  /**
-   * Handles a message with a higher term, which usually makes this node a follower in that term.
-   * Returns a result if the message needs no further processing, else null.
-   */
-  #enterHigherTerm(message: Message): StepResult | null {
-    switch (message.type) {
-      case "requestVote":
-      case "requestPreVote": {
-        // A node that has heard from a leader within an election timeout neither votes nor adopts
-        // the higher term. Otherwise a node that was removed, or that cannot hear the leader, could
-        // depose it (Raft section 6). It does not respond either, because the response would make
-        // that node step down.
-        const isLeaseValid =
-          this.config.checkQuorum &&
-          this.leader !== null &&
-          this.electionElapsed < this.config.electionTicks;
-        if (isLeaseValid && message.campaign !== "transfer") {
-          const last = this.log.lastEntryId();
-          this.logger.info(
-            `${hex(this.id)} [logterm: ${last.term}, index: ${last.index}, vote: ${hex(this.vote)}] ignored ${messageName(message.type)} from ${hex(message.from)} [logterm: ${message.logTerm}, index: ${message.index}] at term ${this.term}: lease is not expired (remaining ticks: ${this.config.electionTicks - this.electionElapsed})`,
-          );
-          return ignored("lease");
-        }
-        if (message.type === "requestPreVote") {
-          return null;
-        }
-        break;
-      }
-      case "requestPreVoteResponse":
-        // A granted pre-vote carries the term of the future election; a refusal carries the term of
-        // the node that refuses.
-        if (!message.reject) {
-          return null;
-        }
-        break;
-      default:
-    }
-    this.logger.info(
-      `${hex(this.id)} [term: ${this.term}] received a ${messageName(message.type)} message with higher term from ${hex(message.from)} [term: ${message.term}]`,
-    );
-    const isFromLeader =
-      message.type === "append" || message.type === "heartbeat" || message.type === "snapshot";
-    const { electionElapsed } = this;
-    this.becomeFollower(message.term, isFromLeader ? message.from : null);
-    if (message.type === "requestVote" && this.log.isStateMissing) {
-      // The vote request has made this node a follower in a higher term, which reset its election
-      // timer. Undo that reset if the node has deleted its applied state and waits for a snapshot.
-      // Such a node has the longest election timeout, so without pre-vote, candidates that can
-      // never win would keep it from ever campaigning. Granting a vote still resets the timer.
-      this.electionElapsed = electionElapsed;
-    }
-    return null;
-  }
-
-  #answerLowerTerm(message: Message): StepResult {
-    const { config } = this;
-    if (
-      (config.checkQuorum || config.preVote) &&
-      (message.type === "heartbeat" || message.type === "append")
-    ) {
-      // A leader of a lower term has sent a heartbeat or an append. Respond with this node's higher
-      // term, which makes that leader step down, so that a new election includes this node.
-      // Otherwise this node would be isolated for ever, because with checkQuorum the others ignore
-      // its vote requests while they hear from their leader. With pre-vote alone, the response
-      // helps if the leader was elected before the others enabled pre-vote.
-      this.acknowledgeAppend(message.from, 0);
-    } else if (message.type === "requestPreVote") {
-      // Reject a pre-vote request of an older term explicitly instead of ignoring it, so that the
-      // candidate learns the current term. Otherwise two nodes could refuse each other their votes
-      // for ever.
-      const last = this.log.lastEntryId();
-      this.logger.info(
-        `${hex(this.id)} [logterm: ${last.term}, index: ${last.index}, vote: ${hex(this.vote)}] rejected ${messageName(message.type)} from ${hex(message.from)} [logterm: ${message.logTerm}, index: ${message.index}] at term ${this.term}`,
-      );
-      this.send({
-        type: "requestPreVoteResponse",
-        from: this.id,
-        to: message.from,
-        term: this.term,
-        reject: true,
-        commit: 0,
-        commitTerm: 0,
-      });
-    } else {
-      this.logger.info(
-        `${hex(this.id)} [term: ${this.term}] ignored a ${messageName(message.type)} message with lower term from ${hex(message.from)} [term: ${message.term}]`,
-      );
-    }
-    return ignored("lowerTerm");
   }
 
   // Roles.
@@ -509,101 +302,14 @@ export class Raft {
     return taken;
   }
 
-  /** Commits what a quorum has acknowledged; returns true if the commit index has increased. */
-  maybeCommit(role: LeaderRole): boolean {
-    const index = jointCommittedIndex(this.confState, role.matchIndexes);
-    if (!this.log.maybeCommit({ term: this.term, index })) {
-      return false;
-    }
-    releasePostponedReads(this, role);
-    return true;
-  }
-
-  /**
-   * Records that a Ready, which was created in `term`, is durable: its entries up to `last`, and
-   * its snapshot at `snapshotIndex`, which is also installed.
-   *
-   * If the node's term has changed since, the entries are not marked as durable, and only a later
-   * report counts. Another leader may have replaced them and a third one restored them in the
-   * meantime, so pending writes could still overwrite what is on disk now.
-   */
-  persisted(done: {
-    readonly term: Term;
-    readonly last: EntryId | null;
-    readonly snapshotIndex: LogIndex | null;
-  }): void {
-    if (done.last !== null) {
-      if (done.term === this.term) {
-        this.log.unstable.stableTo(done.last);
-      } else {
-        this.logger.info(
-          `${hex(this.id)} [term: ${this.term}] ignored entry appends from a MsgStorageAppendResp message with lower term [term: ${done.term}]`,
-        );
-      }
-    }
-    if (done.snapshotIndex !== null) {
-      this.log.unstable.stableSnapshotTo(done.snapshotIndex);
-      this.appliedTo(Math.max(done.snapshotIndex, this.log.applied));
-    }
-  }
-
-  appliedTo(index: LogIndex): void {
-    const payloadBytes = this.log.appliedTo(index);
-    const { role } = this;
-    if (role.name === "leader") {
-      role.uncommittedBytes = Math.max(0, role.uncommittedBytes - payloadBytes);
-      if (this.confState.autoLeave && index >= role.pendingConfIndex) {
-        proposeLeavingJoint(this, role);
-      }
-    }
-  }
-
   // The configuration.
 
-  /**
-   * Applies a committed configuration change. An invalid change is ignored, in the same way on
-   * every node, because stopping at it would stop all nodes for ever. A leader appends an invalid
-   * change only if `disableConfChangeValidation` is set.
-   */
-  applyConfChange(change: ConfChangeRequest): ConfState {
-    const result = changeMembership(this.confState, change);
-    if (result.kind === "refused") {
-      this.logger.error(
-        `${hex(this.id)} cannot apply conf change at config ${describeConfiguration(this.confState)}: ${describeRefusal(result.reason)}`,
-      );
-    } else {
-      this.#switchConfiguration(result.confState, result.dropped);
-    }
-    return this.confState;
-  }
-
-  #switchConfiguration(confState: ConfState, dropped: ReadonlySet<NodeId>): void {
+  /** A leader must also update its peers' progress, as `applyConfChange` does. */
+  setConfiguration(confState: ConfState): void {
     this.confState = confState;
     this.logger.info(
       `${hex(this.id)} switched to configuration ${describeConfiguration(confState)}`,
     );
-    const { role } = this;
-    if (role.name !== "leader") {
-      return;
-    }
-    followConfiguration(this, role, dropped);
-    const canLead = isVoter(confState, this.id);
-    if (!canLead && this.config.stepDownOnRemoval) {
-      this.becomeFollower(this.term, null);
-      return;
-    }
-    if (!canLead || confState.voters.length === 0) {
-      return;
-    }
-    if (this.maybeCommit(role)) {
-      broadcastAppend(this, role);
-    } else {
-      broadcastAppend(this, role, { evenIfEmpty: false });
-    }
-    releaseConfirmedReads(this, role);
-    if (role.transferee !== null && !isVoter(confState, role.transferee)) {
-      role.transferee = null;
-    }
   }
 
   /**
@@ -635,7 +341,7 @@ export class Raft {
     }
     log.restore(snapshot);
     role.requestedSnapshot = 0;
-    this.#switchConfiguration(normalizeConfState(confState), new Set());
+    this.setConfiguration(normalizeConfState(confState));
     const restored = log.lastEntryId();
     this.logger.info(
       `${hex(this.id)} [commit: ${log.committed}, lastindex: ${restored.index}, lastterm: ${restored.term}] restored snapshot [index: ${index}, term: ${term}]`,

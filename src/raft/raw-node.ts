@@ -1,4 +1,5 @@
 import { assert } from "../utils/assert.ts";
+import { applyConfChange } from "./committed-changes.ts";
 import { encodeConfChange } from "./conf-change-codec.ts";
 import { whyNotValidRaftConfig, type RaftConfig } from "./config.ts";
 import type { RaftDependencies } from "./dependencies.ts";
@@ -10,6 +11,7 @@ import { Raft } from "./raft.ts";
 import type { LightReady, Ready, SoftState } from "./ready.ts";
 import { ignored, type ProposeResult, STEPPED, type StepResult } from "./results.ts";
 import { describeStatus, type RaftStatus } from "./status.ts";
+import { appliedTo, persisted, startCampaign, step, tick } from "./step.ts";
 import type {
   ConfChangeRequest,
   ConfState,
@@ -127,12 +129,12 @@ export class RawNode {
 
   /** Advances the algorithm's clock by one tick. */
   tick(): void {
-    this.#raft.tick();
+    tick(this.#raft);
   }
 
   /** Starts an election now, under the same rules as after a timeout. */
   campaign(): StepResult {
-    return this.#raft.campaign();
+    return startCampaign(this.#raft);
   }
 
   /** Handles a message from another node. */
@@ -144,7 +146,7 @@ export class RawNode {
     if (RESPONSE_TYPES.has(type) && !isMember(this.#raft.confState, from)) {
       return ignored("unknownPeer");
     }
-    return this.#raft.step(message);
+    return step(this.#raft, message);
   }
 
   propose(context: Uint8Array, data: Uint8Array): ProposeResult {
@@ -172,7 +174,7 @@ export class RawNode {
    * configuration, which must be stored together with the applied index.
    */
   applyConfChange(change: ConfChangeRequest): ConfState {
-    return this.#raft.applyConfChange(change);
+    return applyConfChange(this.#raft, change);
   }
 
   /**
@@ -181,7 +183,7 @@ export class RawNode {
    */
   readIndex(context: Uint8Array): StepResult {
     const { id } = this.#raft;
-    return this.#raft.step({ type: "readIndex", from: id, to: id, term: 0, context });
+    return step(this.#raft, { type: "readIndex", from: id, to: id, term: 0, context });
   }
 
   /**
@@ -190,13 +192,13 @@ export class RawNode {
    */
   transferLeader(to: NodeId): StepResult {
     const { id } = this.#raft;
-    return this.#raft.step({ type: "transferLeader", from: to, to: id, term: 0 });
+    return step(this.#raft, { type: "transferLeader", from: to, to: id, term: 0 });
   }
 
   /** Makes a follower forget its leader, so that it can vote for another node at once. */
   forgetLeader(): StepResult {
     const { id } = this.#raft;
-    return this.#raft.step({ type: "forgetLeader", from: id, to: id, term: 0 });
+    return step(this.#raft, { type: "forgetLeader", from: id, to: id, term: 0 });
   }
 
   /** Makes a follower ask its leader for a snapshot that replaces its log. */
@@ -236,7 +238,7 @@ export class RawNode {
 
   /** Reports that messages to node `id` were lost. */
   reportUnreachable(id: NodeId): void {
-    this.#raft.step({ type: "unreachable", from: id, to: this.#raft.id, term: 0 });
+    step(this.#raft, { type: "unreachable", from: id, to: this.#raft.id, term: 0 });
   }
 
   /**
@@ -245,7 +247,7 @@ export class RawNode {
    */
   reportSnapshot(id: NodeId, outcome: "finished" | "failed"): void {
     const reject = outcome === "failed";
-    this.#raft.step({ type: "snapStatus", from: id, to: this.#raft.id, term: 0, reject });
+    step(this.#raft, { type: "snapStatus", from: id, to: this.#raft.id, term: 0, reject });
   }
 
   /**
@@ -367,13 +369,13 @@ export class RawNode {
     this.#outstanding = null;
     this.#durableTerm = this.#hardState.term;
     for (const message of outstanding.ownMessages) {
-      this.#raft.step(message);
+      step(this.#raft, message);
     }
     // Mark the Ready's entries as durable only after this node has processed the votes and
     // acknowledgements that it addressed to itself, as etcd does. If its pre-vote for itself has
     // just started an election and so raised the term, this call leaves the entries unmarked, and
     // they are marked with the next Ready instead.
-    this.#raft.persisted(outstanding);
+    persisted(this.#raft, outstanding);
     return this.#lightReady ? this.#takeLightReady() : EMPTY_LIGHT_READY;
   }
 
@@ -388,7 +390,7 @@ export class RawNode {
   advanceApplyTo(index: LogIndex): void {
     const { applying } = this.#raft.log;
     assert(index <= applying, "applied {}, but only {} was handed out", index, applying);
-    this.#raft.appliedTo(index);
+    appliedTo(this.#raft, index);
   }
 
   status(): RaftStatus {
@@ -417,7 +419,7 @@ export class RawNode {
     if (role.name === "leader") {
       return propose(raft, role, entries);
     }
-    const result = raft.step({
+    const result = step(raft, {
       type: "propose",
       from: id,
       to: id,

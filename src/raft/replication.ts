@@ -1,10 +1,9 @@
-import type { MessageOf } from "./message.ts";
 import { entryBytesOfAll } from "./entry-size.ts";
 import { describeProgress, hex } from "./formatter.ts";
-import type { Progress } from "./progress.ts";
+import type { OpenAppend, Progress } from "./progress.ts";
 import type { Raft } from "./raft.ts";
 import type { LeaderRole } from "./role.ts";
-import type { Entry, LogIndex, NodeId } from "./types.ts";
+import type { Entry, NodeId } from "./types.ts";
 
 /** The options for an append message from a leader to a peer. */
 
@@ -24,17 +23,6 @@ export interface SendOptions {
 const EVEN_IF_EMPTY: SendOptions = { evenIfEmpty: true };
 /** The options for an append that only tells a peer the new commit index. */
 export const COMMIT: SendOptions = { evenIfEmpty: true, tellsCommit: true };
-
-/** The newest append message to a peer. It can be extended until it is sent. */
-export interface OpenAppend {
-  readonly outboxNumber: number;
-  readonly entries: Entry[];
-  bytes: number;
-  readonly message: MessageOf<"append"> & {
-    commit: LogIndex;
-    isQuiet: boolean | undefined;
-  };
-}
 
 export function sendAppendToAll(
   raft: Raft,

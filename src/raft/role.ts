@@ -1,7 +1,7 @@
 import { Progress } from "./progress.ts";
 import type { RaftConfig } from "./config.ts";
 import type { AckedIndexes } from "./quorum.ts";
-import { ReadQueue } from "./read-index.ts";
+import { ReadQueue } from "./read-queue.ts";
 import type { LogIndex, NodeId } from "./types.ts";
 
 /** A node's role, with the state that it needs in that role. `Raft` has the transitions. */

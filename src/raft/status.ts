@@ -1,45 +1,7 @@
-import type { Progress } from "./progress.ts";
+import type { Progress, ProgressStatus } from "./progress.ts";
 import type { Raft } from "./raft.ts";
 import type { RoleName } from "./ready.ts";
 import type { ConfState, LogIndex, NodeId, Term } from "./types.ts";
-
-/**
- * How a member has failed to keep up with its leader for several election timeouts: it has not
- * responded (`silent`), it has stored none of the entries that it lacks (`stalled`), or it stores
- * entries but still lacks some that were committed that long ago (`behind`).
- */
-export type Shortfall = "silent" | "stalled" | "behind";
-
-/** What a leader knows of one member. */
-export interface ProgressStatus {
-  readonly id: NodeId;
-  readonly state: "probe" | "replicate" | "snapshot";
-  /** The highest log index that the leader knows this member to have stored durably. */
-  readonly match: LogIndex;
-  /** The index of the next log entry that the leader will send to this member. */
-  readonly next: LogIndex;
-  /** Entries that the member lacks: the leader's last index minus `match`. */
-  readonly lag: number;
-  readonly isLearner: boolean;
-  readonly isPaused: boolean;
-  /**
-   * True if the member has responded since the last quorum check, which is at most two election
-   * timeouts ago.
-   */
-  readonly recentActive: boolean;
-  /**
-   * The index of the snapshot that is being sent to the member; null unless the state is
-   * `snapshot`.
-   */
-  readonly pendingSnapshot: LogIndex | null;
-  readonly inflightMessages: number;
-  readonly isInflightFull: boolean;
-  /**
-   * Why the member does not keep up with the leader, or absent if it does. This takes a history to
-   * judge, so the algorithm never sets it, and the node that drives the algorithm does.
-   */
-  readonly shortfall?: Shortfall;
-}
 
 export interface RaftStatus {
   readonly id: NodeId;

@@ -22,10 +22,12 @@ import {
   describeSnapshot,
   hex,
 } from "../../../src/raft/formatter.ts";
+import { applyConfChange } from "../../../src/raft/committed-changes.ts";
 import { type ProposedEntry, propose } from "../../../src/raft/leader.ts";
 import { isMember } from "../../../src/raft/membership.ts";
 import { Raft } from "../../../src/raft/raft.ts";
 import { describeStatus } from "../../../src/raft/status.ts";
+import { appliedTo, persisted, startCampaign, step, tick } from "../../../src/raft/step.ts";
 
 /**
  * etcd's asynchronous storage mode, for scripts only: Readies are handed out while earlier ones are
@@ -124,27 +126,27 @@ export class AsyncNode {
   }
 
   tick(): void {
-    this.#raft.tick();
+    tick(this.#raft);
   }
 
   campaign(): StepResult {
-    return this.#raft.campaign();
+    return startCampaign(this.#raft);
   }
 
   step(message: Message): StepResult {
     if (message.type.endsWith("Response") && !isMember(this.#raft.confState, message.from)) {
       return { kind: "ignored", reason: "unknownPeer" };
     }
-    return this.#raft.step(message);
+    return step(this.#raft, message);
   }
 
   /** A thread is done. */
   acknowledge(answer: ThreadAnswer): void {
     if (answer.type === "storageApplyResponse") {
-      this.#raft.appliedTo(answer.entries.at(-1)?.index ?? this.#raft.log.applied);
+      appliedTo(this.#raft, answer.entries.at(-1)?.index ?? this.#raft.log.applied);
       return;
     }
-    this.#raft.persisted({
+    persisted(this.#raft, {
       term: answer.term,
       last: answer.last,
       snapshotIndex: answer.snapshot?.metadata.index ?? null,
@@ -166,27 +168,27 @@ export class AsyncNode {
       return propose(this.#raft, role, [entry]);
     }
     const entries = [{ ...entry, term: 0, index: 0 }];
-    const result = this.#raft.step({ type: "propose", from: id, to: id, term: 0, entries });
+    const result = step(this.#raft, { type: "propose", from: id, to: id, term: 0, entries });
     return result.kind === "stepped" && leader !== null
       ? { kind: "forwarded", to: leader }
       : { kind: "dropped", reason: "noLeader" };
   }
 
   applyConfChange(change: ConfChangeRequest): ConfState {
-    return this.#raft.applyConfChange(change);
+    return applyConfChange(this.#raft, change);
   }
 
   transferLeader(to: NodeId): StepResult {
-    return this.#raft.step({ type: "transferLeader", from: to, to: this.#raft.id, term: 0 });
+    return step(this.#raft, { type: "transferLeader", from: to, to: this.#raft.id, term: 0 });
   }
 
   forgetLeader(): StepResult {
     const { id } = this.#raft;
-    return this.#raft.step({ type: "forgetLeader", from: id, to: id, term: 0 });
+    return step(this.#raft, { type: "forgetLeader", from: id, to: id, term: 0 });
   }
 
   reportUnreachable(id: NodeId): void {
-    this.#raft.step({ type: "unreachable", from: id, to: this.#raft.id, term: 0 });
+    step(this.#raft, { type: "unreachable", from: id, to: this.#raft.id, term: 0 });
   }
 
   setRandomizedElectionTicks(ticks: number): void {

@@ -12,25 +12,25 @@ mutants:
     source: "Raft 5.1"
     killedBy: sim
     edits:
-      - file: src/raft/raft.ts
+      - file: src/raft/step.ts
         before: |-
-          message.term !== 0 && message.term < this.term
+          message.term !== 0 && message.term < raft.term
         after: |-
-          message.term !== 0 && message.term < this.term - 1
+          message.term !== 0 && message.term < raft.term - 1
   - name: leader-keeps-leading-in-higher-term
     group: core
     rule: "a leader steps down when it hears of a higher term"
     source: "Raft 5.1"
     killedBy: sim
     edits:
-      - file: src/raft/raft.ts
+      - file: src/raft/step.ts
         before: |-
-          this.becomeFollower(message.term, isFromLeader ? message.from : null);
+          raft.becomeFollower(message.term, isFromLeader ? message.from : null);
         after: |-
-          if (this.role.name === "leader") {
-            this.term = message.term;
+          if (raft.role.name === "leader") {
+            raft.term = message.term;
           } else {
-            this.becomeFollower(message.term, isFromLeader ? message.from : null);
+            raft.becomeFollower(message.term, isFromLeader ? message.from : null);
           }
   - name: votes-twice-in-a-term
     group: core
@@ -117,11 +117,11 @@ mutants:
     killedBy: sim
     profile: elections
     edits:
-      - file: src/raft/raft.ts
+      - file: src/raft/leader.ts
         before: |-
-          this.log.maybeCommit({ term: this.term, index })
+          raft.log.maybeCommit({ term: raft.term, index })
         after: |-
-          this.log.maybeCommit({ term: this.log.term(index) ?? 0, index })
+          raft.log.maybeCommit({ term: raft.log.term(index) ?? 0, index })
   - name: append-after-any-entry
     group: core
     rule: "an append is checked against the entry before it"
@@ -173,7 +173,7 @@ mutants:
     source: "a known bug of other implementations"
     killedBy: sim
     edits:
-      - file: src/raft/raft.ts
+      - file: src/raft/step.ts
         before: |-
           (config.checkQuorum || config.preVote) &&
         after: |-
@@ -209,7 +209,7 @@ mutants:
     edits:
       - file: src/raft/raft.ts
         before: |-
-          this.#switchConfiguration(normalizeConfState(confState), new Set());
+          this.setConfiguration(normalizeConfState(confState));
               const restored
         after: |-
           const restored
@@ -231,14 +231,14 @@ mutants:
     killedBy: sim
     profile: members
     edits:
-      - file: src/raft/raft.ts
+      - file: src/raft/step.ts
         before: |-
           role.transferee = null;
               }
-              if (this.role.name === "leader" && this.heartbeat
+              if (raft.role.name === "leader" && raft.heartbeat
         after: |-
           }
-              if (this.role.name === "leader" && this.heartbeat
+              if (raft.role.name === "leader" && raft.heartbeat
   - name: second-page-never-applied
     group: core
     rule: "committed entries that did not fit into one page are in the next one"
@@ -359,11 +359,11 @@ mutants:
     source: "a known bug of other implementations"
     killedBy: sim
     edits:
-      - file: src/raft/raft.ts
+      - file: src/raft/step.ts
         before: |-
-          if (this.confState.autoLeave && index >= role.pendingConfIndex) {
+          if (raft.confState.autoLeave && index >= role.pendingConfIndex) {
         after: |-
-          if (this.confState.autoLeave && index === role.pendingConfIndex) {
+          if (raft.confState.autoLeave && index === role.pendingConfIndex) {
   - name: id-used-again
     group: membership
     rule: "an id is never used twice"
@@ -590,9 +590,15 @@ mutants:
           this.acknowledgeAppend(this.id, index);
               if (this.role.name === "leader") {
                 this.role.progress.get(this.id)?.acknowledge(index);
-                this.maybeCommit(this.role);
+                maybeCommit(this, this.role);
               }
             }
+      - file: src/raft/raft.ts
+        before: |-
+          import { Progress } from "./progress.ts";
+        after: |-
+          import { maybeCommit } from "./leader.ts";
+          import { Progress } from "./progress.ts";
   - name: empty-entries-skipped
     group: output
     rule: "the empty ConfChangeV2 that leaves a joint configuration is applied"
