@@ -2,7 +2,6 @@ import type { StoreIdentity } from "../storage/types.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { checkInteger } from "../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import type { RecoveryRequest } from "./process-control.ts";
 
 const CLUSTER_ID_LENGTH_MAX = 128;
 const CLUSTER_ID = /^[A-Za-z0-9][A-Za-z0-9._:/-]*$/;
@@ -26,6 +25,15 @@ const STORE_ID_LENGTH_MAX = 128;
 export interface IdentityRequest {
   readonly clusterId: string;
   readonly nodeId: number;
+  readonly storeId: string;
+}
+
+/**
+ * A validated request to recover from a loss of quorum by starting a new cluster from this member.
+ */
+export interface RecoveryRequest {
+  readonly clusterId: string;
+  readonly abandonedClusterId: string;
   readonly storeId: string;
 }
 

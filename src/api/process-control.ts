@@ -6,7 +6,7 @@ import type { StoreIdentity } from "../storage/types.ts";
 import type { PeerPlace } from "../transport/types.ts";
 import type { NodeTlsStatus } from "../tls/node-tls.ts";
 import type { TlsPolicy } from "../tls/policy.ts";
-import type { IdentityRequest } from "./identity-request.ts";
+import type { IdentityRequest, RecoveryRequest } from "./identity-request.ts";
 
 /** Whether this node should receive client traffic. */
 export type ReadinessResult =
@@ -70,15 +70,6 @@ export interface ProcessStatus {
    * start a cluster with one of these ids.
    */
   readonly givenUpClusterIds: readonly string[];
-}
-
-/**
- * A validated request to recover from a loss of quorum by starting a new cluster from this member.
- */
-export interface RecoveryRequest {
-  readonly clusterId: string;
-  readonly abandonedClusterId: string;
-  readonly storeId: string;
 }
 
 /**

@@ -1,6 +1,5 @@
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
-import type { RpcContext } from "./rpc.ts";
 
 /**
  * Provides a signal for a long call that is also aborted when the process stops, so that a graceful
@@ -10,7 +9,7 @@ export class UntilStopped implements Disposable {
   readonly signal: AbortSignal;
   readonly #listening: Disposable;
 
-  constructor({ signal, stopping }: Pick<RpcContext, "signal" | "stopping">) {
+  constructor({ signal, stopping }: Record<"signal" | "stopping", AbortSignal>) {
     const stopped = new AbortController();
     const stop = (): void =>
       stopped.abort(new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping"));

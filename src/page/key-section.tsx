@@ -2,19 +2,7 @@ import { useState } from "preact/hooks";
 import type { JSX } from "preact";
 import type { KeyItem } from "../cli/raftctl/live/key-views.ts";
 import { KeyDetail } from "./key-detail.tsx";
-import { KeyTable } from "./key-table.tsx";
-
-/** The input of the form that searches for keys. */
-export interface KeySearch {
-  readonly prefix: string;
-  /** The revision to read; null for the latest revision. */
-  readonly revision: string | null;
-  /**
-   * The number of times that the user has submitted the search form. It makes each search distinct,
-   * so that repeating the same search reads the keys again.
-   */
-  readonly times: number;
-}
+import { type KeySearch, KeyTable } from "./key-table.tsx";
 
 /** The read-only browser for keys and their history. */
 export function KeySection(): JSX.Element {

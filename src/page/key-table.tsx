@@ -2,8 +2,19 @@ import { useState } from "preact/hooks";
 import type { JSX } from "preact";
 import type { KeyItem, KeyList } from "../cli/raftctl/live/key-views.ts";
 import { countText } from "./format.ts";
-import type { KeySearch } from "./key-section.tsx";
 import { questionOf, useAnswer } from "./use-answer.ts";
+
+/** The input of the form that searches for keys. */
+export interface KeySearch {
+  readonly prefix: string;
+  /** The revision to read; null for the latest revision. */
+  readonly revision: string | null;
+  /**
+   * The number of times that the user has submitted the search form. It makes each search distinct,
+   * so that repeating the same search reads the keys again.
+   */
+  readonly times: number;
+}
 
 interface Choice {
   readonly search: KeySearch;

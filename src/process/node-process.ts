@@ -13,14 +13,14 @@ import { parseHostPort } from "../utils/host-port.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
 import { HistorySetting } from "./chores/history-setting.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
-import type {
-  MemberDivergence,
-  ProcessControl,
-  ProcessStatus,
-  RecoveryRequest,
-} from "../api/process-control.ts";
+import type { MemberDivergence, ProcessControl, ProcessStatus } from "../api/process-control.ts";
 import { AssignedNode } from "./assigned-node.ts";
-import { checkVolume, type IdentityRequest, needsIdentity } from "../api/identity-request.ts";
+import {
+  checkVolume,
+  type IdentityRequest,
+  type RecoveryRequest,
+  needsIdentity,
+} from "../api/identity-request.ts";
 import { whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
 import {

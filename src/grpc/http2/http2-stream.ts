@@ -1,8 +1,6 @@
 import type { ResponseReader } from "../unread-limit.ts";
-import type { FrameSender } from "./frame-sender.ts";
 import type { HeaderBlock } from "./hpack-encoder.ts";
 import type { Http2ErrorCode } from "./protocol.ts";
-import type { StreamTable } from "./stream-table.ts";
 
 /**
  * Receives a request and answers it. It is called synchronously while the socket is read, and must
@@ -78,11 +76,20 @@ export interface StreamOwner {
   destroy(): void;
 }
 
+/** The operations of a connection's `FrameSender` that its streams use. */
+export interface StreamSender {
+  readonly sentBytes: number;
+  respond(stream: Http2Stream, block: HeaderBlock): void;
+  respondAndEnd(stream: Http2Stream, block: HeaderBlock): void;
+  write(stream: Http2Stream, part: { readonly head: Uint8Array; readonly body: Uint8Array }): void;
+  end(stream: Http2Stream, trailers: HeaderBlock | null): void;
+}
+
 /** The parts of a connection that all of its streams share. */
 export interface Http2StreamDependencies {
   readonly owner: StreamOwner;
-  readonly sender: Pick<FrameSender, "respond" | "respondAndEnd" | "write" | "end" | "sentBytes">;
-  readonly streams: Pick<StreamTable, "countFinished">;
+  readonly sender: StreamSender;
+  readonly streams: { countFinished(): void };
 }
 
 /**
@@ -94,7 +101,7 @@ export class Http2Stream implements ResponseStream {
   readonly id: number;
   readonly takesParts = true;
   readonly #owner: StreamOwner;
-  readonly #sender: Http2StreamDependencies["sender"];
+  readonly #sender: StreamSender;
   readonly #streams: Http2StreamDependencies["streams"];
   listener: Http2StreamListener | null = null;
   /**

@@ -1,5 +1,5 @@
 import { checkVolume } from "../../api/identity-request.ts";
-import type { RecoveryRequest } from "../../api/process-control.ts";
+import type { RecoveryRequest } from "../../api/identity-request.ts";
 import { RECOVERY_ELECTIONS_MIN } from "../../core/leadership/election-guard.ts";
 import { whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { ADMIN_PORT, CLIENT_PORT, TOKEN_KEY, TOKEN_PATH } from "../../../operator/crd/names.ts";
-import type { CommandContext } from "./context.ts";
+import type { Command } from "./command-line.ts";
 
 /** The member in whose pod this program runs; commands are for its cluster by default. */
 export interface OwnNode {
@@ -35,7 +35,10 @@ export function findOwnNode(
 export function ownNodeFor({
   command: { values },
   ownNode = null,
-}: Pick<CommandContext, "command" | "ownNode">): OwnNode | null {
+}: {
+  readonly command: Command;
+  readonly ownNode?: OwnNode | null;
+}): OwnNode | null {
   const cluster = values.get("cluster") ?? ownNode?.cluster;
   return values.has("dir") || cluster !== ownNode?.cluster ? null : ownNode;
 }

@@ -3,14 +3,11 @@ import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { initialClusterState } from "../../../../src/node.ts";
 import { createAdminService } from "../../../../src/api/services/admin-service.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
-import type {
-  ProcessControl,
-  ProcessStatus,
-  RecoveryRequest,
-} from "../../../../src/api/process-control.ts";
+import type { ProcessControl, ProcessStatus } from "../../../../src/api/process-control.ts";
 import {
   checkVolume,
   type IdentityRequest,
+  type RecoveryRequest,
   needsIdentity,
 } from "../../../../src/api/identity-request.ts";
 import { planClusterRecovery } from "../../../../src/core/members/cluster-recovery.ts";

@@ -1,4 +1,4 @@
-import type { RecoveryRequest } from "../../../../src/api/process-control.ts";
+import type { RecoveryRequest } from "../../../../src/api/identity-request.ts";
 import type { Entry, LogIndex } from "../../../../src/raft/index.ts";
 import { describeEntry, isSameEntry } from "../checks/ledger.ts";
 import type { SimStorage } from "../disk.ts";
