@@ -18,7 +18,7 @@ const given = new Set<number>();
 export async function freePort(): Promise<number> {
   for (let tries = 0; tries < LAST - FIRST; tries += 1) {
     const port = randomInt(FIRST, LAST + 1);
-    if (!given.has(port) && (await isFree(port)) && (await holdPort(port))) {
+    if (!given.has(port) && (await holdPort(port)) && (await isFree(port))) {
       given.add(port);
       return port;
     }

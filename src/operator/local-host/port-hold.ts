@@ -7,6 +7,11 @@ import { errorCode } from "../../utils/thrown.ts";
  */
 const held = new Map<number, Socket>();
 
+/** Returns true if this process has reserved the port. */
+export function isHeldHere(port: number): boolean {
+  return held.has(port);
+}
+
 /**
  * Reserves a TCP port for a member that this process runs, even while the member is not listening,
  * such as during its start and restarts. This process cannot listen on the port in the member's

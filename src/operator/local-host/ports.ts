@@ -1,8 +1,7 @@
-import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 import { HostError } from "../crd/host-error.ts";
 import { errorCode } from "../../utils/thrown.ts";
-import { holdPort } from "./port-hold.ts";
+import { holdPort, isHeldHere } from "./port-hold.ts";
 
 /**
  * The loopback ports of one member of a local cluster. They are chosen once and recorded, because
@@ -31,12 +30,18 @@ export interface PortRequest {
 }
 
 /**
- * The range for random ports. It is below the system's range for outgoing connections, one of which
- * could take a node's port while the node restarts.
+ * The range of the members' ports. It is below the system's range for outgoing connections, one of
+ * which could take a node's port while the node restarts.
  */
 const FIRST = 20_000;
 const LAST = 29_999;
-const TRIES_MAX = 200;
+const COUNT = LAST - FIRST + 1;
+/**
+ * The search for a free port begins one port further after this time, and so passes through the
+ * range in about seven minutes. A cluster in another folder has no reservation while it is stopped.
+ * A random choice could take its ports during a restart, but this one has moved on by then.
+ */
+const NEXT_PORT_MS = 40;
 
 /**
  * Chooses and reserves four free ports for a new member.
@@ -49,7 +54,7 @@ export async function choosePorts({ taken, client }: PortRequest): Promise<PortS
     chosen.add(client);
   }
   while (chosen.size < 4) {
-    chosen.add(await chooseRandomPort(new Set([...taken, ...chosen])));
+    chosen.add(await chooseFreePort(new Set([...taken, ...chosen])));
   }
   const [first = 0, peer = 0, http = 0, admin = 0] = [...chosen];
   return { client: first, peer, http, admin };
@@ -76,7 +81,7 @@ export async function freePorts(
   let free = ports;
   for (const name of ["client", "http", "admin"] as const) {
     if (!(await take(ports[name]))) {
-      const port = await chooseRandomPort(taken);
+      const port = await chooseFreePort(taken);
       taken.add(port);
       const before = name === "client" ? { clientBefore: clientBefore ?? ports.client } : {};
       free = { ...free, [name]: port, ...before };
@@ -85,10 +90,11 @@ export async function freePorts(
   return free;
 }
 
-async function chooseRandomPort(taken: ReadonlySet<number>): Promise<number> {
-  for (let tries = 0; tries < TRIES_MAX; tries += 1) {
-    const port = randomInt(FIRST, LAST + 1);
-    if (!taken.has(port) && (await take(port))) {
+async function chooseFreePort(taken: ReadonlySet<number>): Promise<number> {
+  const start = Math.floor(Date.now() / NEXT_PORT_MS);
+  for (let tries = 0; tries < COUNT; tries += 1) {
+    const port = FIRST + ((start + tries) % COUNT);
+    if (!taken.has(port) && !isHeldHere(port) && (await take(port))) {
       return port;
     }
   }
@@ -98,9 +104,12 @@ async function chooseRandomPort(taken: ReadonlySet<number>): Promise<number> {
   });
 }
 
-/** Reserves a port if it is free, and returns whether a member may use it from now on. */
+/**
+ * Reserves a port, and returns whether a member may use it from now on. It reserves first, because
+ * `isFree` listens for a moment, which could make another cluster's member fail to start.
+ */
 async function take(port: number): Promise<boolean> {
-  return (await isFree(port)) && (await holdPort(port));
+  return (await holdPort(port)) && (await isFree(port));
 }
 
 /** True if a node could listen on this port of 127.0.0.1 now. */

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { choosePorts, freePorts, isFree } from "../../../../src/operator/local-host/ports.ts";
 
 const NOBODY: ReadonlySet<number> = new Set();
@@ -72,6 +72,20 @@ describe("the ports of a member", () => {
     expect((await choosePorts({ taken: NOBODY, client: port })).client).not.toBe(port);
     const moved = await freePorts({ ...ports, client: port }, { taken: NOBODY, mayReturn: true });
     expect(moved.client).not.toBe(port);
+  });
+
+  it("move on with the time, so that they avoid those of a cluster that is restarting", async () => {
+    const now = vi.spyOn(Date, "now");
+    onTestFinished(() => now.mockRestore());
+    const thousandsAt = async (seconds: number): Promise<readonly number[]> => {
+      now.mockReturnValue(seconds * 1000);
+      const ports = await choosePorts({ taken: NOBODY, client: null });
+      return Object.values(ports).map((port: number) => Math.floor(port / 1000));
+    };
+
+    expect(await thousandsAt(40)).toEqual([21, 21, 21, 21]);
+    expect(await thousandsAt(80)).toEqual([22, 22, 22, 22]);
+    expect(await thousandsAt(440)).toEqual([21, 21, 21, 21]);
   });
 
   it("stay as they are while they are free", async () => {
