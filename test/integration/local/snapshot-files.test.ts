@@ -8,7 +8,7 @@ import { fullOnly } from "../../support/full-only.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
 import { commandOf } from "../../support/programs.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
-import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
+import { serveSnapshot } from "../../support/fake-kv-server.ts";
 import { canMount } from "../../support/raftctl-process.ts";
 import { sized } from "../../support/test-size.ts";
 import { hasProgram, SnapshotShell } from "./snapshot-shell.ts";

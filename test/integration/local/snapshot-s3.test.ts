@@ -14,7 +14,7 @@ import { fullOnly } from "../../support/full-only.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
-import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
+import { serveSnapshot } from "../../support/fake-kv-server.ts";
 import { canMount, type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { sized } from "../../support/test-size.ts";

@@ -12,7 +12,7 @@ import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { latin1, UserClient } from "../../support/user-client.ts";
-import { serve } from "../../unit/cli/raftctl/fake-kv-server.ts";
+import { serve } from "../../support/fake-kv-server.ts";
 import { repositoryPath } from "../../unit/manifests/repository.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
 import type { Finished } from "../../support/raftctl-process.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { countLost, DemoWriters } from "../../../src/cli/raftctl/demo/demo-writers.ts";
-import { KvClient } from "../../../src/cli/raftctl/connect/kv-client.ts";
+import { KvClient } from "../../../src/etcd-client/kv-client.ts";
 import {
   adminEndpoints,
   clientEndpoints,

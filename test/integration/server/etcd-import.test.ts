@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Passwords } from "../../../src/api/auth/passwords.ts";
-import { saveFromAnyMember } from "../../../src/cli/raftctl/snapshot/member-snapshot.ts";
+import { saveFromAnyMember } from "../../../src/backup/adapters/member-snapshot.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { ConfigurationError } from "../../../src/process/process-outcome.ts";
 import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { KvClient } from "../../../src/cli/raftctl/connect/kv-client.ts";
+import { KvClient } from "../../../src/etcd-client/kv-client.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { fullOnly } from "../../support/full-only.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";

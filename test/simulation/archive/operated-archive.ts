@@ -1,5 +1,5 @@
 import { Registry } from "prom-client";
-import { statusOf as statusPage } from "../../../src/cli/raftctl/archive/archive-pages.ts";
+import { statusOf as statusPage } from "../../../src/backup/archive/archive-status.ts";
 import { ArchiveReconciler } from "../../../src/operator/backup/archive-reconciler.ts";
 import { type ArchiveReport, reportOf } from "../../../src/operator/backup/archive-report.ts";
 import type { ArchiveStatus } from "../../../src/operator/crd/api-types.ts";

@@ -10,7 +10,7 @@ import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { writeHash } from "../../../src/backup/snapshot-hash.ts";
 import { snapshotName } from "../../../src/backup/snapshot-names.ts";
-import { clusterOfSnapshot } from "../../../src/cli/raftctl/snapshot/snapshot-cluster.ts";
+import { clusterOfSnapshot } from "../../../src/backup/adapters/snapshot-cluster.ts";
 import type { Random } from "../../support/random.ts";
 import type { ModelCluster } from "./model-cluster.ts";
 import { type Carrier, MapDestination } from "./world.ts";

@@ -5,7 +5,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import type { KvClientOptions } from "./kv-client.ts";
+import type { KvClientOptions } from "../../../etcd-client/kv-client.ts";
 import {
   clientEndpoints,
   findCluster,

@@ -12,7 +12,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { type ClusterView, type MemberView, viewOfAnswers } from "../status/cluster-view.ts";
 import type { DemoDisplay, DemoStep } from "./demo-display.ts";
 import { DemoWriters, countLost } from "./demo-writers.ts";
-import { KvClient } from "../connect/kv-client.ts";
+import { KvClient } from "../../../etcd-client/kv-client.ts";
 import {
   adminEndpoints,
   clientEndpoints,

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "../../../utils/clock.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { KvConnection } from "../connect/kv-client.ts";
-import type { KeyValueRow } from "../connect/kv-client.ts";
+import { KvConnection } from "../../../etcd-client/kv-client.ts";
+import type { KeyValueRow } from "../../../etcd-client/kv-client.ts";
 import { WriteMeter } from "./write-meter.ts";
 
 export interface DemoWritersOptions {

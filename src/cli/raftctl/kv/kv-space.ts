@@ -5,7 +5,7 @@ import type { Command } from "../shell/command-line.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { givenOptions, hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
-import type { KvClient } from "../connect/kv-client.ts";
+import type { KvClient } from "../../../etcd-client/kv-client.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { findTroubles, troubleSentence } from "../status/local-trouble.ts";
 

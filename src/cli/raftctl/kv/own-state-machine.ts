@@ -9,7 +9,7 @@ import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { field, printRows, requireOneForm } from "./kv.ts";
-import { KvClient } from "../connect/kv-client.ts";
+import { KvClient } from "../../../etcd-client/kv-client.ts";
 import { readStandardInput } from "../shell/standard-input.ts";
 
 const COMMAND = { what: "command", verb: "send", done: "sent" };

@@ -1,6 +1,6 @@
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { prefixRange } from "../connect/kv-client.ts";
+import { prefixRange } from "../../../etcd-client/kv-client.ts";
 import { escapeUnprintable } from "../../../utils/printable-bytes.ts";
 import type { KeyRange, KeyRow, KeyRows, KeyStore } from "./key-store.ts";
 import type { KeyHistory, KeyItem, KeyList, KeyView } from "./key-views.ts";

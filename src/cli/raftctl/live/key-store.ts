@@ -2,7 +2,7 @@ import type { etcdserverpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isCallError } from "../../../grpc/unary-client.ts";
 import { CliError } from "../shell/cli-error.ts";
-import type { KvClient } from "../connect/kv-client.ts";
+import type { KvClient } from "../../../etcd-client/kv-client.ts";
 
 export interface KeyRange {
   readonly key: Uint8Array;

@@ -7,7 +7,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KubernetesNodes } from "../clusters/kubernetes-nodes.ts";
-import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
+import { KvClient, type KvClientOptions } from "../../../etcd-client/kv-client.ts";
 import {
   isCompacted,
   type KeyRange,

@@ -4,7 +4,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { viewOfAnswers } from "../status/cluster-view.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { KvClient } from "../connect/kv-client.ts";
+import { KvClient } from "../../../etcd-client/kv-client.ts";
 import {
   adminEndpoints,
   findCluster,

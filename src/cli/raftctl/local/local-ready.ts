@@ -15,7 +15,7 @@ import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { readToken } from "../../../operator/local-host/local-host.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { KvClient } from "../connect/kv-client.ts";
+import { KvClient } from "../../../etcd-client/kv-client.ts";
 import {
   adminEndpoints,
   clientEndpoints,

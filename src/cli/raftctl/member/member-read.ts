@@ -3,7 +3,7 @@ import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { KvClient } from "../connect/kv-client.ts";
+import { KvClient } from "../../../etcd-client/kv-client.ts";
 import { printRows, rowToJson } from "../kv/kv.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { askedOf, requirePods } from "../status/node-answers.ts";

@@ -12,9 +12,9 @@ import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { type Command, integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
-import { connectSource } from "./grpc-source.ts";
-import { GrpcStore } from "./grpc-store.ts";
-import { MemberLink, type Side } from "./member-link.ts";
+import { connectSource } from "../../../mirror/adapters/grpc-source.ts";
+import { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
+import { MemberLink, type Side } from "../../../mirror/adapters/member-link.ts";
 import { passwordWarning, sourceEndpoints, sourceOptions } from "./source-options.ts";
 import { targetSide, tenantOption, WALL_CLOCK } from "./target-side.ts";
 

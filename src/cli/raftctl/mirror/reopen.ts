@@ -11,7 +11,7 @@ import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { pause } from "../shell/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
-import type { GrpcStore } from "./grpc-store.ts";
+import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { WALL_CLOCK, withSpace } from "./target-side.ts";
 import { isBeingRestored } from "../../../model/restore-gate.ts";
 import { undoCommand } from "./promotion-texts.ts";

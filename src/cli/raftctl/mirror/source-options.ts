@@ -4,7 +4,7 @@ import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
 import { createClientContext, type GivenPem } from "../../../tls/client-context.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import type { KvClientOptions } from "../connect/kv-client.ts";
+import type { KvClientOptions } from "../../../etcd-client/kv-client.ts";
 import type { Login } from "../connect/login.ts";
 import { parseEndpoints } from "../connect/parse-endpoints.ts";
 import { CliError } from "../shell/cli-error.ts";

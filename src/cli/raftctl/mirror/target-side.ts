@@ -7,8 +7,8 @@ import { type Command, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { pause } from "../shell/pause.ts";
-import { GrpcStore } from "./grpc-store.ts";
-import { MemberLink, type Side } from "./member-link.ts";
+import { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
+import { MemberLink, type Side } from "../../../mirror/adapters/member-link.ts";
 
 export const WALL_CLOCK: MirrorClock = { now: () => Date.now(), sleep: pause };
 

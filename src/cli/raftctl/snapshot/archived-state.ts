@@ -24,7 +24,7 @@ import { haveSameKeys } from "../../../snapshot-files/same-keys.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../../model/format-versions.ts";
 import { whyNoSnapshot } from "./saved-folder.ts";
-import { clusterOfSnapshot } from "./snapshot-cluster.ts";
+import { clusterOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 

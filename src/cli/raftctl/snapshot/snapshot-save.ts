@@ -5,8 +5,11 @@ import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
-import { saveBackup } from "./save-backup.ts";
+import {
+  saveFromAnyMember,
+  type SnapshotRequest,
+} from "../../../backup/adapters/member-snapshot.ts";
+import { saveBackup } from "../../../backup/adapters/save-backup.ts";
 import {
   findDestination,
   findFolder,

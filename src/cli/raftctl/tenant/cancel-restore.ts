@@ -12,7 +12,7 @@ import { TenantCapacity } from "./tenant-capacity.ts";
 import type { TenantClient } from "./tenant-client.ts";
 import { withDifference } from "./tenant-difference.ts";
 import { TenantGate } from "./tenant-gate.ts";
-import { unless } from "../connect/call-failure.ts";
+import { unless } from "../../../etcd-client/call-failure.ts";
 
 interface Cancellation {
   /** A connection to each member. The first one is for writes. */

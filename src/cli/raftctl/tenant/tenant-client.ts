@@ -11,13 +11,13 @@ import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
 import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { readFromAnyMember } from "../connect/any-member.ts";
-import { isClosedSpace, unless } from "../connect/call-failure.ts";
+import { readFromAnyMember } from "../../../etcd-client/any-member.ts";
+import { isClosedSpace, unless } from "../../../etcd-client/call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { KvClient } from "../connect/kv-client.ts";
+import { KvClient } from "../../../etcd-client/kv-client.ts";
 import {
   DELETE,
   GRANT,
@@ -31,7 +31,7 @@ import {
   TIME_TO_LIVE,
   TXN,
 } from "../../../etcd-client/etcd-methods.ts";
-import type { PinnedConnection } from "../connect/pinned-connection.ts";
+import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };

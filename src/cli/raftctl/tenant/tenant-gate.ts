@@ -10,10 +10,10 @@ import {
 } from "../../../model/spaces.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { DESCRIBE_SPACE } from "../../../etcd-client/space-methods.ts";
-import { applyToSpace } from "../connect/space-port.ts";
+import { applyToSpace } from "../../../etcd-client/space-port.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";
-import { unless } from "../connect/call-failure.ts";
+import { unless } from "../../../etcd-client/call-failure.ts";
 
 /**
  * Closes a tenant for a restore, copies into it, and opens it. Each request names the step that

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { COMMANDS } from "../../../../src/cli/raftctl/commands.ts";
-import { prefixRange } from "../../../../src/cli/raftctl/connect/kv-client.ts";
+import { prefixRange } from "../../../../src/etcd-client/kv-client.ts";
 import { invocationOf } from "../../../../src/cli/raftctl/shell/invocation.ts";
 import { servingSentence } from "../../../../src/cli/raftctl/local/local-ready.ts";
 import { run } from "../../../../src/cli/raftctl/main.ts";

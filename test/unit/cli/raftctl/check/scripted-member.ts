@@ -5,7 +5,7 @@ import { run } from "../../../../../src/cli/raftctl/main.ts";
 import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
-import { listen } from "../fake-kv-server.ts";
+import { listen } from "../../../../support/fake-kv-server.ts";
 import { createTestFolder } from "../../../../support/test-folder.ts";
 
 const v1 = raft.v1;

@@ -6,7 +6,7 @@ import {
   parseCommandLine,
 } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
-import type { KvClient } from "../../../../../src/cli/raftctl/connect/kv-client.ts";
+import type { KvClient } from "../../../../../src/etcd-client/kv-client.ts";
 import { explainingSpace } from "../../../../../src/cli/raftctl/kv/kv-space.ts";
 
 /** What a put with these options prints if the volume of member 3 is full. */

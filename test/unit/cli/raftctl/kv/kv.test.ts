@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
 import type { OwnNode } from "../../../../../src/cli/raftctl/shell/own-node.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
-import { serve } from "../fake-kv-server.ts";
+import { serve } from "../../../../support/fake-kv-server.ts";
 import { createTestFolder } from "../../../../support/test-folder.ts";
 
 const BINARY = Buffer.from([0, 0xff, 0x1b]);

@@ -14,7 +14,7 @@ import { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { forwardPorts } from "../../../../support/fake-port-forward.ts";
 import { TestCa } from "../../../../support/test-certificates.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
-import { serve } from "../fake-kv-server.ts";
+import { serve } from "../../../../support/fake-kv-server.ts";
 import { createTempFolder } from "../../../../support/temp-folder.ts";
 
 const SIGNAL = new AbortController().signal;

@@ -8,7 +8,7 @@ import type {
   sendUnaryData,
 } from "@grpc/grpc-js";
 import { onTestFinished } from "vitest";
-import { etcdserverpb } from "../../../../src/gen/proto.js";
+import { etcdserverpb } from "../../src/gen/proto.js";
 
 export type Answer = (
   call: ServerUnaryCall<unknown, unknown>,

@@ -1,8 +1,8 @@
-import { SourceError, type WatchStep } from "../../../backup/archive/change-source.ts";
-import type { SourceWatch, WatchNews } from "../../../mirror/ports.ts";
-import { MirrorProblem } from "../../../mirror/problems.ts";
-import { GrpcChangeWatch } from "../connect/change-watch.ts";
-import type { PinnedConnection } from "../connect/pinned-connection.ts";
+import { SourceError, type WatchStep } from "../../backup/archive/change-source.ts";
+import type { SourceWatch, WatchNews } from "../ports.ts";
+import { MirrorProblem } from "../problems.ts";
+import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
+import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import type { GrpcStore } from "./grpc-store.ts";
 
 /** A watch that brings nothing for this long, although the source is ahead, is given up. */

@@ -1,7 +1,7 @@
-import { etcdserverpb } from "../../../gen/proto.js";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import type { AlarmPort } from "../../../mirror/ports.ts";
-import { ALARM, TXN } from "../../../etcd-client/etcd-methods.ts";
+import { etcdserverpb } from "../../gen/proto.js";
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import type { AlarmPort } from "../ports.ts";
+import { ALARM, TXN } from "../../etcd-client/etcd-methods.ts";
 import { type MemberLink, unlessCode } from "./member-link.ts";
 
 const { AlarmType, AlarmRequest, Compare } = etcdserverpb;

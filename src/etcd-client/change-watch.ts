@@ -1,14 +1,10 @@
 import type { Client, ClientDuplexStream, Metadata } from "@grpc/grpc-js";
-import type { Change } from "../../../backup/archive/change-file.ts";
-import {
-  type ChangeWatch,
-  SourceError,
-  type WatchStep,
-} from "../../../backup/archive/change-source.ts";
-import { etcdserverpb, mvccpb } from "../../../gen/proto.js";
-import { isCallError } from "../../../grpc/unary-client.ts";
-import { onAbort } from "../../../utils/on-abort.ts";
-import { WakeUp } from "../../../utils/wake-up.ts";
+import type { Change } from "../backup/archive/change-file.ts";
+import { type ChangeWatch, SourceError, type WatchStep } from "../backup/archive/change-source.ts";
+import { etcdserverpb, mvccpb } from "../gen/proto.js";
+import { isCallError } from "../grpc/unary-client.ts";
+import { onAbort } from "../utils/on-abort.ts";
+import { WakeUp } from "../utils/wake-up.ts";
 
 /**
  * The most bytes of received watch events that are queued. Beyond this, the gRPC stream is paused,

@@ -1,8 +1,8 @@
-import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
-import type { BackupDestination } from "../../../backup/backup-destination.ts";
-import { BackupError } from "../../../backup/backup-error.ts";
-import { pause } from "../shell/pause.ts";
-import { destinationFailed } from "../snapshot/snapshot-destination.ts";
+import type { ArchiveFolder } from "./archive-index.ts";
+import type { BackupDestination } from "../backup-destination.ts";
+import { BackupError } from "../backup-error.ts";
+import { pause } from "../../cli/raftctl/shell/pause.ts";
+import { destinationFailed } from "../../cli/raftctl/snapshot/snapshot-destination.ts";
 
 /**
  * The timeout for checking, at startup, that the encryption keys fit the backup folder. If the S3

@@ -1,6 +1,6 @@
-import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
-import type { ArchiveState } from "../../../backup/archive/archiver.ts";
-import { timelineText } from "../../../backup/archive/timeline.ts";
+import type { ArchiveFolder } from "./archive-index.ts";
+import type { ArchiveState } from "./archiver.ts";
+import { timelineText } from "./timeline.ts";
 
 /**
  * The most restorable time periods, or gaps between them, that the `/status` HTTP endpoint lists.

@@ -1,5 +1,5 @@
 import type { Client, Metadata } from "@grpc/grpc-js";
-import { etcdserverpb } from "../../../gen/proto.js";
+import { etcdserverpb } from "../gen/proto.js";
 import {
   type ClientMethod,
   callUnary,
@@ -7,24 +7,16 @@ import {
   tokenMetadata,
   type ChannelSecurity,
   openChannel,
-} from "../../../grpc/unary-client.ts";
-import { AUTH_NOT_ENABLED } from "../../../state-machine/kv/auth/auth-texts.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
+} from "../grpc/unary-client.ts";
+import { AUTH_NOT_ENABLED } from "../state-machine/kv/auth/auth-texts.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
 import { callFailed, isOtherMachine, mayAskAnother } from "./call-failure.ts";
-import { CliError } from "../shell/cli-error.ts";
-import { connectionProblem } from "../../../etcd-client/connection-problem.ts";
-import {
-  ALARM,
-  AUTHENTICATE,
-  COMPACT,
-  DELETE,
-  PUT,
-  RANGE,
-  TXN,
-} from "../../../etcd-client/etcd-methods.ts";
-import type { Login } from "./login.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import { connectionProblem } from "./connection-problem.ts";
+import { ALARM, AUTHENTICATE, COMPACT, DELETE, PUT, RANGE, TXN } from "./etcd-methods.ts";
+import type { Login } from "../cli/raftctl/connect/login.ts";
 import { PinnedConnection } from "./pinned-connection.ts";
-import { onAbort } from "../../../utils/on-abort.ts";
+import { onAbort } from "../utils/on-abort.ts";
 
 export interface KeyValueRow {
   readonly key: Uint8Array;

@@ -1,8 +1,8 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished } from "vitest";
-import { PUT } from "../../../../../src/etcd-client/etcd-methods.ts";
-import { MemberLink } from "../../../../../src/cli/raftctl/mirror/member-link.ts";
-import { serve } from "../fake-kv-server.ts";
+import { PUT } from "../../../../src/etcd-client/etcd-methods.ts";
+import { MemberLink } from "../../../../src/mirror/adapters/member-link.ts";
+import { serve } from "../../../support/fake-kv-server.ts";
 
 /** Returns a link that has connected with the token "old", which the member then refuses. */
 async function start(code: status) {

@@ -1,10 +1,10 @@
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { isCallError } from "../../../grpc/unary-client.ts";
-import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import { isCallError } from "../grpc/unary-client.ts";
+import { EXIT_CODE, type ExitCode } from "../cli/exit-codes.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
 import { KvClient, type KvClientOptions } from "./kv-client.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../cli/raftctl/shell/pause.ts";
 
 /**
  * The pauses before the second and the third round of trying each member for a long read, such as a

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { BackupError, type BackupErrorCode } from "../../../../../src/backup/backup-error.ts";
-import { FolderDestination } from "../../../../../src/backup/folder-destination.ts";
-import { clusterOfSnapshot } from "../../../../../src/cli/raftctl/snapshot/snapshot-cluster.ts";
+import { BackupError, type BackupErrorCode } from "../../../../src/backup/backup-error.ts";
+import { FolderDestination } from "../../../../src/backup/folder-destination.ts";
+import { clusterOfSnapshot } from "../../../../src/backup/adapters/snapshot-cluster.ts";
 
 function readFailingWith(code: BackupErrorCode): Promise<string | null> {
   const destination = new FolderDestination("unused");

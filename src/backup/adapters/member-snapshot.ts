@@ -1,10 +1,14 @@
-import { ConfigurationError } from "../../../process/process-outcome.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { type LongRead, readFromAnyMember, UnusableDataError } from "../connect/any-member.ts";
-import { isClosedSpace, isOtherMachine } from "../connect/call-failure.ts";
-import { CliError } from "../shell/cli-error.ts";
-import { RANGE, SNAPSHOT } from "../../../etcd-client/etcd-methods.ts";
-import type { PinnedConnection } from "../connect/pinned-connection.ts";
+import { ConfigurationError } from "../../process/process-outcome.ts";
+import { EXIT_CODE } from "../../cli/exit-codes.ts";
+import {
+  type LongRead,
+  readFromAnyMember,
+  UnusableDataError,
+} from "../../etcd-client/any-member.ts";
+import { isClosedSpace, isOtherMachine } from "../../etcd-client/call-failure.ts";
+import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
+import { RANGE, SNAPSHOT } from "../../etcd-client/etcd-methods.ts";
+import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 
 export interface SnapshotRequest
   extends Pick<LongRead<unknown, unknown>, "options" | "note" | "roundPausesMs"> {

@@ -1,5 +1,5 @@
 import { connectivityState } from "@grpc/grpc-js";
-import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import type { ArchiveFolder } from "../archive/archive-index.ts";
 import {
   type ChangeSource,
   type ChangeWatch,
@@ -7,27 +7,27 @@ import {
   type Observation,
   type SourceConnection,
   SourceError,
-} from "../../../backup/archive/change-source.ts";
-import type { raft } from "../../../gen/proto.js";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { isCallError } from "../../../grpc/unary-client.ts";
-import { HostError } from "../../../operator/crd/host-error.ts";
-import { ConfigurationError } from "../../../process/process-outcome.ts";
-import { CertificateError } from "../../../tls/pem.ts";
-import type { Int64 } from "../../../utils/bytes.ts";
-import type { KeyValue } from "../../../model/key-value.ts";
-import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
-import { GrpcChangeWatch } from "../connect/change-watch.ts";
-import { CliError } from "../shell/cli-error.ts";
-import { clientTarget } from "../connect/client-target.ts";
-import type { CommandContext } from "../shell/context.ts";
-import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
-import { LEASES } from "../../../etcd-client/etcd-methods.ts";
-import type { PinnedConnection } from "../connect/pinned-connection.ts";
-import { askHash, saveBackup } from "../snapshot/save-backup.ts";
-import { clusterOfSnapshot } from "../snapshot/snapshot-cluster.ts";
-import { OBSERVE, packLeaseIds } from "../../../etcd-client/space-methods.ts";
+} from "../archive/change-source.ts";
+import type { raft } from "../../gen/proto.js";
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { isCallError } from "../../grpc/unary-client.ts";
+import { HostError } from "../../operator/crd/host-error.ts";
+import { ConfigurationError } from "../../process/process-outcome.ts";
+import { CertificateError } from "../../tls/pem.ts";
+import type { Int64 } from "../../utils/bytes.ts";
+import type { KeyValue } from "../../model/key-value.ts";
+import { CLOSED_SPACE_HEADER } from "../../model/spaces.ts";
+import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
+import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
+import { clientTarget } from "../../cli/raftctl/connect/client-target.ts";
+import type { CommandContext } from "../../cli/raftctl/shell/context.ts";
+import { isInKubernetes } from "../../cli/raftctl/shell/in-kubernetes.ts";
+import { KvClient, type KvClientOptions } from "../../etcd-client/kv-client.ts";
+import { LEASES } from "../../etcd-client/etcd-methods.ts";
+import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
+import { askHash, saveBackup } from "./save-backup.ts";
+import { clusterOfSnapshot } from "./snapshot-cluster.ts";
+import { OBSERVE, packLeaseIds } from "../../etcd-client/space-methods.ts";
 
 /** The timeout for listing all leases. It is long enough for millions of leases. */
 const LEASES_MAX_MS = 30_000;

@@ -1,10 +1,10 @@
 import { Metadata, status as grpcStatus } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { KvClient } from "../../../../../src/cli/raftctl/connect/kv-client.ts";
-import { saveFromAnyMember } from "../../../../../src/cli/raftctl/snapshot/member-snapshot.ts";
-import { TcpProxy } from "../../../../support/tcp-proxy.ts";
-import { serve, serveHalfSnapshot } from "../fake-kv-server.ts";
-import type { Answer } from "../fake-kv-server.ts";
+import { KvClient } from "../../../src/etcd-client/kv-client.ts";
+import { saveFromAnyMember } from "../../../src/backup/adapters/member-snapshot.ts";
+import { TcpProxy } from "../../support/tcp-proxy.ts";
+import { serve, serveHalfSnapshot } from "../../support/fake-kv-server.ts";
+import type { Answer } from "../../support/fake-kv-server.ts";
 
 const SIGNAL = new AbortController().signal;
 const KEY = Buffer.from("k");

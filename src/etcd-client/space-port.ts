@@ -1,10 +1,10 @@
-import { toCopyRequest } from "../../../api/spaces/space-messages.ts";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import type { SpaceCommand } from "../../../model/spaces.ts";
-import { assertNever } from "../../../utils/assert.ts";
+import { toCopyRequest } from "../api/spaces/space-messages.ts";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import type { SpaceCommand } from "../model/spaces.ts";
+import { assertNever } from "../utils/assert.ts";
 import { unless } from "./call-failure.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
-import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "../../../etcd-client/space-methods.ts";
+import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "./space-methods.ts";
 
 type Connection = Pick<PinnedConnection, "call">;
 

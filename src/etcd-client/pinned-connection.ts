@@ -1,6 +1,6 @@
 import type { Client, Metadata, StatusObject } from "@grpc/grpc-js";
-import { callUnary, type ClientMethod, isCallError } from "../../../grpc/unary-client.ts";
-import { onAbort } from "../../../utils/on-abort.ts";
+import { callUnary, type ClientMethod, isCallError } from "../grpc/unary-client.ts";
+import { onAbort } from "../utils/on-abort.ts";
 import { callFailed } from "./call-failure.ts";
 
 interface Parts {

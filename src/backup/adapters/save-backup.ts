@@ -1,20 +1,20 @@
-import { archiveIndexOf } from "../../../backup/archive/archive-index.ts";
-import { onePiece } from "../../../backup/backup-destination.ts";
-import { BackupError } from "../../../backup/backup-error.ts";
-import { writeHash } from "../../../backup/snapshot-hash.ts";
-import { REWOUND_SUFFIX, snapshotName, storedNames } from "../../../backup/snapshot-names.ts";
-import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
-import {
-  readSnapshotStream,
-  type SnapshotStream,
-} from "../../../snapshot-files/snapshot-stream.ts";
-import { errorText } from "../../../utils/thrown.ts";
-import { CliError } from "../shell/cli-error.ts";
-import { HASH_KV } from "../../../etcd-client/etcd-methods.ts";
-import type { PinnedConnection } from "../connect/pinned-connection.ts";
+import { archiveIndexOf } from "../archive/archive-index.ts";
+import { onePiece } from "../backup-destination.ts";
+import { BackupError } from "../backup-error.ts";
+import { writeHash } from "../snapshot-hash.ts";
+import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts";
+import type { Snapshot } from "../../snapshot-files/snapshot.ts";
+import { readSnapshotStream, type SnapshotStream } from "../../snapshot-files/snapshot-stream.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
+import { HASH_KV } from "../../etcd-client/etcd-methods.ts";
+import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
-import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";
-import { readObject } from "./snapshot-status.ts";
+import {
+  type SnapshotObject,
+  writeChecked,
+} from "../../cli/raftctl/snapshot/snapshot-destination.ts";
+import { readObject } from "../../cli/raftctl/snapshot/snapshot-status.ts";
 
 /**
  * The timeout of the HashKV call that accompanies a backup. It is long because the member reads all

@@ -1,20 +1,20 @@
-import { TENANT_HEADER } from "../../../api/auth/named-tenant.ts";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { type ClientMethod, isCallError } from "../../../grpc/unary-client.ts";
-import { MirrorProblem, type ProblemReason } from "../../../mirror/problems.ts";
-import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
-import { HostError } from "../../../operator/crd/host-error.ts";
-import { OLD_REVISION } from "../../../state-machine/kv/auth/auth-texts.ts";
-import { CertificateError } from "../../../tls/pem.ts";
-import { MIB } from "../../../utils/byte-units.ts";
-import { valueAt } from "../../../utils/json.ts";
-import { onAbort } from "../../../utils/on-abort.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { isClosedSpace } from "../connect/call-failure.ts";
-import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
-import type { PinnedConnection } from "../connect/pinned-connection.ts";
-import { CliError } from "../shell/cli-error.ts";
-import { pause } from "../shell/pause.ts";
+import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { type ClientMethod, isCallError } from "../../grpc/unary-client.ts";
+import { MirrorProblem, type ProblemReason } from "../problems.ts";
+import { CLOSED_SPACE_HEADER } from "../../model/spaces.ts";
+import { HostError } from "../../operator/crd/host-error.ts";
+import { OLD_REVISION } from "../../state-machine/kv/auth/auth-texts.ts";
+import { CertificateError } from "../../tls/pem.ts";
+import { MIB } from "../../utils/byte-units.ts";
+import { valueAt } from "../../utils/json.ts";
+import { onAbort } from "../../utils/on-abort.ts";
+import { EXIT_CODE } from "../../cli/exit-codes.ts";
+import { isClosedSpace } from "../../etcd-client/call-failure.ts";
+import { KvClient, type KvClientOptions } from "../../etcd-client/kv-client.ts";
+import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
+import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
+import { pause } from "../../cli/raftctl/shell/pause.ts";
 
 /** The largest response that a mirror accepts. It is above etcd's largest advised value. */
 const RESPONSE_BYTES_MAX = 16 * MIB;

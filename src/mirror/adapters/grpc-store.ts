@@ -1,16 +1,16 @@
-import { toCopiedChange, toSpaceFacts } from "../../../api/spaces/space-messages.ts";
-import { raft } from "../../../gen/proto.js";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { bytesOf } from "../../../mirror/entries.ts";
-import type { Target } from "../../../mirror/ports.ts";
-import type { KeyValue } from "../../../model/key-value.ts";
-import type { CopiedChange, SpaceCommand, SpaceFacts } from "../../../model/spaces.ts";
-import { MIB } from "../../../utils/byte-units.ts";
-import type { Int64 } from "../../../utils/bytes.ts";
-import { LEASES, RANGE } from "../../../etcd-client/etcd-methods.ts";
-import { prefixRange } from "../connect/kv-client.ts";
-import { DESCRIBE_SPACE, OBSERVE, packLeaseIds } from "../../../etcd-client/space-methods.ts";
-import { applyToSpace } from "../connect/space-port.ts";
+import { toCopiedChange, toSpaceFacts } from "../../api/spaces/space-messages.ts";
+import { raft } from "../../gen/proto.js";
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { bytesOf } from "../entries.ts";
+import type { Target } from "../ports.ts";
+import type { KeyValue } from "../../model/key-value.ts";
+import type { CopiedChange, SpaceCommand, SpaceFacts } from "../../model/spaces.ts";
+import { MIB } from "../../utils/byte-units.ts";
+import type { Int64 } from "../../utils/bytes.ts";
+import { LEASES, RANGE } from "../../etcd-client/etcd-methods.ts";
+import { prefixRange } from "../../etcd-client/kv-client.ts";
+import { DESCRIBE_SPACE, OBSERVE, packLeaseIds } from "../../etcd-client/space-methods.ts";
+import { applyToSpace } from "../../etcd-client/space-port.ts";
 import { type MemberLink, unlessCode } from "./member-link.ts";
 
 /** etcd limits a page only by its keys, so their number is adjusted to reach about this size. */

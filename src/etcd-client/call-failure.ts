@@ -1,10 +1,10 @@
-import { CANNOT_SERVE_TEXT, NOT_DONE_TRAILER } from "../../../api/status.ts";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { type CallError, isCallError } from "../../../grpc/unary-client.ts";
-import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
-import { CLOSED_SPACE_HEADER, closedText } from "../../../model/spaces.ts";
+import { CANNOT_SERVE_TEXT, NOT_DONE_TRAILER } from "../api/status.ts";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import { type CallError, isCallError } from "../grpc/unary-client.ts";
+import { USER_EMPTY } from "../state-machine/kv/auth/auth-texts.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import { CLOSED_SPACE_HEADER, closedText } from "../model/spaces.ts";
 
 /**
  * The gRPC status codes after which a write may or may not have taken effect. UNAVAILABLE is
