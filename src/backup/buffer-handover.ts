@@ -4,6 +4,7 @@
  * that files which the old one could not upload are not lost. A buffer holds the cluster's data in
  * plaintext, so both sides prove that they know a shared secret, by TLS with a pre-shared key.
  */
+import { lookup } from "node:dns/promises";
 import { constants, createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Agent, createServer, get, type ServerOptions } from "node:https";
@@ -27,7 +28,7 @@ const TLS = {
   ciphers: "ECDHE-PSK-CHACHA20-POLY1305:ECDHE-PSK-AES128-CBC-SHA256",
 } as const;
 
-export interface SharedBuffer {
+interface SharedBuffer {
   readonly disk: BackupDestination;
   /**
    * Identifies the backup folder that this archiver (continuous backup process) uploads its
@@ -46,7 +47,7 @@ export interface SharedBuffer {
  * The backup files that another archiver (continuous backup process) has not uploaded yet, and the
  * address from which they can be copied.
  */
-export interface Offer {
+interface Offer {
   readonly address: HostPort;
   readonly names: readonly string[];
 }
@@ -104,7 +105,7 @@ async function respond(
 }
 
 /** Asks another archiver which files wait in its upload buffer. @throws BackupError UNAVAILABLE */
-export async function askForOffer(buffer: SharedBuffer, address: HostPort): Promise<Offer> {
+async function askForOffer(buffer: SharedBuffer, address: HostPort): Promise<Offer> {
   const list = await download(buffer, address, "/");
   const names = (list?.toString() ?? "").split("\n").filter((name) => name !== "");
   return { address, names };
@@ -116,7 +117,7 @@ export async function askForOffer(buffer: SharedBuffer, address: HostPort): Prom
  *
  * @throws BackupError
  */
-export async function copyOffer(buffer: SharedBuffer, { address, names }: Offer): Promise<number> {
+async function copyOffer(buffer: SharedBuffer, { address, names }: Offer): Promise<number> {
   const own = new Set(await buffer.disk.list(""));
   let copied = 0;
   for (const name of names.filter((one) => !own.has(one))) {
@@ -166,4 +167,54 @@ function pathOf(name: string): string {
 
 function keyOf({ folder }: SharedBuffer, secret: string): Buffer {
   return createHash("sha256").update(`buffer handover\n${folder}\n${secret}`).digest();
+}
+
+interface Takeover {
+  readonly peers: HostPort;
+  readonly folder: { readonly destination: BackupDestination; readonly key: string };
+  readonly note: (sentence: string) => void;
+}
+
+/** Copies the files that the archivers at `peers` have not uploaded yet. @throws BackupError */
+export async function copyOffers(buffer: SharedBuffer, takeover: Takeover): Promise<void> {
+  const { folder, note } = takeover;
+  if ((await findOffers(buffer, takeover)).length > 0) {
+    // An older pod of the continuous backup is still running, and Kubernetes stops it once this new
+    // pod is ready. Test the access to the S3 bucket first, so that a new pod without access fails
+    // here and the old pod keeps working.
+    await folder.destination.list(`${folder.key}access-check/`);
+    for (const offer of await findOffers(buffer, takeover)) {
+      const count = await copyOffer(buffer, offer);
+      note(
+        `took over ${count} buffered files from the archiver at ${formatHostPort(offer.address)}`,
+      );
+    }
+  }
+}
+
+/**
+ * Asks each IP address of the peers for backup files that an earlier archiver pod has not uploaded
+ * yet. Failures are only reported, because an address may belong to this pod itself, to an older
+ * release, or to a pod that is gone.
+ */
+async function findOffers(
+  buffer: SharedBuffer,
+  { peers: { host, port }, note }: Takeover,
+): Promise<readonly Offer[]> {
+  const found = await lookup(host, { all: true }).catch((error: unknown) => {
+    note(`no earlier archiver was found: ${errorText(error)}`);
+    return [];
+  });
+  const offers: Offer[] = [];
+  for (const { address } of found) {
+    try {
+      offers.push(await askForOffer(buffer, { host: address, port }));
+    } catch (error) {
+      if (!(error instanceof BackupError)) {
+        throw error;
+      }
+      note(`skipping an address that may be this pod's own, because ${error.message}`);
+    }
+  }
+  return offers;
 }

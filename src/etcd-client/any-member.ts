@@ -1,7 +1,6 @@
 import { RPC_CODE } from "../grpc/rpc-error.ts";
-import { isCallError } from "../grpc/unary-client.ts";
-import { EXIT_CODE, type ExitCode } from "../cli/exit-codes.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import { codeOf } from "./call-failure.ts";
+import { EtcdError, type EtcdFailure } from "./etcd-error.ts";
 import { KvClient, type KvClientOptions } from "./kv-client.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
 import { pause } from "../cli/raftctl/shell/pause.ts";
@@ -35,17 +34,14 @@ const SAME_EVERYWHERE: ReadonlySet<number> = new Set([
   RPC_CODE.UNIMPLEMENTED,
 ]);
 
-/** All calls to a member succeeded, but what it sent is incomplete or damaged. */
-export class UnusableDataError extends CliError {}
-
 /**
  * Describes a long-running read, such as a snapshot download, that one member must serve from start
  * to finish. If that member fails, the read starts over on another.
  */
 export interface LongRead<Prepared, Result> {
   readonly options: KvClientOptions;
-  /** Prints why the attempt on one member failed, before the next attempt begins. */
-  readonly note: (sentence: string) => void;
+  /** Reports why the attempt on one member failed, before the attempt on `endpoint` begins. */
+  readonly startingOver: (failure: EtcdFailure, endpoint: string) => void;
   /**
    * The pauses between the rounds in which the members are tried. A caller that retries by itself
    * passes an empty list.
@@ -74,7 +70,7 @@ type Attempt<Result> =
    * The outcome of a failed attempt to do a long read, such as a backup, from one member: "refused"
    * if the member failed before the read began, and "broken" if it failed during the read.
    */
-  | { readonly kind: "refused" | "broken"; readonly error: CliError };
+  | { readonly kind: "refused" | "broken"; readonly error: EtcdError };
 
 /**
  * Runs a long read, such as a backup, on one member after another until it succeeds. Members that
@@ -84,17 +80,17 @@ type Attempt<Result> =
  * The read itself has no time limit. In each round, the members share `job.options.timeoutMs` for
  * connecting and preparing: each may use half of what is left, and the last one all of it.
  *
- * @throws CliError that names each member, if all have failed.
+ * @throws EtcdError that names each member, if all have failed.
  */
 export async function readFromAnyMember<Prepared, Result>(
   job: LongRead<Prepared, Result>,
 ): Promise<Result> {
-  const { options, note, roundPausesMs = ROUND_PAUSES_MS } = job;
+  const { options, startingOver, roundPausesMs = ROUND_PAUSES_MS } = job;
   /** The last error of each member that could be reached. */
-  const errors = new Map<string, CliError>();
+  const errors = new Map<string, EtcdError>();
   const broken = new Set<string>();
   let candidates = options.endpoints;
-  let unreported: CliError | null = null;
+  let unreported: EtcdError | null = null;
   for (const pauseMs of [0, ...roundPausesMs]) {
     if (candidates.length === 0) {
       break;
@@ -104,7 +100,7 @@ export async function readFromAnyMember<Prepared, Result>(
     for (const [at, endpoint] of candidates.entries()) {
       options.signal.throwIfAborted();
       if (unreported !== null) {
-        note(`${unreported.message}; starting over with ${endpoint}`);
+        startingOver(unreported.failure, endpoint);
         unreported = null;
       }
       const startMs = Date.now();
@@ -161,33 +157,21 @@ async function attemptAt<Prepared, Result>(
   }
 }
 
-function isFaultOfMember(error: unknown): error is CliError {
-  return (
-    error instanceof UnusableDataError ||
-    (error instanceof CliError &&
-      isCallError(error.cause) &&
-      !SAME_EVERYWHERE.has(error.cause.code))
-  );
+function isFaultOfMember(error: unknown): error is EtcdError {
+  return error instanceof EtcdError && !SAME_EVERYWHERE.has(codeOf(error) ?? -1);
 }
 
-function allFailed(endpoints: readonly string[], errors: ReadonlyMap<string, CliError>): CliError {
+function allFailed(
+  endpoints: readonly string[],
+  errors: ReadonlyMap<string, EtcdError>,
+): EtcdError {
   const [first] = errors.values();
   if (first !== undefined && endpoints.length === 1) {
     return first;
   }
-  // The error message is one line, because the operator copies the last output line of a backup Job
-  // into the RaftBackup's status.
-  const reasons = endpoints.map(
-    (endpoint, at) =>
-      `(${at + 1}) ${errors.get(endpoint)?.message ?? `cannot connect to ${endpoint}`}`,
-  );
-  // The command failed on every member, and one exit code must be chosen. "Unavailable" wins if it
-  // applies to any member, because running the command again may then succeed.
-  const codes = endpoints.map(
-    (endpoint): ExitCode => errors.get(endpoint)?.exitCode ?? EXIT_CODE.unavailable,
-  );
-  return new CliError(
-    `every member failed, so nothing was saved: ${reasons.join(" ")}`,
-    codes.includes(EXIT_CODE.unavailable) ? EXIT_CODE.unavailable : (codes[0] ?? EXIT_CODE.failure),
-  );
+  const members = endpoints.map((endpoint) => ({
+    endpoint,
+    failure: errors.get(endpoint)?.failure ?? null,
+  }));
+  return new EtcdError({ kind: "everyMember", members });
 }

@@ -1,16 +1,16 @@
 import { CANNOT_SERVE_TEXT, NOT_DONE_TRAILER } from "../api/status.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { type CallError, isCallError } from "../grpc/unary-client.ts";
+import { CLOSED_SPACE_HEADER } from "../model/spaces.ts";
 import { USER_EMPTY } from "../state-machine/kv/auth/auth-texts.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
-import { CLOSED_SPACE_HEADER, closedText } from "../model/spaces.ts";
+import { EtcdError, type FailedCall } from "./etcd-error.ts";
 
 /**
- * The gRPC status codes after which a write may or may not have taken effect. UNAVAILABLE is
- * included because it is also reported when the connection breaks after the request was sent.
+ * The gRPC status codes of an outage, after which a write may or may not have taken effect.
+ * UNAVAILABLE is included because it is also reported when the connection breaks after the request
+ * was sent.
  */
-const UNKNOWN_OUTCOME: ReadonlySet<number> = new Set([
+export const OUTAGE_CODES: ReadonlySet<number> = new Set([
   RPC_CODE.UNAVAILABLE,
   RPC_CODE.UNKNOWN,
   RPC_CODE.DEADLINE_EXCEEDED,
@@ -31,69 +31,57 @@ function isNotDone({ metadata }: CallError): boolean {
   return metadata.get(NOT_DONE_TRAILER).length > 0;
 }
 
-/**
- * Returns true if the error means that the member runs a custom state machine, and therefore does
- * not serve the etcd API.
- */
-export function isOtherMachine(error: unknown): boolean {
-  return isCallError(error) && error.code === RPC_CODE.UNIMPLEMENTED;
-}
-
-export function callFailed(facts: {
-  readonly method: string;
-  readonly writes: boolean;
-  readonly endpoint: string;
-  readonly error: CallError;
-}): CliError {
-  const { method, writes, endpoint, error } = facts;
-  if (isOtherMachine(error)) {
-    return new CliError(
-      `${endpoint} runs a custom state machine instead of the key-value store: write to it with propose, and read with query`,
-      EXIT_CODE.failure,
-      { cause: error },
-    );
-  }
-  const [closedAs] = error.metadata.get(CLOSED_SPACE_HEADER);
-  if (closedAs !== undefined) {
-    const message = `${method} at ${endpoint}: ${closedText(String(closedAs))}`;
-    return new CliError(message, EXIT_CODE.unavailable, { cause: error });
-  }
-  const hint = error.details === USER_EMPTY.message ? "; log in with --login NAME:PASSWORD" : "";
-  const details = describeDetails(error);
-  const said = `${method} at ${endpoint}: ${details}${hint}`;
-  if (writes && UNKNOWN_OUTCOME.has(error.code) && !isNotDone(error)) {
-    return new CliError(
-      `${said}; it may or may not have taken effect: read before you write again`,
-      EXIT_CODE.temporary,
-      { cause: error },
-    );
-  }
+export function callFailed({
+  writes,
+  ...call
+}: Pick<FailedCall, "method" | "endpoint" | "error"> & { readonly writes: boolean }): EtcdError {
+  const { error } = call;
+  const problem = problemOf(error);
   const isAway = error.code === RPC_CODE.UNAVAILABLE || error.code === RPC_CODE.DEADLINE_EXCEEDED;
-  return new CliError(said, isAway ? EXIT_CODE.unavailable : EXIT_CODE.failure, { cause: error });
+  let outcome: FailedCall["outcome"] = isAway ? "unavailable" : "refused";
+  if (problem.kind === "closed") {
+    outcome = "unavailable";
+  } else if (writes && OUTAGE_CODES.has(error.code) && !isNotDone(error)) {
+    outcome = "unknown";
+  }
+  return new EtcdError({ kind: "call", ...call, outcome, problem }, { cause: error });
 }
 
-function describeDetails({ details }: CallError): string {
+function problemOf({ code, details, metadata }: CallError): FailedCall["problem"] {
+  if (code === RPC_CODE.UNIMPLEMENTED) {
+    return { kind: "customMachine" };
+  }
+  const [state] = metadata.get(CLOSED_SPACE_HEADER);
+  if (state !== undefined) {
+    return { kind: "closed", state: String(state) };
+  }
+  if (details === USER_EMPTY.message) {
+    return { kind: "needsLogin" };
+  }
   if (details === CANNOT_SERVE_TEXT) {
-    return "this member cannot serve: raftctl status names the cause";
+    return { kind: "cannotServe" };
   }
   // The gRPC library goes on with its inner steps, such as "LB pick: 0.003s".
   const [, seconds] = /^Deadline exceeded after ([\d.]+)s/.exec(details) ?? [];
-  return seconds === undefined
-    ? details
-    : `no answer within ${Number(Number(seconds).toFixed(1))} s`;
+  return seconds === undefined ? { kind: "other" } : { kind: "timeout", seconds: Number(seconds) };
 }
 
-/** Returns true if a call was refused because a mirror or a restore has closed its key space. */
-export function isClosedSpace(error: unknown): boolean {
-  return isCallError(error) && error.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+/** Returns the facts if the error is that of a single call, and null otherwise. */
+export function failedCall(error: unknown): FailedCall | null {
+  return error instanceof EtcdError && error.failure.kind === "call" ? error.failure : null;
 }
 
-/** Returns the response, or null if the call fails with this gRPC code. */
-export async function unless<T>(code: number, call: Promise<T>): Promise<T | null> {
+/** Returns the gRPC code of the call that has caused the error, or null if none has. */
+export function codeOf(error: unknown): number | null {
+  return error instanceof Error && isCallError(error.cause) ? error.cause.code : null;
+}
+
+/** Returns the response, or null if the call fails with one of these gRPC codes. */
+export async function unless<T>(codes: readonly number[], call: Promise<T>): Promise<T | null> {
   try {
     return await call;
   } catch (error) {
-    if (error instanceof CliError && isCallError(error.cause) && error.cause.code === code) {
+    if (codes.includes(codeOf(error) ?? -1)) {
       return null;
     }
     throw error;

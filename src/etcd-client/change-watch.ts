@@ -1,10 +1,10 @@
 import type { Client, ClientDuplexStream, Metadata } from "@grpc/grpc-js";
-import type { Change } from "../backup/archive/change-file.ts";
-import { type ChangeWatch, SourceError, type WatchStep } from "../backup/archive/change-source.ts";
 import { etcdserverpb, mvccpb } from "../gen/proto.js";
 import { isCallError } from "../grpc/unary-client.ts";
+import type { Change, WatchStep } from "../model/changes.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
+import { EtcdError } from "./etcd-error.ts";
 
 /**
  * The most bytes of received watch events that are queued. Beyond this, the gRPC stream is paused,
@@ -38,19 +38,19 @@ interface WatchOptions {
   /** Whether the server may divide a revision into several responses, which is the default. */
   readonly isFragmented?: boolean;
   readonly progressIntervalMs?: number;
+  /** Converts the failure of the watch into the error that `next` and `check` throw. */
+  readonly toError?: (error: EtcdError) => Error;
 }
 
-/** The member has cancelled the watch, for example because the user may not read its keys. */
-export class WatchRefusedError extends SourceError {}
-
 /** Watches keys over gRPC, and returns the changes one complete revision at a time. */
-export class GrpcChangeWatch implements ChangeWatch {
+export class GrpcChangeWatch implements Disposable {
   readonly #call: ClientDuplexStream<
     etcdserverpb.WatchRequest.$Properties,
     etcdserverpb.WatchResponse
   >;
   readonly #endpoint: string;
   readonly #progressIntervalMs: number;
+  readonly #toError: (error: EtcdError) => Error;
   readonly #listening: Disposable;
   readonly #woken = new WakeUp();
   /**
@@ -68,7 +68,7 @@ export class GrpcChangeWatch implements ChangeWatch {
   #partial: Received | null = null;
   /** The last revision that has been received completely. */
   #revision: number;
-  #end: WatchStep | SourceError | null = null;
+  #end: WatchStep | Error | null = null;
 
   constructor(
     connection: { readonly client: Client; readonly endpoint: string; readonly metadata: Metadata },
@@ -76,6 +76,7 @@ export class GrpcChangeWatch implements ChangeWatch {
   ) {
     const { firstRevision, signal, range, isFragmented = true } = options;
     this.#progressIntervalMs = options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
+    this.#toError = options.toError ?? ((error) => error);
     this.#endpoint = connection.endpoint;
     this.#revision = firstRevision - 1;
     const metadata = connection.metadata.clone();
@@ -111,7 +112,7 @@ export class GrpcChangeWatch implements ChangeWatch {
       if (received !== undefined) {
         return { kind: "revision", revision: received.revision, changes: received.changes };
       }
-      if (this.#end instanceof SourceError) {
+      if (this.#end instanceof Error) {
         throw this.#end;
       }
       if (this.#end !== null) {
@@ -129,7 +130,7 @@ export class GrpcChangeWatch implements ChangeWatch {
   }
 
   check(): void {
-    if (this.#end instanceof SourceError) {
+    if (this.#end instanceof Error) {
       throw this.#end;
     }
   }
@@ -152,7 +153,7 @@ export class GrpcChangeWatch implements ChangeWatch {
     if (response.compactRevision > 0) {
       this.#lose(`the history is compacted up to revision ${response.compactRevision}`);
     } else if (response.canceled) {
-      this.#fail(response.cancelReason, WatchRefusedError);
+      this.#fail(response.cancelReason, "watchRefused");
     } else if (response.events.length > 0 || response.fragment || this.#partial !== null) {
       this.#take(response);
     } else if (!response.created) {
@@ -201,8 +202,8 @@ export class GrpcChangeWatch implements ChangeWatch {
     this.#woken.ring();
   }
 
-  #fail(why: string, Failure: typeof SourceError = SourceError): void {
-    this.#end ??= new Failure(`Watch at ${this.#endpoint}: ${why}`);
+  #fail(details: string, kind: "watchBroken" | "watchRefused" = "watchBroken"): void {
+    this.#end ??= this.#toError(new EtcdError({ kind, endpoint: this.#endpoint, details }));
     this.#woken.ring();
   }
 }

@@ -15,12 +15,14 @@ const GREETING = Buffer.concat([
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
-export interface ConnectionProblem {
-  /** Why the connection failed. The text does not include the address. */
-  readonly reason: string;
-  /** True if something listens at the address. */
-  readonly isReachable: boolean;
-}
+/** Why a connection failed. Other credentials may cure every kind but "other". */
+type Cause =
+  | { readonly kind: "mayRequireTls" | "untrustedServer" }
+  | { readonly kind: "mayRequireCertificate" | "requiresCertificate" | "refusesCertificate" }
+  | { readonly kind: "other"; readonly reason: string };
+
+/** `isReachable` is true if something listens at the address. */
+export type ConnectionProblem = Cause & { readonly isReachable: boolean };
 
 /**
  * Tries to connect to `host:port` and explains why it fails, because gRPC returns the same code for
@@ -35,11 +37,11 @@ export function connectionProblem(
   return new Promise((resolve) => {
     const socket = connect({ host, port: Number(address.slice(colon + 1)) });
     let phase: Phase = "connecting";
-    const end = (reason: string | null): void => {
+    const end = (cause: Cause | null): void => {
       socket.destroy();
-      resolve(reason === null ? null : { reason, isReachable: phase !== "connecting" });
+      resolve(cause === null ? null : { ...cause, isReachable: phase !== "connecting" });
     };
-    socket.setTimeout(TRY_MAX_MS, () => end(`no answer within ${TRY_MAX_MS} ms`));
+    socket.setTimeout(TRY_MAX_MS, () => end(other(`no answer within ${TRY_MAX_MS} ms`)));
     socket.once("error", (error) => end(whyNot(error, { host, phase })));
     socket.once("close", () => end(WHY_CLOSED[phase]));
     socket.once("connect", () => {
@@ -61,14 +63,15 @@ export function connectionProblem(
 
 type Phase = "connecting" | "plaintext" | "handshake" | "encrypted";
 
-const WHY_CLOSED: Readonly<Record<Phase, string>> = {
-  connecting: "connection closed",
-  plaintext: "it closes the connection, as if it required TLS: give its CA with --cacert",
-  handshake: "it closes the connection, as if it did not use TLS",
+const other = (reason: string): Cause => ({ kind: "other", reason });
+
+const WHY_CLOSED: Readonly<Record<Phase, Cause>> = {
+  connecting: other("connection closed"),
+  plaintext: { kind: "mayRequireTls" },
+  handshake: other("it closes the connection, as if it did not use TLS"),
   // With TLS 1.3, the client finishes its handshake before the server verifies the client's
   // certificate, so a rejection looks like a closed connection.
-  encrypted:
-    "it closes the connection, as if it required a client certificate: give one with --cert and --key",
+  encrypted: { kind: "mayRequireCertificate" },
 };
 
 function encrypt(
@@ -85,7 +88,7 @@ function encrypt(
   });
 }
 
-function greet(socket: Socket, end: (reason: null) => void): void {
+function greet(socket: Socket, end: (cause: null) => void): void {
   socket.once("data", () => end(null));
   socket.write(GREETING);
 }
@@ -93,13 +96,13 @@ function greet(socket: Socket, end: (reason: null) => void): void {
 function whyNot(
   error: Error,
   { host, phase }: { readonly host: string; readonly phase: Phase },
-): string {
+): Cause {
   switch (errorCode(error)) {
     case "ECONNREFUSED":
-      return "connection refused";
+      return other("connection refused");
     case "ENOTFOUND":
     case "EAI_AGAIN":
-      return `unknown host ${host}`;
+      return other(`unknown host ${host}`);
     case "ECONNRESET":
     case "EPIPE":
       return WHY_CLOSED[phase];
@@ -109,18 +112,18 @@ function whyNot(
     case "SELF_SIGNED_CERT_IN_CHAIN":
     case "DEPTH_ZERO_SELF_SIGNED_CERT":
     case "CERT_SIGNATURE_FAILURE":
-      return "its certificate is signed by a CA that is not trusted: give that CA with --cacert";
+      return { kind: "untrustedServer" };
     case "ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED":
     case "ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE":
-      return "it requires a client certificate: give one with --cert and --key";
+      return { kind: "requiresCertificate" };
     case "ERR_SSL_TLSV1_ALERT_UNKNOWN_CA":
     case "ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE":
-      return "it refuses your certificate: give one that a CA of the cluster has signed, with --cert and --key";
+      return { kind: "refusesCertificate" };
     case "CERT_HAS_EXPIRED":
-      return "its certificate has expired";
+      return other("its certificate has expired");
     case "ERR_SSL_WRONG_VERSION_NUMBER":
-      return "it does not use TLS";
+      return other("it does not use TLS");
     default:
-      return opensslReason(error);
+      return other(opensslReason(error));
   }
 }

@@ -1,5 +1,6 @@
 import type { Client, Metadata } from "@grpc/grpc-js";
 import { etcdserverpb } from "../gen/proto.js";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
 import {
   type ClientMethod,
   callUnary,
@@ -9,12 +10,10 @@ import {
   openChannel,
 } from "../grpc/unary-client.ts";
 import { AUTH_NOT_ENABLED } from "../state-machine/kv/auth/auth-texts.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
-import { callFailed, isOtherMachine, mayAskAnother } from "./call-failure.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import { callFailed, mayAskAnother, unless } from "./call-failure.ts";
 import { connectionProblem } from "./connection-problem.ts";
+import { EtcdError } from "./etcd-error.ts";
 import { ALARM, AUTHENTICATE, COMPACT, DELETE, PUT, RANGE, TXN } from "./etcd-methods.ts";
-import type { Login } from "../cli/raftctl/connect/login.ts";
 import { PinnedConnection } from "./pinned-connection.ts";
 import { onAbort } from "../utils/on-abort.ts";
 
@@ -22,6 +21,12 @@ export interface KeyValueRow {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
   readonly modRevision: number;
+}
+
+/** A user of the etcd API. */
+export interface Login {
+  readonly name: string;
+  readonly password: string;
 }
 
 export interface KvClientOptions {
@@ -87,13 +92,13 @@ export class KvClient {
     this.#options = options;
   }
 
-  /** Returns the store's revision after the write. @throws CliError */
+  /** Returns the store's revision after the write. @throws EtcdError */
   async put(key: Uint8Array, value: Uint8Array): Promise<number> {
     const answer = await this.#call(PUT, { key, value });
     return answer.header?.revision ?? 0;
   }
 
-  /** @throws CliError */
+  /** @throws EtcdError */
   async get(request: {
     readonly key: Uint8Array;
     readonly prefix: boolean;
@@ -107,14 +112,14 @@ export class KvClient {
     return answer.kvs.map(toRow);
   }
 
-  /** Sends a Range request with any options of the etcd API. @throws CliError */
+  /** Sends a Range request with any options of the etcd API. @throws EtcdError */
   async range(request: etcdserverpb.IRangeRequest): Promise<etcdserverpb.RangeResponse> {
     return await this.#call(RANGE, request);
   }
 
   /**
    * Reads up to `limit` keys, from `key` to the end of the key space. The read is serializable, so
-   * the member answers from its own state. @throws CliError
+   * the member answers from its own state. @throws EtcdError
    */
   async getFrom(key: Uint8Array, limit: number): Promise<readonly KeyValueRow[]> {
     const rangeEnd = Uint8Array.of(0);
@@ -122,7 +127,7 @@ export class KvClient {
     return answer.kvs.map(toRow);
   }
 
-  /** Returns the number of deleted keys. @throws CliError */
+  /** Returns the number of deleted keys. @throws EtcdError */
   async delete(key: Uint8Array, options: { readonly prefix: boolean }): Promise<number> {
     const answer = await this.#call(DELETE, options.prefix ? prefixRange(key) : { key });
     return answer.deleted;
@@ -132,7 +137,7 @@ export class KvClient {
    * Tests whether a put of ordinary size would succeed, without changing data or revision. The put
    * is sent in a transaction that runs it only if `key` exists, so the caller must pass a key that
    * does not exist.
-   * @throws CliError
+   * @throws EtcdError
    */
   async tryPut(key: Uint8Array): Promise<void> {
     const { CompareTarget, CompareResult } = etcdserverpb.Compare;
@@ -146,32 +151,25 @@ export class KvClient {
 
   /**
    * Returns true if the cluster is a key-value store, and false if it runs a custom state machine.
-   * @throws CliError
+   * @throws EtcdError
    */
   async hasKeys(): Promise<boolean> {
-    try {
-      await this.#call(RANGE, { key: Uint8Array.of(0), countOnly: true, serializable: true });
-      return true;
-    } catch (error) {
-      if (error instanceof CliError && isOtherMachine(error.cause)) {
-        return false;
-      }
-      throw error;
-    }
+    const request = { key: Uint8Array.of(0), countOnly: true, serializable: true };
+    return (await unless([RPC_CODE.UNIMPLEMENTED], this.#call(RANGE, request))) !== null;
   }
 
-  /** The store's current revision. @throws CliError */
+  /** The store's current revision. @throws EtcdError */
   async revision(): Promise<number> {
     const answer = await this.#call(RANGE, { key: Uint8Array.of(0), countOnly: true });
     return answer.header?.revision ?? 0;
   }
 
-  /** @throws CliError */
+  /** @throws EtcdError */
   async compact(revision: number): Promise<void> {
     await this.#call(COMPACT, { revision });
   }
 
-  /** The ids of the members whose volumes are short of space. @throws CliError */
+  /** The ids of the members whose volumes are short of space. @throws EtcdError */
   async shortMembers(): Promise<readonly number[]> {
     const { alarms } = await this.#call(ALARM, {});
     return alarms
@@ -179,7 +177,7 @@ export class KvClient {
       .map(({ memberID }) => memberID ?? 0);
   }
 
-  /** Connects to the first member that accepts a connection, and logs in. @throws CliError */
+  /** Connects to the first member that accepts a connection, and logs in. @throws EtcdError */
   async open(): Promise<PinnedConnection> {
     const { endpoints, timeoutMs } = this.#options;
     const deadline = Date.now() + timeoutMs;
@@ -195,7 +193,7 @@ export class KvClient {
    * `deadline`, or within this endpoint's share of the client's timeout, which is divided equally
    * among all endpoints.
    *
-   * @throws CliError
+   * @throws EtcdError
    */
   async openAt(
     endpoint: string,
@@ -234,7 +232,7 @@ export class KvClient {
     const deadline = Date.now() + this.#options.timeoutMs;
     const { signal } = this.#options;
     let rest = this.#options.endpoints;
-    let failure: CliError | null = null;
+    let failure: EtcdError | null = null;
     for (;;) {
       const connection = await this.#connect(rest, deadline);
       if (connection === null) {
@@ -318,17 +316,17 @@ export class KvClient {
    * but rejects the connection, its reason is reported, because that says more than the unreachable
    * endpoints do.
    */
-  async unreachable(): Promise<CliError> {
-    const { endpoints, hint = "is the cluster running?", security = null } = this.#options;
+  async unreachable(): Promise<EtcdError> {
+    const { endpoints, hint, security = null } = this.#options;
     const problems = await Promise.all(
       endpoints.map(async (endpoint) => connectionProblem(endpoint, security)),
     );
     const at = problems.findIndex((problem) => problem?.isReachable === true);
-    const reason = problems[at]?.reason ?? hint;
-    const tried = at === -1 ? endpoints.join(", ") : endpoints[at];
-    return new CliError(
-      `cannot connect to ${tried}: nothing was sent; ${reason}`,
-      EXIT_CODE.unavailable,
+    const [endpoint, problem] = [endpoints[at], problems[at]];
+    return new EtcdError(
+      endpoint !== undefined && problem
+        ? { kind: "handshake", endpoint, problem }
+        : { kind: "unreachable", endpoints, hint },
     );
   }
 }
@@ -351,7 +349,7 @@ export class KvConnection implements Disposable {
     this.#client = openChannel(options.endpoint, { isShared: false });
   }
 
-  /** @throws CliError, with exit code 75 if the write may or may not have taken effect. */
+  /** @throws EtcdError, whose outcome is "unknown" if the write may or may not have taken effect. */
   async put(
     row: { readonly key: Uint8Array; readonly value: Uint8Array },
     limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
@@ -370,6 +368,12 @@ export class KvConnection implements Disposable {
   [Symbol.dispose](): void {
     this.#client.close();
   }
+}
+
+/** Returns the endpoints in their order, but beginning with the one at `first`, which may wrap. */
+export function startingAt(first: number, endpoints: readonly string[]): readonly string[] {
+  const at = first % endpoints.length;
+  return [...endpoints.slice(at), ...endpoints.slice(0, at)];
 }
 
 /** The range of all keys with this prefix; an empty prefix means every key. */

@@ -36,7 +36,7 @@ export class PinnedConnection implements Disposable {
     return new PinnedConnection({ ...this.#parts, metadata });
   }
 
-  /** Makes a unary call. @throws CliError, or the signal's reason if it is aborted. */
+  /** Makes a unary call. @throws EtcdError, or the signal's reason if it is aborted. */
   async call<Request, Response>(
     method: ClientMethod<Request, Response>,
     request: Request,

@@ -8,12 +8,12 @@ import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "./space-methods.ts";
 
 type Connection = Pick<PinnedConnection, "call">;
 
-/** Returns the cluster's revision afterwards, or null if the entry is outdated. @throws CliError */
+/** Returns the cluster's revision afterwards, or null if the entry is outdated. @throws EtcdError */
 export async function applyToSpace(
   connection: Connection,
   command: SpaceCommand,
 ): Promise<number | null> {
-  return (await unless(RPC_CODE.ABORTED, send(connection, command)))?.revision ?? null;
+  return (await unless([RPC_CODE.ABORTED], send(connection, command)))?.revision ?? null;
 }
 
 function send(connection: Connection, command: SpaceCommand): Promise<{ revision: number }> {

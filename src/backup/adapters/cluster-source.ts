@@ -1,4 +1,6 @@
 import { connectivityState } from "@grpc/grpc-js";
+import { failedCall, unless } from "../../etcd-client/call-failure.ts";
+import { EtcdError } from "../../etcd-client/etcd-error.ts";
 import type { ArchiveFolder } from "../archive/archive-index.ts";
 import {
   type ChangeSource,
@@ -10,22 +12,13 @@ import {
 } from "../archive/change-source.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { isCallError } from "../../grpc/unary-client.ts";
-import { HostError } from "../../operator/crd/host-error.ts";
-import { ConfigurationError } from "../../process/process-outcome.ts";
-import { CertificateError } from "../../tls/pem.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
-import { CLOSED_SPACE_HEADER } from "../../model/spaces.ts";
 import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
-import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
-import { clientTarget } from "../../cli/raftctl/connect/client-target.ts";
-import type { CommandContext } from "../../cli/raftctl/shell/context.ts";
-import { isInKubernetes } from "../../cli/raftctl/shell/in-kubernetes.ts";
-import { KvClient, type KvClientOptions } from "../../etcd-client/kv-client.ts";
+import { KvClient, type KvClientOptions, startingAt } from "../../etcd-client/kv-client.ts";
 import { LEASES } from "../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
-import { askHash, saveBackup } from "./save-backup.ts";
+import { askHash, type BackupNotes, saveBackup } from "./save-backup.ts";
 import { clusterOfSnapshot } from "./snapshot-cluster.ts";
 import { OBSERVE, packLeaseIds } from "../../etcd-client/space-methods.ts";
 
@@ -38,79 +31,70 @@ const LEASES_MAX_MS = 30_000;
  */
 const OBSERVE_MAX_MS = 4000;
 
-/**
- * Supplies the archiver (the continuous backup process) with the changes and snapshots of the
- * cluster that the command line selects.
- */
+/** The cluster that is archived. */
+interface Cluster extends BackupNotes {
+  /**
+   * Returns the members and credentials for a connection. `isFirst` is false for all later
+   * connections, before which they may have changed.
+   *
+   * @throws SourceError
+   */
+  readonly options: (isFirst: boolean, signal: AbortSignal) => Promise<KvClientOptions>;
+}
+
+/** Supplies the archiver (the continuous backup process) with a cluster's changes and snapshots. */
 export class ClusterSource implements ChangeSource {
-  readonly #context: CommandContext;
+  readonly #cluster: Cluster;
   readonly #folder: ArchiveFolder;
-  #options: KvClientOptions;
   #attempts = 0;
 
-  private constructor(context: CommandContext, folder: ArchiveFolder, options: KvClientOptions) {
-    this.#context = context;
+  constructor(cluster: Cluster, folder: ArchiveFolder) {
+    this.#cluster = cluster;
     this.#folder = folder;
-    this.#options = options;
-  }
-
-  /** @throws CliError for a wrong option, or if it is not clear which cluster is meant. */
-  static async find(context: CommandContext, folder: ArchiveFolder): Promise<ClusterSource> {
-    return new ClusterSource(context, folder, (await clientTarget(context)).options);
   }
 
   async connect(signal: AbortSignal): Promise<SourceConnection> {
-    const member = await asking(async () => new KvClient(await this.#nextOptions(signal)).open());
-    return new ObservedMember(member, signal);
+    const client = new KvClient(await this.#nextOptions(signal));
+    return new ObservedMember(await asking(this.#cluster, client.open()), this.#cluster, signal);
   }
 
   async saveSnapshot(signal: AbortSignal, begun: (name: string) => Promise<void>): Promise<string> {
-    return await asking(async () => {
-      const { key } = await saveBackup(this.#folder, {
-        options: await this.#nextOptions(signal),
-        serializable: false,
-        note: (sentence) => this.#context.terminal.note(sentence),
-        // No retries here, because the caller (the continuous backup loop) repeats a failed
-        // snapshot by itself, with growing pauses.
-        roundPausesMs: [],
-        begun,
-      });
-      return this.#folder.destination.locationOf(key);
+    const saving = saveBackup(this.#folder, {
+      ...this.#cluster,
+      options: await this.#nextOptions(signal),
+      serializable: false,
+      // No retries here, because the caller (the continuous backup loop) repeats a failed snapshot
+      // by itself, with growing pauses.
+      roundPausesMs: [],
+      begun,
     });
+    return this.#folder.destination.locationOf((await asking(this.#cluster, saving)).key);
   }
 
   async clusterOf(snapshotName: string): Promise<string | null> {
     return await clusterOfSnapshot({ ...this.#folder, key: `${this.#folder.key}${snapshotName}` });
   }
 
-  /**
-   * Returns the client options for the next connection attempt. Each attempt begins with a
-   * different member, and uses the current certificates and members.
-   */
+  /** Returns the client options for the next attempt, which begins with a different member. */
   async #nextOptions(signal: AbortSignal): Promise<KvClientOptions> {
-    // On a reconnect, look up the cluster's members and certificates again, since they may have
-    // changed. This is skipped for a cluster in Kubernetes, because the port-forwards of the first
-    // lookup stay open.
-    if (this.#attempts > 0 && !isInKubernetes(this.#context)) {
-      this.#options = (await clientTarget({ ...this.#context, signal })).options;
-    }
-    const { endpoints } = this.#options;
-    const first = this.#attempts % endpoints.length;
+    const options = await this.#cluster.options(this.#attempts === 0, signal);
+    const endpoints = startingAt(this.#attempts, options.endpoints);
     this.#attempts += 1;
-    const rotated = [...endpoints.slice(first), ...endpoints.slice(0, first)];
-    return { ...this.#options, endpoints: rotated, signal };
+    return { ...options, endpoints, signal };
   }
 }
 
 class ObservedMember implements SourceConnection {
   readonly #member: PinnedConnection;
+  readonly #cluster: Cluster;
   readonly #signal: AbortSignal;
   #usersVersion = "";
   #users: readonly KeyValue[] = [];
   #wasInterrupted = false;
 
-  constructor(member: PinnedConnection, signal: AbortSignal) {
+  constructor(member: PinnedConnection, cluster: Cluster, signal: AbortSignal) {
     this.#member = member;
+    this.#cluster = cluster;
     this.#signal = signal;
     // Remember if the connection to this member is ever lost. gRPC would reconnect silently, and
     // the address might then lead to a member with different data, for example after the cluster
@@ -144,21 +128,17 @@ class ObservedMember implements SourceConnection {
   }
 
   async hash(revision: number): Promise<number | null> {
-    return await this.#asking(async () => {
-      try {
-        return await askHash(this.#member, revision);
-      } catch (error) {
-        const cause = error instanceof CliError ? error.cause : null;
-        if (isCallError(cause) && cause.code === RPC_CODE.OUT_OF_RANGE) {
-          return null;
-        }
-        throw error;
-      }
-    });
+    return await this.#asking(() =>
+      unless([RPC_CODE.OUT_OF_RANGE], askHash(this.#member, revision)),
+    );
   }
 
   watch(firstRevision: number): ChangeWatch {
-    return new GrpcChangeWatch(this.#member, { firstRevision, signal: this.#signal });
+    return new GrpcChangeWatch(this.#member, {
+      firstRevision,
+      signal: this.#signal,
+      toError: (error) => toSourceError(this.#cluster, error),
+    });
   }
 
   [Symbol.dispose](): void {
@@ -166,7 +146,7 @@ class ObservedMember implements SourceConnection {
   }
 
   async #asking<T>(ask: () => Promise<T>): Promise<T> {
-    const answer = this.#wasInterrupted ? null : { value: await asking(ask) };
+    const answer = this.#wasInterrupted ? null : { value: await asking(this.#cluster, ask()) };
     if (answer === null || this.#wasInterrupted) {
       throw new SourceError(`the connection to ${this.#member.endpoint} was interrupted`);
     }
@@ -178,27 +158,24 @@ function toRow({ key, value }: raft.v1.StateRow.$Properties): KeyValue {
   return { key: key ?? new Uint8Array(0), value: value ?? new Uint8Array(0) };
 }
 
-/**
- * Runs a request to the cluster. Errors that would end any other command become a SourceError,
- * after which the continuous backup tries again.
- */
-async function asking<T>(ask: () => Promise<T>): Promise<T> {
+/** Awaits a request. Its failure becomes a SourceError, after which the archiver tries again. */
+async function asking<T>(cluster: Cluster, request: Promise<T>): Promise<T> {
   try {
-    return await ask();
+    return await request;
   } catch (error) {
-    const kinds = [CliError, CertificateError, ConfigurationError, HostError];
-    if (!(error instanceof Error && kinds.some((kind) => error instanceof kind))) {
-      throw error;
-    }
-    if (isCallError(error.cause) && error.cause.metadata.get(CLOSED_SPACE_HEADER)[0] === "target") {
-      throw new MirrorTargetError({ cause: error });
-    }
-    const isUnknown = isCallError(error.cause) && error.cause.code === RPC_CODE.UNIMPLEMENTED;
-    throw new SourceError(
-      isUnknown
-        ? "the member cannot be archived: it needs this release or a newer one, and the default state machine"
-        : error.message,
-      { cause: error },
-    );
+    throw error instanceof EtcdError ? toSourceError(cluster, error) : error;
   }
+}
+
+function toSourceError({ describe }: Cluster, cause: EtcdError): SourceError {
+  const problem = failedCall(cause)?.problem;
+  if (problem?.kind === "closed" && problem.state === "target") {
+    return new MirrorTargetError({ cause });
+  }
+  return new SourceError(
+    problem?.kind === "customMachine"
+      ? "the member cannot be archived: it needs this release or a newer one, and the default state machine"
+      : describe(cause.failure),
+    { cause },
+  );
 }

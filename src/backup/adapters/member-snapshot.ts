@@ -1,17 +1,12 @@
+import { failedCall } from "../../etcd-client/call-failure.ts";
+import { EtcdError } from "../../etcd-client/etcd-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
-import { EXIT_CODE } from "../../cli/exit-codes.ts";
-import {
-  type LongRead,
-  readFromAnyMember,
-  UnusableDataError,
-} from "../../etcd-client/any-member.ts";
-import { isClosedSpace, isOtherMachine } from "../../etcd-client/call-failure.ts";
-import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
+import { type LongRead, readFromAnyMember } from "../../etcd-client/any-member.ts";
 import { RANGE, SNAPSHOT } from "../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 
 export interface SnapshotRequest
-  extends Pick<LongRead<unknown, unknown>, "options" | "note" | "roundPausesMs"> {
+  extends Pick<LongRead<unknown, unknown>, "options" | "startingOver" | "roundPausesMs"> {
   /**
    * If true, the member sends a snapshot of its current state, which may be outdated. If false, it
    * first applies all entries that the cluster has committed.
@@ -24,7 +19,7 @@ export interface SnapshotRequest
  * fails, `save` is called again with the snapshot of another member. The stream has no deadline,
  * and continues as long as the member stays connected.
  *
- * @throws CliError, and the errors of `save`.
+ * @throws EtcdError, and the errors of `save`.
  */
 export async function saveFromAnyMember<Saved>(
   { serializable, ...request }: SnapshotRequest,
@@ -45,8 +40,8 @@ export async function saveFromAnyMember<Saved>(
         if (!(error instanceof ConfigurationError)) {
           throw error;
         }
-        const message = `Snapshot at ${member.endpoint}: ${error.message}`;
-        throw new UnusableDataError(message, EXIT_CODE.configuration, { cause: error });
+        const facts = { endpoint: member.endpoint, details: error.message };
+        throw new EtcdError({ kind: "unusableSnapshot", ...facts }, { cause: error });
       }
     },
   });
@@ -58,7 +53,7 @@ async function* piecesOf(member: PinnedConnection): AsyncGenerator<Uint8Array, v
   }
 }
 
-/** Returns the cluster's revision, by a linearizable read. @throws CliError */
+/** Returns the cluster's revision, by a linearizable read. @throws EtcdError */
 export async function currentRevision(
   member: PinnedConnection,
   limit: { readonly timeoutMs?: number } = {},
@@ -75,13 +70,10 @@ async function catchUp(
   try {
     await currentRevision(member, limit);
   } catch (error) {
-    if (!(error instanceof CliError) || isOtherMachine(error.cause) || isClosedSpace(error.cause)) {
+    const call = failedCall(error);
+    if (call === null || call.problem.kind === "customMachine" || call.problem.kind === "closed") {
       throw error;
     }
-    throw new CliError(
-      `${error.message}; to save what this member has, which may be outdated, add --serializable`,
-      error.exitCode,
-      { cause: error.cause },
-    );
+    throw new EtcdError({ kind: "notCaughtUp", call }, { cause: call.error });
   }
 }

@@ -1,4 +1,6 @@
+import { EtcdError, type EtcdFailure } from "../../etcd-client/etcd-error.ts";
 import { archiveIndexOf } from "../archive/archive-index.ts";
+import { WrongKeysError } from "../archive/encryption-check.ts";
 import { onePiece } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
 import { writeHash } from "../snapshot-hash.ts";
@@ -6,15 +8,10 @@ import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts"
 import type { Snapshot } from "../../snapshot-files/snapshot.ts";
 import { readSnapshotStream, type SnapshotStream } from "../../snapshot-files/snapshot-stream.ts";
 import { errorText } from "../../utils/thrown.ts";
-import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
 import { HASH_KV } from "../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
-import {
-  type SnapshotObject,
-  writeChecked,
-} from "../../cli/raftctl/snapshot/snapshot-destination.ts";
-import { readObject } from "../../cli/raftctl/snapshot/snapshot-status.ts";
+import { isFolderKey, readObject, type SnapshotObject, writeChecked } from "./snapshot-object.ts";
 
 /**
  * The timeout of the HashKV call that accompanies a backup. It is long because the member reads all
@@ -35,7 +32,13 @@ interface SavedBackup extends SavedObject {
   readonly noHash: string | null;
 }
 
-interface BackupRequest extends SnapshotRequest {
+/** How the saving of a backup tells the user about failures that do not end it. */
+export interface BackupNotes extends Pick<SnapshotRequest, "startingOver"> {
+  readonly note: (sentence: string) => void;
+  readonly describe: (failure: EtcdFailure) => string;
+}
+
+interface BackupRequest extends SnapshotRequest, BackupNotes {
   /**
    * A callback that gets the file name of a snapshot that is being saved to a backup folder. It is
    * called once the snapshot's revision, which is part of the name, is known, and before the file
@@ -57,7 +60,7 @@ export async function saveBackup(
   );
 }
 
-/** Returns the hash of all keys at a revision. @throws CliError */
+/** Returns the hash of all keys at a revision. @throws EtcdError */
 export async function askHash(member: PinnedConnection, revision: number): Promise<number> {
   return (await member.call(HASH_KV, { revision }, { timeoutMs: HASH_MAX_MS })).hash;
 }
@@ -70,7 +73,7 @@ async function saveWithHash(
   const { pieces, member } = from;
   const { signal } = request.options;
   const source = await readSnapshotStream("the member's snapshot", pieces);
-  if (!isFolder(target.key)) {
+  if (!isFolderKey(target.key)) {
     return { ...(await saveObject(target, source, signal)), noHash: null };
   }
   // The cluster's hash of all keys at the snapshot's revision is saved beside the snapshot, to
@@ -87,7 +90,7 @@ async function saveWithHash(
   const [answer] = await hashing;
   signal.throwIfAborted();
   if (answer.status === "rejected") {
-    return { ...written, noHash: errorText(answer.reason) };
+    return { ...written, noHash: textOf(answer.reason, request) };
   }
   try {
     await writeHash(target.destination, written.key, answer.value);
@@ -108,7 +111,7 @@ async function saveWithHash(
 async function markIfRewound(
   folder: SnapshotObject,
   saved: { readonly name: string; readonly revision: number; readonly member: PinnedConnection },
-  { note }: BackupRequest,
+  notes: BackupNotes,
 ): Promise<void> {
   try {
     const keys = storedNames(await folder.destination.list(folder.key)).keys();
@@ -122,16 +125,27 @@ async function markIfRewound(
     if (highest > saved.revision && highest > (await currentRevision(saved.member))) {
       const key = `${folder.key}${saved.name}${REWOUND_SUFFIX}`;
       await folder.destination.write(key, onePiece(Buffer.from(`${highest}\n`)));
-      note(
+      notes.note(
         `the folder also has backups up to revision ${highest}, from a history that this cluster does not continue; the new snapshot counts as the newest`,
       );
     }
   } catch (error) {
-    if (!(error instanceof BackupError || error instanceof CliError)) {
+    if (
+      !(
+        error instanceof BackupError ||
+        error instanceof EtcdError ||
+        error instanceof WrongKeysError
+      )
+    ) {
       throw error;
     }
-    note(`the snapshot was not compared with the folder's other backups: ${error.message}`);
+    const why = textOf(error, notes);
+    notes.note(`the snapshot was not compared with the folder's other backups: ${why}`);
   }
+}
+
+function textOf(error: unknown, { describe }: BackupNotes): string {
+  return error instanceof EtcdError ? describe(error.failure) : errorText(error);
 }
 
 /**
@@ -145,8 +159,4 @@ async function saveObject(
 ): Promise<SavedObject> {
   const object = { destination, key };
   return { key, saved: await writeChecked(object, pieces, () => readObject(object, signal)) };
-}
-
-function isFolder(key: string): boolean {
-  return key === "" || key.endsWith("/");
 }

@@ -1,7 +1,7 @@
 import { BackupError } from "../backup-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
 import { readSnapshotStream } from "../../snapshot-files/snapshot-stream.ts";
-import type { SnapshotObject } from "../../cli/raftctl/snapshot/snapshot-destination.ts";
+import type { SnapshotObject } from "./snapshot-object.ts";
 
 /**
  * Reads only the header of a snapshot, and returns its cluster's id, or null if it is damaged.

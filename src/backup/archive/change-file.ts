@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { constants, gunzipSync, gzipSync } from "node:zlib";
+import type { Change } from "../../model/changes.ts";
 import { ByteReader, ByteWriter, type Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
 import { BackupError } from "../backup-error.ts";
@@ -24,19 +25,6 @@ const MAGIC = "raftcluster changes ";
 const FIRST_LINE = Buffer.from(`${MAGIC}1\n`);
 const DIVERGED_FIRST_LINE = Buffer.from(`${MAGIC}2\n`);
 const DIGEST_BYTES = 32;
-
-/** A put or deletion of one key. */
-export interface Change {
-  readonly revision: number;
-  readonly key: Uint8Array;
-  /** The key's new value and metadata, or null if the key was deleted. */
-  readonly record: {
-    readonly createRevision: number;
-    readonly version: number;
-    readonly lease: Int64;
-    readonly value: Uint8Array;
-  } | null;
-}
 
 /**
  * The longest time between two polls of the cluster (each recorded as a `Mark`) that does not count

@@ -1,3 +1,4 @@
+import type { WatchStep } from "../../model/changes.ts";
 import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
 import { BackupError } from "../backup-error.ts";
 import type { ChangeFileEntry } from "./archive-index.ts";
@@ -7,7 +8,6 @@ import {
   type SourceConnection,
   SourceError,
   type WallClock,
-  type WatchStep,
 } from "./change-source.ts";
 import { type Continuity, Fingerprints } from "./fingerprints.ts";
 import { LeaseReader, type Reading } from "./lease-reader.ts";

@@ -1,6 +1,6 @@
+import type { WatchStep } from "../../model/changes.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
-import type { Change } from "./change-file.ts";
 
 /** A request to the archived cluster has failed. Trying again may help. */
 export class SourceError extends Error {
@@ -33,15 +33,6 @@ export interface Observation {
    */
   readonly leases: readonly KeyValue[];
 }
-
-export type WatchStep =
-  /**
-   * All changes of one revision. No key has changed between the previous step and this revision. If
-   * the cluster's revision has jumped, a step may have no changes at all.
-   */
-  | { readonly kind: "revision"; readonly revision: number; readonly changes: readonly Change[] }
-  /** The watch cannot continue, for example because its revisions are compacted. */
-  | { readonly kind: "lost"; readonly why: string };
 
 export interface ChangeWatch extends Disposable {
   /**

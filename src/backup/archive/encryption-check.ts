@@ -2,7 +2,6 @@ import type { ArchiveFolder } from "./archive-index.ts";
 import type { BackupDestination } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
 import { pause } from "../../cli/raftctl/shell/pause.ts";
-import { destinationFailed } from "../../cli/raftctl/snapshot/snapshot-destination.ts";
 
 /**
  * The timeout for checking, at startup, that the encryption keys fit the backup folder. If the S3
@@ -10,6 +9,11 @@ import { destinationFailed } from "../../cli/raftctl/snapshot/snapshot-destinati
  * reports that in its status.
  */
 const FIRST_CHECK_MAX_MS = 10_000;
+
+/** The encryption keys do not fit the folder. Unlike a BackupError, this ends the archiver. */
+export class WrongKeysError extends Error {
+  override readonly name = "WrongKeysError";
+}
 
 /**
  * Checks at the start of the archiver (the continuous backup process) that its encryption keys
@@ -21,7 +25,7 @@ const FIRST_CHECK_MAX_MS = 10_000;
  * listed, until the check has a result. That is early enough, because the archiver lists its folder
  * before it starts to watch the cluster or deletes a file.
  *
- * @throws CliError
+ * @throws WrongKeysError
  */
 export async function checkedForWriting(
   { destination, key }: ArchiveFolder,
@@ -33,7 +37,7 @@ export async function checkedForWriting(
       isChecked ||= (await destination.checkEncryption?.()) ?? true;
     } catch (error) {
       const isRefused = error instanceof BackupError && error.code === "REFUSED";
-      throw isRefused ? destinationFailed(error) : error;
+      throw isRefused ? new WrongKeysError(error.message, { cause: error }) : error;
     }
   };
   const answered = new AbortController();

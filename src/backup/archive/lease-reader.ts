@@ -1,6 +1,7 @@
+import type { Change } from "../../model/changes.ts";
 import { type Int64, toInt64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
-import type { Change, LeaseReading } from "./change-file.ts";
+import type { LeaseReading } from "./change-file.ts";
 import type { SourceConnection, WallClock } from "./change-source.ts";
 
 const LEASES_IN_A_REQUEST = 10_000;

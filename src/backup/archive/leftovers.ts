@@ -1,6 +1,6 @@
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { errorCode } from "../../utils/thrown.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
 import { finalNameOf } from "../part-files.ts";
 
 /** Matches the suffixes of the files that an archiver or a backup writes into a folder. */
@@ -10,6 +10,24 @@ const KIND = /\.(changes|base|snapshot|hash|rewound)$/;
  * is still being written changes far more often.
  */
 const ABANDONED_AFTER_MS = 600_000;
+const CLEANING_INTERVAL_MS = 600_000;
+
+/** Removes the leftovers in `folders` at once, and then every ten minutes. */
+export async function keepClean(
+  folders: readonly string[],
+  note: (sentence: string) => void,
+): Promise<Disposable> {
+  const clean = async (): Promise<void> => {
+    for (const folder of folders) {
+      await removeLeftovers(folder, Date.now()).catch((error: unknown) =>
+        note(`unfinished files in ${folder} were not removed: ${errorText(error)}`),
+      );
+    }
+  };
+  await clean();
+  const timer = setInterval(() => void clean(), CLEANING_INTERVAL_MS);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
 
 /**
  * Deletes the unfinished files that killed processes have left in a folder on this machine. Change

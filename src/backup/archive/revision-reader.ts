@@ -1,4 +1,5 @@
-import type { ChangeWatch, WatchStep } from "./change-source.ts";
+import type { WatchStep } from "../../model/changes.ts";
+import type { ChangeWatch } from "./change-source.ts";
 
 /**
  * Reads a watch up to a given revision. The cluster's revision can jump, so a reader may learn that

@@ -4,6 +4,7 @@ import { CertificateError } from "../../tls/pem.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { COMMANDS } from "./commands.ts";
+import { worded } from "./connect/failure-texts.ts";
 import { CliError } from "./shell/cli-error.ts";
 import { helpText } from "./shell/command-help.ts";
 import { parseCommandLine } from "./shell/command-line.ts";
@@ -56,7 +57,8 @@ export async function run(
       terminal.out(line.isJson ? JSON.stringify({ version: readVersion() }) : readVersion());
     }
     return EXIT_CODE.ok;
-  } catch (error) {
+  } catch (thrown) {
+    const error = worded(thrown);
     if (input.signal.aborted && !(error instanceof CliError)) {
       terminal.note(`${input.program}: stopped`);
       return EXIT_CODE.interrupted;

@@ -1,8 +1,9 @@
+import { unless } from "../../etcd-client/call-failure.ts";
 import { etcdserverpb } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import type { AlarmPort } from "../ports.ts";
 import { ALARM, TXN } from "../../etcd-client/etcd-methods.ts";
-import { type MemberLink, unlessCode } from "./member-link.ts";
+import type { MemberLink } from "./member-link.ts";
 
 const { AlarmType, AlarmRequest, Compare } = etcdserverpb;
 const { ACTIVATE, DEACTIVATE } = AlarmRequest.AlarmAction;
@@ -36,6 +37,6 @@ export function etcdAlarms(link: MemberLink): AlarmPort {
       await link.read("root", ALARM, { action: DEACTIVATE, alarm, memberID });
     },
     refusesWrites: async () =>
-      (await unlessCode([RPC_CODE.DATA_LOSS], link.read("root", TXN, EMPTY_WRITE))) === null,
+      (await unless([RPC_CODE.DATA_LOSS], link.read("root", TXN, EMPTY_WRITE))) === null,
   };
 }

@@ -1,4 +1,5 @@
 import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
+import { codeOf, unless } from "../../etcd-client/call-failure.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { leaseOfRow } from "../lease-rows.ts";
 import type { Source, SourceControl } from "../ports.ts";
@@ -9,7 +10,7 @@ import { AUTH_STATUS, RANGE, STATUS, TIME_TO_LIVE } from "../../etcd-client/etcd
 import { etcdAlarms } from "./etcd-alarms.ts";
 import { GrpcStore } from "./grpc-store.ts";
 import { GrpcSourceWatch } from "./grpc-watch.ts";
-import { codeOf, type MemberLink, unlessCode } from "./member-link.ts";
+import type { MemberLink } from "./member-link.ts";
 
 /** Earlier versions of etcd can lose watch events, or report progress before sending them. */
 const ETCD_VERSION_MIN = "3.5.18";
@@ -62,7 +63,7 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
 async function examine(store: GrpcStore, version: string): Promise<Server> {
   const { link } = store;
   const { UNIMPLEMENTED, PERMISSION_DENIED } = RPC_CODE;
-  const facts = await unlessCode([UNIMPLEMENTED, PERMISSION_DENIED], store.describe());
+  const facts = await unless([UNIMPLEMENTED, PERMISSION_DENIED], store.describe());
   if (facts !== null) {
     const { space, authMode } = facts;
     const control = { kind: "gate", space: store } as const;

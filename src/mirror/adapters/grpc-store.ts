@@ -1,4 +1,5 @@
 import { toCopiedChange, toSpaceFacts } from "../../api/spaces/space-messages.ts";
+import { unless } from "../../etcd-client/call-failure.ts";
 import { raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { bytesOf } from "../entries.ts";
@@ -11,7 +12,7 @@ import { LEASES, RANGE } from "../../etcd-client/etcd-methods.ts";
 import { prefixRange } from "../../etcd-client/kv-client.ts";
 import { DESCRIBE_SPACE, OBSERVE, packLeaseIds } from "../../etcd-client/space-methods.ts";
 import { applyToSpace } from "../../etcd-client/space-port.ts";
-import { type MemberLink, unlessCode } from "./member-link.ts";
+import type { MemberLink } from "./member-link.ts";
 
 /** etcd limits a page only by its keys, so their number is adjusted to reach about this size. */
 const PAGE_BYTES = 4 * MIB;
@@ -51,7 +52,7 @@ export class GrpcStore implements Target {
     let { key } = this.range;
     for (let limit = FIRST_PAGE_KEYS; ; ) {
       const reading = this.link.read("keys", RANGE, { ...this.range, key, revision, limit });
-      const response = await unlessCode(limit > 1 ? [RPC_CODE.RESOURCE_EXHAUSTED] : [], reading);
+      const response = await unless(limit > 1 ? [RPC_CODE.RESOURCE_EXHAUSTED] : [], reading);
       if (response === null) {
         limit = Math.ceil(limit / 8);
         continue;

@@ -1,6 +1,6 @@
-import { SourceError, type WatchStep } from "../../backup/archive/change-source.ts";
+import { EtcdError } from "../../etcd-client/etcd-error.ts";
+import type { WatchStep } from "../../model/changes.ts";
 import type { SourceWatch, WatchNews } from "../ports.ts";
-import { MirrorProblem } from "../problems.ts";
 import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import type { GrpcStore } from "./grpc-store.ts";
@@ -71,11 +71,12 @@ export class GrpcSourceWatch implements SourceWatch {
 
   /** Prepares a watch with fragments if the error calls for one, and otherwise throws. */
   #recover(error: unknown): void {
-    if (!(error instanceof SourceError)) {
+    const failure = error instanceof EtcdError ? error.failure : null;
+    // The gRPC library reports a response above the limit only in the text of its error.
+    const isTooLarge =
+      failure?.kind === "watchBroken" && failure.details.includes("larger than max");
+    if (this.#isFragmented || !isTooLarge) {
       throw error;
-    }
-    if (this.#isFragmented || !error.message.includes("larger than max")) {
-      throw new MirrorProblem("SourceUnreachable", error.message);
     }
     this[Symbol.dispose]();
     [this.#watch, this.#isFragmented] = [null, true];

@@ -1,19 +1,16 @@
 import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
+import { codeOf, OUTAGE_CODES } from "../../etcd-client/call-failure.ts";
+import { EtcdError, type EtcdFailure } from "../../etcd-client/etcd-error.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { type ClientMethod, isCallError } from "../../grpc/unary-client.ts";
 import { MirrorProblem, type ProblemReason } from "../problems.ts";
 import { CLOSED_SPACE_HEADER } from "../../model/spaces.ts";
-import { HostError } from "../../operator/crd/host-error.ts";
 import { OLD_REVISION } from "../../state-machine/kv/auth/auth-texts.ts";
-import { CertificateError } from "../../tls/pem.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import { valueAt } from "../../utils/json.ts";
 import { onAbort } from "../../utils/on-abort.ts";
-import { EXIT_CODE } from "../../cli/exit-codes.ts";
-import { isClosedSpace } from "../../etcd-client/call-failure.ts";
-import { KvClient, type KvClientOptions } from "../../etcd-client/kv-client.ts";
+import { KvClient, type KvClientOptions, startingAt } from "../../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
-import { CliError } from "../../cli/raftctl/shell/cli-error.ts";
 import { pause } from "../../cli/raftctl/shell/pause.ts";
 
 /** The largest response that a mirror accepts. It is above etcd's largest advised value. */
@@ -24,22 +21,19 @@ const SILENCE_MAX_MS = 12_000;
 /** A read is repeated often enough to outlast an election, so that a long copy can continue. */
 const READ_PAUSES_MS = [0, 250, 1000, 2000];
 
-/** After these errors, another member or a new login may succeed. */
-const OUTAGE_CODES: ReadonlySet<number> = new Set([
-  RPC_CODE.UNAVAILABLE,
-  RPC_CODE.UNKNOWN,
-  RPC_CODE.DEADLINE_EXCEEDED,
-  RPC_CODE.CANCELLED,
-  RPC_CODE.INTERNAL,
-]);
-
 /** One side of a mirror. It lasts as long as the process, and remembers which member responds. */
 export interface Side {
   readonly name: "Source" | "Target";
   /** The tenant's name, or the empty string for the whole cluster. */
   readonly tenant: string;
-  /** Looks up the endpoints and credentials, which may have changed since the last connection. */
+  /**
+   * Looks up the endpoints and credentials, which may have changed since the last connection.
+   *
+   * @throws MirrorProblem
+   */
   readonly options: () => Promise<KvClientOptions>;
+  /** Returns the sentence for a failure. Its advice names the options for this side. */
+  readonly describe: (failure: EtcdFailure) => string;
   firstEndpoint: number;
 }
 
@@ -118,7 +112,7 @@ export class MemberLink {
       return response;
     } catch (error) {
       this.signal.throwIfAborted();
-      const problem = this.#problemOf(error);
+      const problem = error instanceof EtcdError ? this.#problemOf(error.failure) : error;
       if (this.#member === connecting && (this.#open === null || this.#isTemporary(problem))) {
         this.#open?.root[Symbol.dispose]();
         [this.#member, this.#open] = [null, null];
@@ -131,10 +125,9 @@ export class MemberLink {
   async #connect(): Promise<Member> {
     const { side, signal } = this;
     const options = await side.options();
-    const first = side.firstEndpoint % options.endpoints.length;
     const connection = await new KvClient({
       ...options,
-      endpoints: [...options.endpoints.slice(first), ...options.endpoints.slice(0, first)],
+      endpoints: startingAt(side.firstEndpoint, options.endpoints),
       connectMaxMs: CONNECT_MAX_MS,
       silenceMaxMs: SILENCE_MAX_MS,
       answerBytesMax: RESPONSE_BYTES_MAX,
@@ -176,41 +169,18 @@ export class MemberLink {
     return needsLogin || reason === `${this.side.name}Unreachable`;
   }
 
-  #problemOf(error: unknown): unknown {
-    const { name } = this.side;
-    if (error instanceof CertificateError || error instanceof HostError) {
-      return new MirrorProblem(`${name}Unreachable`, error.message);
+  #problemOf(failure: EtcdFailure): MirrorProblem {
+    const { name, describe } = this.side;
+    if (failure.kind !== "call") {
+      return new MirrorProblem(`${name}Unreachable`, describe(failure));
     }
-    if (!(error instanceof CliError)) {
-      return error;
-    }
-    const { cause } = error;
-    if (!isCallError(cause)) {
-      const kind = error.exitCode === EXIT_CODE.unavailable ? "Unreachable" : "Refused";
-      return new MirrorProblem(`${name}${kind}`, this.#withOwnOptions(error.message));
-    }
+    const { error: cause, problem } = failure;
     const message =
       cause.code === RPC_CODE.UNIMPLEMENTED
         ? `the server lacks a method that mirrors need: ${cause.details}`
-        : this.#withOwnOptions(error.message);
-    const isClosed = name === "Source" && isClosedSpace(cause);
+        : describe(failure);
+    const isClosed = name === "Source" && problem.kind === "closed";
     return new MirrorProblem(isClosed ? "SourceClosed" : reasonOf(name, cause), message, { cause });
-  }
-
-  /** General advice names the options for the target, but the source has its own. */
-  #withOwnOptions(message: string): string {
-    return this.side.name === "Target"
-      ? message
-      : message
-          .replace("with --cacert", "as ca.crt in the Secret, or with --from-cacert")
-          .replace(
-            "with --cert and --key",
-            "as tls.crt and tls.key in the Secret, or with --from-cert and --from-key",
-          )
-          .replace(
-            "with --login",
-            "with username and password in the Secret, or with --from-login",
-          );
   }
 }
 
@@ -229,24 +199,4 @@ function reasonOf(
     return code === RPC_CODE.RESOURCE_EXHAUSTED ? "TargetTooSmall" : "TargetRefused";
   }
   return code === RPC_CODE.OUT_OF_RANGE ? "SourceCompacted" : "SourceRefused";
-}
-
-/** Returns the gRPC code of a failed call of a link, or null for any other error. */
-export function codeOf(error: unknown): number | null {
-  return error instanceof MirrorProblem && isCallError(error.cause) ? error.cause.code : null;
-}
-
-/** Returns the call's result, or null if it fails with one of these gRPC codes. */
-export async function unlessCode<Result>(
-  codes: readonly number[],
-  call: Promise<Result>,
-): Promise<Result | null> {
-  try {
-    return await call;
-  } catch (error) {
-    if (codes.includes(codeOf(error) ?? -1)) {
-      return null;
-    }
-    throw error;
-  }
 }

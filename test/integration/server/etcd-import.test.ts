@@ -65,8 +65,9 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
   }> {
     const file = join(folder.path, "etcd.snapshot");
     const options = { endpoints: [process.endpoint], timeoutMs: 150_000, signal: SIGNAL };
-    await saveFromAnyMember({ options, serializable: false, note: () => undefined }, (pieces) =>
-      writeFile(file, pieces),
+    await saveFromAnyMember(
+      { options, serializable: false, startingOver: () => undefined },
+      (pieces) => writeFile(file, pieces),
     );
     return await restoredFrom(file);
   }

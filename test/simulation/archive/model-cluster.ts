@@ -1,7 +1,7 @@
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
-import type { Change } from "../../../src/backup/archive/change-file.ts";
 import type { Observation } from "../../../src/backup/archive/change-source.ts";
 import { joinPieces } from "../../../src/backup/backup-destination.ts";
+import type { Change } from "../../../src/model/changes.ts";
 import { authWrites } from "../../../src/state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeLease, leaseKey } from "../../../src/state-machine/kv/rows/lease-rows.ts";

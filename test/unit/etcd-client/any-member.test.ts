@@ -143,7 +143,7 @@ describe("a snapshot of a member that fails halfway", () => {
     const options = { endpoints, timeoutMs: 600_000, signal: SIGNAL };
 
     const saved = await saveFromAnyMember(
-      { options, serializable: false, note: () => undefined },
+      { options, serializable: false, startingOver: () => undefined },
       async (pieces) => {
         const all = [];
         for await (const piece of pieces) {
@@ -162,10 +162,10 @@ describe("a snapshot of a member that fails halfway", () => {
     const stop = new AbortController();
     const endpoints = [bad.endpoint, good.endpoint];
     const options = { endpoints, timeoutMs: 600_000, signal: stop.signal };
-    const note = (): void => stop.abort(new Error("enough"));
+    const startingOver = (): void => stop.abort(new Error("enough"));
 
     await expect(
-      saveFromAnyMember({ options, serializable: false, note }, joinPieces),
+      saveFromAnyMember({ options, serializable: false, startingOver }, joinPieces),
     ).rejects.toThrow("enough");
     expect(good.calls()).toBe(0);
   });

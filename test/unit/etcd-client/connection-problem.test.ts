@@ -4,6 +4,7 @@ import type { AddressInfo, Server } from "node:net";
 import { createServer as createTcpServer } from "node:net";
 import { createSecureContext } from "node:tls";
 import { describe, expect, it } from "vitest";
+import { connectionText } from "../../../src/cli/raftctl/connect/failure-texts.ts";
 import { connectionProblem } from "../../../src/etcd-client/connection-problem.ts";
 import type { ChannelSecurity } from "../../../src/grpc/unary-client.ts";
 import { TestCa } from "../../support/test-certificates.ts";
@@ -48,7 +49,8 @@ describe("why a connection fails", () => {
       if (reason === null) {
         expect(problem).toBeNull();
       } else {
-        expect(problem).toEqual({ reason: expect.stringMatching(reason), isReachable: true });
+        expect(problem?.isReachable).toBe(true);
+        expect(problem && connectionText(problem)).toMatch(reason);
       }
     } finally {
       server.close();
@@ -62,6 +64,7 @@ describe("why a connection fails", () => {
     await once(server, "close");
 
     expect(await connectionProblem(address)).toEqual({
+      kind: "other",
       reason: "connection refused",
       isReachable: false,
     });

@@ -1,5 +1,6 @@
 import { Metadata, status as grpcStatus } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { worded } from "../../../src/cli/raftctl/connect/failure-texts.ts";
 import { KvClient } from "../../../src/etcd-client/kv-client.ts";
 import { saveFromAnyMember } from "../../../src/backup/adapters/member-snapshot.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
@@ -8,6 +9,11 @@ import type { Answer } from "../../support/fake-kv-server.ts";
 
 const SIGNAL = new AbortController().signal;
 const KEY = Buffer.from("k");
+
+/** Returns the failure of a call, with the sentence and the exit code that raftctl gives it. */
+function failureOf(call: Promise<unknown>): Promise<unknown> {
+  return call.then(() => expect.unreachable("the call has succeeded"), worded);
+}
 
 describe("the key-value client", () => {
   it.each([
@@ -27,7 +33,7 @@ describe("the key-value client", () => {
     const client = new KvClient({ endpoints: [endpoint], timeoutMs: 5000, signal: SIGNAL });
 
     const message = exitCode === 75 ? /may or may not have taken effect/ : /so it is$/;
-    await expect(client.put(KEY, KEY)).rejects.toMatchObject({
+    expect(await failureOf(client.put(KEY, KEY))).toMatchObject({
       exitCode,
       message: expect.stringMatching(message) as string,
     });
@@ -42,7 +48,7 @@ describe("the key-value client", () => {
     const client = new KvClient({ endpoints: [endpoint], timeoutMs: 5000, signal: SIGNAL });
     const request = { key: KEY, prefix: false, limit: 1, serializable: false };
 
-    await expect(client.get(request)).rejects.toMatchObject({ exitCode });
+    expect(await failureOf(client.get(request))).toMatchObject({ exitCode });
   });
 
   it("asks the first endpoint that takes a connection", async () => {
@@ -68,7 +74,7 @@ describe("the key-value client", () => {
     expect(await client.put(KEY, KEY)).toBe(5);
 
     const last = new KvClient({ endpoints: [without, without], ...options });
-    await expect(last.put(KEY, KEY)).rejects.toMatchObject({
+    expect(await failureOf(last.put(KEY, KEY))).toMatchObject({
       exitCode: 69,
       message: expect.stringMatching(/etcdserver: no leader$/) as string,
     });
@@ -83,7 +89,7 @@ describe("the key-value client", () => {
     const endpoints = [await serve({ Put: count }), await serve({ Put: count })];
     const client = new KvClient({ endpoints, timeoutMs: 5000, signal: SIGNAL });
 
-    await expect(client.put(KEY, KEY)).rejects.toMatchObject({ exitCode: 75 });
+    expect(await failureOf(client.put(KEY, KEY))).toMatchObject({ exitCode: 75 });
     expect(asked).toBe(1);
   });
 
@@ -128,7 +134,7 @@ describe("the key-value client", () => {
     const request = {
       options: { ...options, silenceMaxMs: 10_000 },
       serializable: true,
-      note: () => undefined,
+      startingOver: () => undefined,
       roundPausesMs: [],
     };
 
@@ -139,7 +145,7 @@ describe("the key-value client", () => {
       }
     });
 
-    await expect(saving).rejects.toMatchObject({
+    expect(await failureOf(saving)).toMatchObject({
       exitCode: 69,
       message: expect.stringMatching(/^Snapshot at .*: ./) as string,
     });
@@ -154,6 +160,6 @@ describe("the key-value client", () => {
       signal: stop.signal,
     });
 
-    await expect(client.put(KEY, KEY)).rejects.toMatchObject({ exitCode: 75 });
+    expect(await failureOf(client.put(KEY, KEY))).toMatchObject({ exitCode: 75 });
   });
 });

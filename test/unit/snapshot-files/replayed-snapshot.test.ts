@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
-import type { Change } from "../../../src/backup/archive/change-file.ts";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
+import type { Change } from "../../../src/model/changes.ts";
 import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";
 import type { ReadLeases } from "../../../src/snapshot-files/replayed-leases.ts";
 import { NEVER_CLOSED } from "../../../src/model/spaces.ts";

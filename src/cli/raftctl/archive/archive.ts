@@ -10,16 +10,22 @@ import {
   Archiver,
   type ArchiverOptions,
 } from "../../../backup/archive/archiver.ts";
-import type { WallClock } from "../../../backup/archive/change-source.ts";
+import { SourceError, type WallClock } from "../../../backup/archive/change-source.ts";
 import { FileBuffer } from "../../../backup/archive/file-buffer.ts";
-import { removeLeftovers } from "../../../backup/archive/leftovers.ts";
+import { keepClean } from "../../../backup/archive/leftovers.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { FolderDestination } from "../../../backup/folder-destination.ts";
+import type { KvClientOptions } from "../../../etcd-client/kv-client.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { CertificateError } from "../../../tls/pem.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { registerLogMetrics } from "../../../utils/log-metrics.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { checkedForWriting } from "../../../backup/archive/encryption-check.ts";
+import { checkedForWriting, WrongKeysError } from "../../../backup/archive/encryption-check.ts";
 import { statusOf } from "../../../backup/archive/archive-status.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import { notesOf } from "../connect/failure-texts.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
 import { takeOverBuffers } from "./buffer-takeover.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -33,7 +39,6 @@ import { asCliError } from "../snapshot/snapshot-status.ts";
 import { MIB } from "../../../utils/byte-units.ts";
 
 const HOUR_MS = 3_600_000;
-const CLEANING_INTERVAL_MS = 600_000;
 const FILE_BYTES = 8 * MIB;
 
 /**
@@ -62,14 +67,18 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   // Check that the encryption keys fit the backup folder before the continuous backup starts.
   // During a rollout, a new pod with wrong keys then never becomes ready, so the old pod keeps
   // running and keeps the changes that it has not uploaded yet.
-  const folder = await checkedForWriting(found, context.signal);
-  const source = await ClusterSource.find(context, folder);
+  const folder = await checkedForWriting(found, context.signal).catch((error: unknown) => {
+    throw failureOf(error, path);
+  });
+  const source = await findSource(context, folder);
   const given = command.values.get("buffer-dir");
   const root = given ?? (await mkdtemp(join(tmpdir(), "raftctl-archive-")));
   let buffer: FileBuffer | null = null;
   try {
     const disk = bufferFor(folder, root);
-    using _cleaning = await keepClean(context, [disk.locationOf(""), ...localPathOf(folder)]);
+    using _cleaning = await keepClean([disk.locationOf(""), ...localPathOf(folder)], (sentence) =>
+      terminal.note(sentence),
+    );
     using _offered = await takeOverBuffers(context, { disk, folder });
     buffer = await FileBuffer.open(disk, bytesMax);
     const registry = new Registry();
@@ -99,7 +108,7 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
     }
     return EXIT_CODE.ok;
   } catch (error) {
-    throw asCliError(error, root);
+    throw failureOf(error, root);
   } finally {
     if (buffer !== null && buffer.oldest !== null) {
       terminal.note(
@@ -111,24 +120,26 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-/**
- * Removes the partly written backup files that killed processes have left in `folders`, at once and
- * then every ten minutes.
- */
-async function keepClean(
-  { terminal }: CommandContext,
-  folders: readonly string[],
-): Promise<Disposable> {
-  const clean = async (): Promise<void> => {
-    for (const folder of folders) {
-      await removeLeftovers(folder, Date.now()).catch((error: unknown) =>
-        terminal.note(`unfinished files in ${folder} were not removed: ${errorText(error)}`),
+function failureOf(error: unknown, path: string): unknown {
+  return asCliError(error instanceof WrongKeysError ? error.cause : error, path);
+}
+
+/** @throws CliError for a wrong option, or if it is not clear which cluster is meant. */
+async function findSource(context: CommandContext, folder: ArchiveFolder): Promise<ClusterSource> {
+  const first = await clientTarget(context);
+  const options = async (isFirst: boolean, signal: AbortSignal): Promise<KvClientOptions> => {
+    // The port-forwards to a cluster in Kubernetes stay open, so they are not created again.
+    const isKnown = isFirst || isInKubernetes(context);
+    try {
+      return (isKnown ? first : await clientTarget({ ...context, signal })).options;
+    } catch (error) {
+      const isExpected = [CliError, CertificateError, HostError].some(
+        (kind) => error instanceof kind,
       );
+      throw isExpected ? new SourceError(errorText(error), { cause: error }) : error;
     }
   };
-  await clean();
-  const timer = setInterval(() => void clean(), CLEANING_INTERVAL_MS);
-  return { [Symbol.dispose]: () => clearInterval(timer) };
+  return new ClusterSource({ options, ...notesOf(context) }, folder);
 }
 
 /**

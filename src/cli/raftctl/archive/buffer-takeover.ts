@@ -1,18 +1,9 @@
-import { lookup } from "node:dns/promises";
 import { AdminToken, AdminTokenError } from "../../../api/admin-token.ts";
 import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
-import { BackupError } from "../../../backup/backup-error.ts";
-import {
-  askForOffer,
-  copyOffer,
-  type Offer,
-  offerBuffer,
-  type SharedBuffer,
-} from "../../../backup/buffer-handover.ts";
-import { formatHostPort, type HostPort, parseHostPort } from "../../../utils/host-port.ts";
+import { copyOffers, offerBuffer } from "../../../backup/buffer-handover.ts";
+import { type HostPort, parseHostPort } from "../../../utils/host-port.ts";
 import { ListenError } from "../../../utils/listen.ts";
-import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { readTokenFile } from "../connect/client-target.ts";
@@ -44,17 +35,7 @@ export async function takeOverBuffers(
   }
   const { destination, key } = folder;
   const buffer = { disk, folder: destination.locationOf(key), secrets: () => token.tokens() };
-  if ((await findOffers(context, buffer, peers)).length > 0) {
-    // An older pod of the continuous backup is still running, and Kubernetes stops it once this new
-    // pod is ready. Test the access to the S3 bucket first, so that a new pod without access fails
-    // here and the old pod keeps working.
-    await destination.list(`${key}access-check/`);
-    for (const offer of await findOffers(context, buffer, peers)) {
-      const count = await copyOffer(buffer, offer);
-      const from = formatHostPort(offer.address);
-      context.terminal.note(`took over ${count} buffered files from the archiver at ${from}`);
-    }
-  }
+  await copyOffers(buffer, { peers, folder, note: (sentence) => context.terminal.note(sentence) });
   try {
     return await offerBuffer(buffer, own);
   } catch (error) {
@@ -83,34 +64,6 @@ async function followAdminToken({
       ? new CliError(error.message, EXIT_CODE.configuration, { cause: error })
       : error;
   }
-}
-
-/**
- * Asks each IP address of `host` for backup files that an earlier archiver pod has not uploaded
- * yet. Failures are only reported, because an address may belong to this pod itself, to an older
- * release, or to a pod that is gone.
- */
-async function findOffers(
-  { terminal }: Context,
-  buffer: SharedBuffer,
-  { host, port }: HostPort,
-): Promise<readonly Offer[]> {
-  const found = await lookup(host, { all: true }).catch((error: unknown) => {
-    terminal.note(`no earlier archiver was found: ${errorText(error)}`);
-    return [];
-  });
-  const offers: Offer[] = [];
-  for (const { address } of found) {
-    try {
-      offers.push(await askForOffer(buffer, { host: address, port }));
-    } catch (error) {
-      if (!(error instanceof BackupError)) {
-        throw error;
-      }
-      terminal.note(`skipping an address that may be this pod's own, because ${error.message}`);
-    }
-  }
-  return offers;
 }
 
 function addressIn({ environment }: Context, name: string): HostPort | null {

@@ -32,6 +32,13 @@ export interface ClientTarget {
   readonly cluster: LocalCluster | null;
 }
 
+/** The cluster exists, but has no members that could be called now. */
+export class NoMembersError extends CliError {
+  constructor(message: string) {
+    super(message, EXIT_CODE.unavailable);
+  }
+}
+
 /**
  * Decides which members a command connects to, and with which credentials.
  *
@@ -53,11 +60,10 @@ export async function clientTarget(context: CommandContext): Promise<ClientTarge
   const up = hintLine(context, `local up ${name}`);
   const stopped = `local cluster ${name} is not running: start it with ${up}`;
   if (endpoints.length === 0) {
-    throw new CliError(
+    throw new NoMembersError(
       cluster.runBy === null
         ? stopped
         : `local cluster ${name} has no pods yet: process ${cluster.runBy} is creating them`,
-      EXIT_CODE.unavailable,
     );
   }
   const security = localSecurity(context, cluster.tls?.client);
@@ -112,7 +118,7 @@ async function kubernetesOptions(
   const { endpoints, security } = await nodes.clients();
   const access = await ownerAccess(context, async () => nodes.token());
   if (endpoints.length === 0) {
-    throw new CliError(`RaftCluster ${name} has no members yet`, EXIT_CODE.unavailable);
+    throw new NoMembersError(`RaftCluster ${name} has no members yet`);
   }
   return {
     endpoints,

@@ -1,3 +1,4 @@
+import type { Login } from "../../../etcd-client/kv-client.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { usage } from "../shell/command-line.ts";
 
@@ -6,12 +7,6 @@ import { usage } from "../shell/command-line.ts";
  * command that is meant for one tenant must not reach the keys of all with the owner's token.
  */
 export const LOCAL_USER_VARIABLE = "RAFTCTL_LOCAL_USER";
-
-/** A user of the etcd API. */
-export interface Login {
-  readonly name: string;
-  readonly password: string;
-}
 
 /**
  * Returns the user and password from `--login`, or else from etcdctl's environment variables, or

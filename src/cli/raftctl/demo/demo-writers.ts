@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { EtcdError } from "../../../etcd-client/etcd-error.ts";
 import type { Clock } from "../../../utils/clock.ts";
-import { CliError } from "../shell/cli-error.ts";
 import { KvConnection } from "../../../etcd-client/kv-client.ts";
 import type { KeyValueRow } from "../../../etcd-client/kv-client.ts";
 import { WriteMeter } from "./write-meter.ts";
@@ -125,7 +125,7 @@ export class DemoWriters {
         const restMs = Math.min(PAUSE_MS_MAX, PAUSE_SHARE * (endMs - startMs));
         await sleep(Math.max(this.#options.pauseMs, restMs));
       } catch (error) {
-        if (!(error instanceof CliError)) {
+        if (!(error instanceof EtcdError)) {
           throw error;
         }
         if (!signal.aborted) {

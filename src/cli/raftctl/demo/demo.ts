@@ -9,6 +9,7 @@ import { signalProcess } from "../../../operator/local-host/process-identity.ts"
 import { SILENT_LOGGER } from "../../../utils/logger.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { LinesDemoDisplay, LiveDemoDisplay } from "./demo-display.ts";
@@ -61,7 +62,7 @@ export async function demo(context: CommandContext): Promise<ExitCode> {
     const logs = join(clusterFolder(root, DEMO_KEY), "logs");
     terminal.note(`the demo failed; its nodes' logs are kept in ${logs}`);
     if (json) {
-      const problem = errorText(error);
+      const problem = errorText(worded(error));
       terminal.out(JSON.stringify({ ok: false, problem, folder: root, ...tour.result() }));
     }
     throw error;

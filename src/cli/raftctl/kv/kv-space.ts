@@ -1,5 +1,8 @@
+import { failedCall } from "../../../etcd-client/call-failure.ts";
+import { EtcdError, type FailedCall } from "../../../etcd-client/etcd-error.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { isCallError } from "../../../grpc/unary-client.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { failureText } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { Command } from "../shell/command-line.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
@@ -33,11 +36,12 @@ export async function explainingSpace<T>(
   try {
     return await write(target.client);
   } catch (error) {
-    if (!(error instanceof CliError) || !isShortOfSpace(error.cause)) {
+    const call = failedCall(error);
+    if (call === null || !isShortOfSpace(call)) {
       throw error;
     }
-    const sentences = await shortVolumes(context, target);
-    throw new CliError([error.message, ...sentences].join("\n"), error.exitCode, { cause: error });
+    const sentences = [failureText(call), ...(await shortVolumes(context, target))];
+    throw new CliError(sentences.join("\n"), EXIT_CODE.failure, { cause: error });
   }
 }
 
@@ -45,12 +49,8 @@ export async function explainingSpace<T>(
  * Returns true if a write was refused for lack of disk space. The message is checked because
  * RESOURCE_EXHAUSTED is also the code for a request that exceeds a limit.
  */
-function isShortOfSpace(cause: unknown): boolean {
-  return (
-    isCallError(cause) &&
-    cause.code === RPC_CODE.RESOURCE_EXHAUSTED &&
-    cause.details.includes("space exceeded")
-  );
+function isShortOfSpace({ error }: FailedCall): boolean {
+  return error.code === RPC_CODE.RESOURCE_EXHAUSTED && error.details.includes("space exceeded");
 }
 
 /**
@@ -87,7 +87,7 @@ async function shortVolumes(
     return [...troubles.map(troubleSentence), `${compact}, ${remove}`];
   }
   const members = await client.shortMembers().catch((error: unknown) => {
-    if (error instanceof CliError) {
+    if (error instanceof EtcdError) {
       return [];
     }
     throw error;

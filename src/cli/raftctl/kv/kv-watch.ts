@@ -1,12 +1,19 @@
-import type { Change } from "../../../backup/archive/change-file.ts";
-import { SourceError } from "../../../backup/archive/change-source.ts";
+import { EtcdError, isUnavailable } from "../../../etcd-client/etcd-error.ts";
+import type { Change } from "../../../model/changes.ts";
 import { escapeUnprintable } from "../../../utils/printable-bytes.ts";
+import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { GrpcChangeWatch, WatchRefusedError } from "../../../etcd-client/change-watch.ts";
-import { clientTarget } from "../connect/client-target.ts";
+import { GrpcChangeWatch } from "../../../etcd-client/change-watch.ts";
+import { clientTarget, NoMembersError } from "../connect/client-target.ts";
 import { RANGE } from "../../../etcd-client/etcd-methods.ts";
-import { KvClient, type KvClientOptions, prefixRange } from "../../../etcd-client/kv-client.ts";
+import {
+  KvClient,
+  type KvClientOptions,
+  prefixRange,
+  startingAt,
+} from "../../../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
+import { failureText, worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { integerOption, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -81,14 +88,14 @@ class KeyWatch {
         await this.#watchAtNextMember();
       } catch (error) {
         signal.throwIfAborted();
-        if (error instanceof WatchRefusedError) {
-          throw this.#ended(error.message);
+        if (error instanceof EtcdError && error.failure.kind === "watchRefused") {
+          throw this.#ended(failureText(error.failure));
         }
         if (!this.#mayRetry(error)) {
           throw error;
         }
         if (!this.#isInterrupted) {
-          terminal.note(`${error.message}; trying again until Ctrl-C`);
+          terminal.note(`${errorText(worded(error))}; trying again until Ctrl-C`);
         }
         this.#isInterrupted = true;
       }
@@ -99,16 +106,16 @@ class KeyWatch {
   async #watchAtNextMember(): Promise<void> {
     const options = await this.#request.findMembers();
     const after = options.endpoints.indexOf(this.#lastEndpoint) + 1;
-    const endpoints = [...options.endpoints.slice(after), ...options.endpoints.slice(0, after)];
+    const endpoints = startingAt(after, options.endpoints);
     using member = await new KvClient({ ...options, endpoints }).open();
     this.#lastEndpoint = member.endpoint;
     await this.#begin(member);
     await this.#follow(member);
   }
 
-  #mayRetry(error: unknown): error is Error {
-    const isAway = error instanceof CliError && error.exitCode === EXIT_CODE.unavailable;
-    return this.#seen !== null && (isAway || error instanceof SourceError);
+  #mayRetry(error: unknown): boolean {
+    const isAway = error instanceof EtcdError && isUnavailable(error.failure);
+    return this.#seen !== null && (isAway || error instanceof NoMembersError);
   }
 
   async #begin(member: PinnedConnection): Promise<void> {

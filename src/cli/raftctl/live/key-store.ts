@@ -1,8 +1,8 @@
+import { failedCall } from "../../../etcd-client/call-failure.ts";
 import type { etcdserverpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { isCallError } from "../../../grpc/unary-client.ts";
-import { CliError } from "../shell/cli-error.ts";
 import type { KvClient } from "../../../etcd-client/kv-client.ts";
+import { worded } from "../connect/failure-texts.ts";
 
 export interface KeyRange {
   readonly key: Uint8Array;
@@ -53,11 +53,11 @@ export async function rangeOf(client: KvClient, request: KeyRange): Promise<KeyR
       more: answer.more,
     };
   } catch (error) {
-    const cause = error instanceof CliError ? error.cause : null;
-    if (isCallError(cause) && isCompacted(cause.code, cause.details)) {
+    const cause = failedCall(error)?.error;
+    if (cause !== undefined && isCompacted(cause.code, cause.details)) {
       return { kind: "compacted" };
     }
-    throw error;
+    throw worded(error);
   }
 }
 

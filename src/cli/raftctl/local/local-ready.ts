@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { EtcdError } from "../../../etcd-client/etcd-error.ts";
 import { raft } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import {
@@ -14,7 +15,6 @@ import { isSuspended } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { readToken } from "../../../operator/local-host/local-host.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
-import { CliError } from "../shell/cli-error.ts";
 import { KvClient } from "../../../etcd-client/kv-client.ts";
 import {
   adminEndpoints,
@@ -187,7 +187,7 @@ async function writeNothing(endpoint: string, access: Access): Promise<boolean> 
     return true;
   } catch (error) {
     access.signal.throwIfAborted();
-    if (error instanceof CliError) {
+    if (error instanceof EtcdError) {
       return false;
     }
     throw error;

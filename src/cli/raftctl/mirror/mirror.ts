@@ -14,9 +14,14 @@ import type { CommandContext } from "../shell/context.ts";
 import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
 import { connectSource } from "../../../mirror/adapters/grpc-source.ts";
 import { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
-import { MemberLink, type Side } from "../../../mirror/adapters/member-link.ts";
-import { passwordWarning, sourceEndpoints, sourceOptions } from "./source-options.ts";
-import { targetSide, tenantOption, WALL_CLOCK } from "./target-side.ts";
+import { MemberLink } from "../../../mirror/adapters/member-link.ts";
+import {
+  passwordWarning,
+  SOURCE_ADVICE,
+  sourceEndpoints,
+  sourceOptions,
+} from "./source-options.ts";
+import { sideOf, targetSide, tenantOption, WALL_CLOCK } from "./target-side.ts";
 
 const LOOK_MS = 200;
 /** A message that changes within a phase, such as the progress of a copy, is printed this often. */
@@ -31,20 +36,17 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
   const address = listenAddress(command);
   const endpoints = sourceEndpoints(command);
   let warned: string | null = null;
-  const source: Side = {
-    name: "Source",
-    tenant: tenantOption(command, "from-tenant"),
-    options: async () => {
-      // The Secret is read again for each connection, because it may have been corrected.
-      const warning = passwordWarning(command);
-      if (warning !== null && warning !== warned) {
-        terminal.note(warning);
-      }
-      warned = warning;
-      return sourceOptions(context);
-    },
-    firstEndpoint: 0,
+  const findSource = async () => {
+    // The Secret is read again for each connection, because it may have been corrected.
+    const warning = passwordWarning(command);
+    if (warning !== null && warning !== warned) {
+      terminal.note(warning);
+    }
+    warned = warning;
+    return sourceOptions(context);
   };
+  const tenant = tenantOption(command, "from-tenant");
+  const source = sideOf({ name: "Source", tenant, options: findSource }, SOURCE_ADVICE);
   const target = await targetSide(context);
   const parent = command.values.get("data-dir") ?? tmpdir();
   const registry = new Registry();

@@ -4,14 +4,21 @@ import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
 import { createClientContext, type GivenPem } from "../../../tls/client-context.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import type { KvClientOptions } from "../../../etcd-client/kv-client.ts";
-import type { Login } from "../connect/login.ts";
+import type { KvClientOptions, Login } from "../../../etcd-client/kv-client.ts";
+import type { CredentialAdvice } from "../connect/failure-texts.ts";
 import { parseEndpoints } from "../connect/parse-endpoints.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, timeoutSeconds, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { OptionName } from "../shell/options.ts";
 import { describeInvisibleEnds } from "../../../utils/invisible-ends.ts";
+
+/** The source's credentials have their own options, because the usual ones are for the target. */
+export const SOURCE_ADVICE: CredentialAdvice = {
+  ca: "as ca.crt in the Secret, or with --from-cacert",
+  certificate: "as tls.crt and tls.key in the Secret, or with --from-cert and --from-key",
+  login: "with username and password in the Secret, or with --from-login",
+};
 
 /** Returns the endpoints of `--from`, or throws a CliError if they are missing or malformed. */
 export function sourceEndpoints({ values }: Command): readonly string[] {

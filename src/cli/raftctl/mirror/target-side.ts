@@ -1,7 +1,10 @@
 import type { MirrorClock } from "../../../mirror/ports.ts";
 import { MirrorProblem, Overtaken } from "../../../mirror/problems.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { CertificateError } from "../../../tls/pem.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { clientTarget } from "../connect/client-target.ts";
+import { clientTarget, NoMembersError } from "../connect/client-target.ts";
+import { type CredentialAdvice, failureText } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -27,12 +30,32 @@ export function tenantOption({ values }: Command, option: "tenant" | "from-tenan
 export async function targetSide(context: CommandContext): Promise<Side> {
   const tenant = tenantOption(context.command, "tenant");
   const first = await clientTarget(context);
+  // The port-forwards to a cluster in Kubernetes stay open, so they are not created again.
+  const find = async () => (isInKubernetes(context) ? first : await clientTarget(context)).options;
+  return sideOf({ name: "Target", tenant, options: find });
+}
+
+/** Completes a side, so that a failed lookup of its options is a problem that a mirror retries. */
+export function sideOf(
+  { name, tenant, options }: Pick<Side, "name" | "tenant" | "options">,
+  advice?: CredentialAdvice,
+): Side {
+  const failed = (error: unknown): never => {
+    if (
+      error instanceof NoMembersError ||
+      error instanceof CertificateError ||
+      error instanceof HostError
+    ) {
+      throw new MirrorProblem(`${name}Unreachable`, error.message);
+    }
+    throw error instanceof CliError ? new MirrorProblem(`${name}Refused`, error.message) : error;
+  };
   return {
-    name: "Target",
+    name,
     tenant,
+    options: () => options().catch(failed),
+    describe: (failure) => failureText(failure, advice),
     firstEndpoint: 0,
-    // The port-forwards to a cluster in Kubernetes stay open, so they are not created again.
-    options: async () => (isInKubernetes(context) ? first : await clientTarget(context)).options,
   };
 }
 

@@ -1,3 +1,4 @@
+import { type SnapshotObject, readObject } from "../../../backup/adapters/snapshot-object.ts";
 import {
   type ArchiveFolder,
   listArchive,
@@ -25,8 +26,6 @@ import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../../model/format-versions.ts";
 import { whyNoSnapshot } from "./saved-folder.ts";
 import { clusterOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
-import type { SnapshotObject } from "./snapshot-destination.ts";
-import { readObject } from "./snapshot-status.ts";
 
 export interface ArchivedState {
   readonly snapshot: Snapshot;

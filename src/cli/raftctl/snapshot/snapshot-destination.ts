@@ -1,4 +1,5 @@
 import { stat } from "node:fs/promises";
+import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { BackupError, type BackupErrorCode } from "../../../backup/backup-error.ts";
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
 import type { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
@@ -14,20 +15,6 @@ import { encryptionOf } from "./encryption-options.ts";
 import { serverSideEncryptionOf } from "./server-side-encryption.ts";
 
 type DestinationContext = Pick<CommandContext, "command" | "environment">;
-
-/** A snapshot, or a folder of them, at a backup destination. */
-export interface SnapshotObject {
-  readonly destination: BackupDestination;
-  /**
-   * The object key (a path) within the bucket or directory. A folder's key is empty or ends with a
-   * slash.
-   */
-  readonly key: string;
-}
-
-export function isFolderKey(key: string): boolean {
-  return key === "" || key.endsWith("/");
-}
 
 /**
  * Opens what `s3://BUCKET/KEY` or a local folder names. Returns null for a local file or a pipe.
@@ -78,43 +65,6 @@ export async function findFolder(
  */
 export async function isFolderInBucket({ destination, key }: SnapshotObject): Promise<boolean> {
   return !isFolderKey(key) && (await listIfAllowed(destination, `${key}/`)).length > 0;
-}
-
-/**
- * Writes a backup file to its destination, and then calls `check`, which reads the file back. If
- * the check fails, the file is deleted again and the error is thrown.
- */
-export async function writeChecked<Checked>(
-  { destination, key }: SnapshotObject,
-  pieces: AsyncIterable<Uint8Array>,
-  check: () => Promise<Checked>,
-): Promise<Checked> {
-  await destination.write(key, pieces);
-  try {
-    return await check();
-  } catch (error) {
-    await removeDamaged(destination, key, error);
-    throw error;
-  }
-}
-
-/**
- * Deletes a backup file that failed verification with the error `reason`. If the deletion fails
- * too, that is only appended to the message of `reason`, because the original error matters more.
- */
-async function removeDamaged(
-  destination: BackupDestination,
-  key: string,
-  reason: unknown,
-): Promise<void> {
-  try {
-    await destination.delete(key);
-  } catch (error) {
-    if (!(error instanceof BackupError && reason instanceof Error)) {
-      throw error;
-    }
-    reason.message += `; it cannot be deleted either: ${error.message}`;
-  }
 }
 
 /**

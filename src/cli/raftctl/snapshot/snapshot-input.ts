@@ -1,6 +1,7 @@
 import { access, constants, mkdir } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, resolve } from "node:path";
+import type { SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { isEncrypted } from "../../../backup/encryption/age-format.ts";
 import type { DigestRule } from "../../../snapshot-files/etcd/etcd-snapshot.ts";
 import { openSnapshot, type SnapshotInput } from "../../../snapshot-files/open-snapshot.ts";
@@ -8,7 +9,6 @@ import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
-import type { SnapshotObject } from "./snapshot-destination.ts";
 import { openInputPipe } from "./snapshot-pipes.ts";
 
 /**

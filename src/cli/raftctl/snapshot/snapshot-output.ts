@@ -2,6 +2,12 @@ import { createReadStream } from "node:fs";
 import { open, realpath, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname } from "node:path";
+import {
+  isFolderKey,
+  type SnapshotObject,
+  writeChecked,
+  untilAborted,
+} from "../../../backup/adapters/snapshot-object.ts";
 import { isEncrypted } from "../../../backup/encryption/age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "../../../backup/encryption/backup-encryption.ts";
 import { isKeyFile } from "../../../backup/encryption/key-files.ts";
@@ -18,18 +24,13 @@ import { renameDurably } from "../../../utils/durable-file.ts";
 import { readStart } from "../../../utils/peek.ts";
 import { errorCode, errorText, isDiskFull } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
+import { worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
-import {
-  findDestination,
-  isFolderKey,
-  type SnapshotObject,
-  writeChecked,
-} from "./snapshot-destination.ts";
+import { findDestination } from "./snapshot-destination.ts";
 import { isStandardOutput, openOutputPipe, type OutputPipe } from "./snapshot-pipes.ts";
-import { untilAborted } from "./snapshot-status.ts";
 
 /**
  * The number of bytes that are read from an existing file before it is replaced, to see whether it
@@ -254,12 +255,12 @@ export class SnapshotOutput implements Disposable {
       if (!hasBegun || isOfPipe || this.#signal.aborted) {
         throw error;
       }
-      // Part of the snapshot has already gone into the pipe and cannot be taken back. The error
-      // deliberately has no `cause`: with a gRPC error as its cause, the caller would download the
-      // snapshot again from another member.
+      // Part of the snapshot has already gone into the pipe and cannot be taken back. After an
+      // EtcdError, the caller would download the snapshot again from another member.
+      const failure = worded(error);
       throw new CliError(
-        `the snapshot in ${pipe.name} is incomplete, and a pipe cannot start over, so discard it and run the command again: ${errorText(error)}`,
-        error instanceof CliError ? error.exitCode : EXIT_CODE.failure,
+        `the snapshot in ${pipe.name} is incomplete, and a pipe cannot start over, so discard it and run the command again: ${errorText(failure)}`,
+        failure instanceof CliError ? failure.exitCode : EXIT_CODE.failure,
       );
     }
   }

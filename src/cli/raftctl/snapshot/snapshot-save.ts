@@ -1,22 +1,18 @@
+import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
 import { pruneFolder } from "../../../backup/retention.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { clientTarget } from "../connect/client-target.ts";
+import { notesOf } from "../connect/failure-texts.ts";
 import { integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import {
   saveFromAnyMember,
   type SnapshotRequest,
 } from "../../../backup/adapters/member-snapshot.ts";
-import { saveBackup } from "../../../backup/adapters/save-backup.ts";
-import {
-  findDestination,
-  findFolder,
-  isFolderInBucket,
-  isFolderKey,
-  type SnapshotObject,
-} from "./snapshot-destination.ts";
+import { type BackupNotes, saveBackup } from "../../../backup/adapters/save-backup.ts";
+import { findDestination, findFolder, isFolderInBucket } from "./snapshot-destination.ts";
 import { SnapshotOutput } from "./snapshot-output.ts";
 import { asCliError, describeSnapshot } from "./snapshot-status.ts";
 
@@ -61,11 +57,11 @@ async function folderAt(context: CommandContext, path: string): Promise<Snapshot
   return (await isFolderInBucket(found)) ? await findFolder(context, path) : null;
 }
 
-async function requestOf(context: CommandContext): Promise<SnapshotRequest> {
+async function requestOf(context: CommandContext): Promise<SnapshotRequest & BackupNotes> {
   return {
     options: (await clientTarget(context)).options,
     serializable: context.command.flags.has("serializable"),
-    note: (sentence) => context.terminal.note(sentence),
+    ...notesOf(context),
   };
 }
 

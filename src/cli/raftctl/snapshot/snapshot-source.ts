@@ -1,3 +1,4 @@
+import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import type { RestoreTarget } from "../../../backup/archive/restore-plan.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
@@ -11,12 +12,7 @@ import { type Command, integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { findSavedFolder } from "./saved-folder.ts";
-import {
-  findDestination,
-  isFolderInBucket,
-  isFolderKey,
-  type SnapshotObject,
-} from "./snapshot-destination.ts";
+import { findDestination, isFolderInBucket } from "./snapshot-destination.ts";
 import { asCliError, readSnapshot } from "./snapshot-status.ts";
 
 /**

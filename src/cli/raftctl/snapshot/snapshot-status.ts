@@ -1,19 +1,16 @@
+import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
-import { ConfigurationError, failureReason } from "../../../process/process-outcome.ts";
-import { openOwnSnapshot, type OwnSnapshot } from "../../../snapshot-files/own-snapshot.ts";
+import { EtcdError } from "../../../etcd-client/etcd-error.ts";
+import { failureReason } from "../../../process/process-outcome.ts";
 import type { SavedFacts, Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { describeExhaustion } from "../../../utils/exhaustion.ts";
 import { errorCode, isDiskFull } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { hasUsedEncryption } from "./encryption-options.ts";
-import {
-  findDestination,
-  destinationFailed,
-  isFolderKey,
-  type SnapshotObject,
-} from "./snapshot-destination.ts";
+import { findDestination, destinationFailed } from "./snapshot-destination.ts";
 import { openInput } from "./snapshot-input.ts";
 
 export async function snapshotStatus(context: CommandContext): Promise<ExitCode> {
@@ -59,37 +56,6 @@ export async function readSnapshot(
     throw sentence === undefined
       ? asCliError(error, path)
       : new CliError(sentence, EXIT_CODE.configuration, { cause: error });
-  }
-}
-
-/**
- * Opens a snapshot at a backup destination and verifies it by reading all of it. A restore reads
- * the object a second time, so that no local copy is needed.
- *
- * @throws ConfigurationError if it is damaged; BackupError if it cannot be read, or needs a key.
- */
-export async function readObject(
-  { destination, key }: SnapshotObject,
-  signal: AbortSignal,
-): Promise<OwnSnapshot> {
-  try {
-    return await openOwnSnapshot({
-      name: destination.locationOf(key),
-      read: () => untilAborted(destination.read(key), signal),
-    });
-  } catch (error) {
-    const isDamaged = error instanceof BackupError && error.code === "DAMAGED";
-    throw isDamaged ? new ConfigurationError(error.message, { cause: error }) : error;
-  }
-}
-
-export async function* untilAborted(
-  pieces: AsyncIterable<Uint8Array>,
-  signal: AbortSignal,
-): AsyncGenerator<Uint8Array, void, void> {
-  for await (const piece of pieces) {
-    signal.throwIfAborted();
-    yield piece;
   }
 }
 
@@ -148,8 +114,8 @@ const TARGET_PROBLEMS: ReadonlySet<unknown> = new Set(["ENOENT", "EISDIR"]);
  * others unchanged.
  */
 export function asCliError(error: unknown, target: string): unknown {
-  if (!(error instanceof Error) || error instanceof CliError) {
-    return error;
+  if (!(error instanceof Error) || error instanceof CliError || error instanceof EtcdError) {
+    return worded(error);
   }
   const exhaustion = describeExhaustion(error);
   if (exhaustion !== null) {

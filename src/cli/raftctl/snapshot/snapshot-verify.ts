@@ -1,4 +1,5 @@
 import { tmpdir } from "node:os";
+import { readObject } from "../../../backup/adapters/snapshot-object.ts";
 import {
   type ArchiveFolder,
   listArchive,
@@ -19,7 +20,7 @@ import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { findSavedFolder, whyNoSnapshot } from "./saved-folder.ts";
-import { asCliError, readObject } from "./snapshot-status.ts";
+import { asCliError } from "./snapshot-status.ts";
 
 /**
  * Runs `raftctl snapshot verify`. It does a test restore of the newest snapshot that was saved with

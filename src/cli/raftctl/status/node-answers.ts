@@ -5,6 +5,7 @@ import { NOT_DONE_TRAILER } from "../../../api/status.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isCallError } from "../../../grpc/unary-client.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
+import { connectionText } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { ClientAccess, NodeAnswer } from "./cluster-view.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
@@ -70,7 +71,7 @@ async function problemOf(error: AdminError, { security = null }: AdminEndpoint):
       const problem = await connectionProblem(detail.address, security);
       return problem === null
         ? `the connection to ${detail.address} broke: ${cause.details}`
-        : `cannot connect to ${detail.address}: ${problem.reason}`;
+        : `cannot connect to ${detail.address}: ${connectionText(problem)}`;
     }
     case RPC_CODE.DEADLINE_EXCEEDED:
       return `no answer in time from ${detail.address}`;

@@ -78,7 +78,7 @@ async function putBack(
   }
   const earlier = tenantSnapshot(tenant.stateAt({ revision, leases }, progress));
   const stageTo: typeof earlier.stageTo = async (stage) => {
-    const notes = await unless(RPC_CODE.OUT_OF_RANGE, earlier.stageTo(stage));
+    const notes = await unless([RPC_CODE.OUT_OF_RANGE], earlier.stageTo(stage));
     if (notes === null) {
       throw impossible(`the keys from before it, at revision ${revision}, have been compacted`);
     }

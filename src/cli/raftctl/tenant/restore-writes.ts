@@ -1,6 +1,7 @@
 import { MIB } from "../../../utils/byte-units.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
+import { worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
@@ -86,7 +87,7 @@ export class RestoreWrites {
       return await work();
     } catch (error) {
       const isStopped = this.#context.signal.aborted;
-      const failure = isStopped ? error : asCliError(error, parent);
+      const failure = isStopped ? worded(error) : asCliError(error, parent);
       if (!(failure instanceof CliError || isStopped)) {
         throw error;
       }

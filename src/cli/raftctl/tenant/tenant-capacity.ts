@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { setTimeout as sleep } from "node:timers/promises";
+import { EtcdError, isUnavailable } from "../../../etcd-client/etcd-error.ts";
 import { putBytesThatFit, putCommandBytes } from "../../../snapshot-files/put-sizes.ts";
 import type { TenantKey } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
@@ -157,7 +158,7 @@ export class TenantCapacity {
     try {
       return await member.capacity();
     } catch (error) {
-      if (error instanceof CliError && error.exitCode === EXIT_CODE.unavailable) {
+      if (error instanceof EtcdError && isUnavailable(error.failure)) {
         return null;
       }
       throw error;

@@ -4,6 +4,7 @@ import {
   RESTORE_FACTS_TRAILER,
   type RestoreFacts,
 } from "../../../api/tenants/restore-facts.ts";
+import { EtcdError } from "../../../etcd-client/etcd-error.ts";
 import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import type { ClientMethod } from "../../../grpc/unary-client.ts";
@@ -12,7 +13,8 @@ import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { readFromAnyMember } from "../../../etcd-client/any-member.ts";
-import { isClosedSpace, unless } from "../../../etcd-client/call-failure.ts";
+import { failedCall, unless } from "../../../etcd-client/call-failure.ts";
+import { notesOf, worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
@@ -82,7 +84,7 @@ export class TenantClient implements Disposable {
 
   /**
    * Connects to a member and acts as a tenant. `name` is the tenant's user name or its key prefix.
-   * @throws CliError
+   * @throws CliError, EtcdError
    */
   static async open(context: CommandContext, name: string): Promise<TenantClient> {
     requireTenantName(name);
@@ -92,7 +94,7 @@ export class TenantClient implements Disposable {
   /**
    * Runs `use` with a connection to each member that answers. The first one is for writes.
    *
-   * @throws CliError, and the errors of `use`.
+   * @throws CliError, EtcdError, and the errors of `use`.
    */
   static async withAllMembers<Result>(
     context: CommandContext,
@@ -112,7 +114,8 @@ export class TenantClient implements Disposable {
         });
         try {
           others.push(await TenantClient.#connect(client, name));
-        } catch (error) {
+        } catch (thrown) {
+          const error = worded(thrown);
           if (!(error instanceof CliError)) {
             throw error;
           }
@@ -133,7 +136,7 @@ export class TenantClient implements Disposable {
   static async #connect(client: KvClient, name: string): Promise<TenantClient> {
     const member = await client.open();
     try {
-      const open = await unless(RPC_CODE.FAILED_PRECONDITION, TenantClient.#on(member, name));
+      const open = await unless([RPC_CODE.FAILED_PRECONDITION], TenantClient.#on(member, name));
       if (open !== null) {
         return open;
       }
@@ -148,7 +151,7 @@ export class TenantClient implements Disposable {
   /**
    * Runs `read` as the tenant on one member. If that member fails, `read` starts over on another.
    *
-   * @throws CliError, and the errors of `read`.
+   * @throws CliError, EtcdError, and the errors of `read`.
    */
   static async readAnywhere<Result>(
     context: CommandContext,
@@ -158,7 +161,7 @@ export class TenantClient implements Disposable {
     requireTenantName(name);
     return await readFromAnyMember({
       options: (await clientTarget(context)).options,
-      note: (sentence) => context.terminal.note(sentence),
+      startingOver: notesOf(context).startingOver,
       prepare: (member, limit) => TenantClient.#on(member, name, limit),
       read,
     });
@@ -173,9 +176,8 @@ export class TenantClient implements Disposable {
     const trailers = await member
       .trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit)
       .catch((error: unknown) => {
-        const cause = error instanceof CliError ? error.cause : null;
-        const isClosed = isClosedSpace(cause);
-        throw isClosed ? closedTenant(name, { cause }) : error;
+        const call = failedCall(error);
+        throw call?.problem.kind === "closed" ? closedTenant(name, { cause: call.error }) : error;
       });
     const [prefix] = trailers.get(TENANT_HEADER);
     if (typeof prefix !== "string") {
@@ -276,12 +278,12 @@ export class TenantClient implements Disposable {
   /** Grants each lease with its time to live in seconds, unless the lease exists already. */
   async grant(leases: ReadonlyMap<Int64, number>): Promise<void> {
     await inGroups([...leases], ([ID, TTL]) =>
-      unless(RPC_CODE.FAILED_PRECONDITION, this.#member.call(GRANT, { ID, TTL })),
+      unless([RPC_CODE.FAILED_PRECONDITION], this.#member.call(GRANT, { ID, TTL })),
     );
   }
 
   async revoke(ids: readonly Int64[]): Promise<void> {
-    await inGroups(ids, (ID) => unless(RPC_CODE.NOT_FOUND, this.#member.call(REVOKE, { ID })));
+    await inGroups(ids, (ID) => unless([RPC_CODE.NOT_FOUND], this.#member.call(REVOKE, { ID })));
   }
 
   /** Gives leases their full time to live again. */
@@ -328,7 +330,7 @@ export class TenantClient implements Disposable {
         ? this.#member.call(PUT, onlyPut)
         : this.#member.call(TXN, { success });
       const answer = await (attempt < PUT_ATTEMPTS_MAX
-        ? unless(RPC_CODE.NOT_FOUND, writing)
+        ? unless([RPC_CODE.NOT_FOUND], writing)
         : writing);
       if (answer !== null) {
         return;
@@ -358,12 +360,8 @@ export class TenantClient implements Disposable {
   }
 }
 
-export function closedTenant(name: string, options?: ErrorOptions): CliError {
-  return new CliError(
-    `${name} is closed by a mirror or by an unfinished restore: the cluster's owner must finish or cancel that first`,
-    EXIT_CODE.configuration,
-    options,
-  );
+export function closedTenant(tenant: string, options?: ErrorOptions): EtcdError {
+  return new EtcdError({ kind: "closedTenant", tenant }, options);
 }
 
 function requireTenantName(name: string): void {

@@ -37,14 +37,14 @@ export class TenantGate {
    * Returns null if the tenant cannot be closed, because a member runs an older release or the
    * caller is not the cluster's owner.
    *
-   * @throws CliError if a mirror has closed the tenant or its cluster.
+   * @throws CliError or EtcdError if a mirror has closed the tenant or its cluster.
    */
   static async find(tenant: TenantClient): Promise<TenantGate | null> {
     const describe = async (space: string): Promise<SpaceFacts> =>
       toSpaceFacts(await tenant.callAsOwner(DESCRIBE_SPACE, { tenant: space }));
     const whole = await unless(
-      RPC_CODE.UNIMPLEMENTED,
-      unless(RPC_CODE.PERMISSION_DENIED, describe(WHOLE_SPACE)),
+      [RPC_CODE.UNIMPLEMENTED, RPC_CODE.PERMISSION_DENIED],
+      describe(WHOLE_SPACE),
     );
     if (whole?.isSupported !== true) {
       if (tenant.isClosed) {

@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished } from "vitest";
+import { failureText } from "../../../../src/cli/raftctl/connect/failure-texts.ts";
 import { PUT } from "../../../../src/etcd-client/etcd-methods.ts";
 import { MemberLink } from "../../../../src/mirror/adapters/member-link.ts";
 import { serve } from "../../../support/fake-kv-server.ts";
@@ -23,7 +24,8 @@ async function start(code: status) {
     timeoutMs: 600_000,
     signal,
   });
-  const link = new MemberLink({ name: "Target", tenant: "", options, firstEndpoint: 0 }, signal);
+  const side = { tenant: "", options, describe: failureText, firstEndpoint: 0 };
+  const link = new MemberLink({ name: "Target", ...side }, signal);
   const write = () => link.once(({ root }) => root.call(PUT, {}));
   await write();
   tokens.accepted = "new";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
 import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
-import { givenLogin, type Login } from "../../../../../src/cli/raftctl/connect/login.ts";
+import { givenLogin } from "../../../../../src/cli/raftctl/connect/login.ts";
+import type { Login } from "../../../../../src/etcd-client/kv-client.ts";
 
 function login(
   options: readonly string[],

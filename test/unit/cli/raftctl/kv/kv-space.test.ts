@@ -1,11 +1,12 @@
+import { Metadata } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
-import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
 import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
 import {
   type Command,
   parseCommandLine,
 } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
+import { callFailed } from "../../../../../src/etcd-client/call-failure.ts";
 import type { KvClient } from "../../../../../src/etcd-client/kv-client.ts";
 import { explainingSpace } from "../../../../../src/cli/raftctl/kv/kv-space.ts";
 
@@ -21,13 +22,13 @@ async function refusalOf(options: string): Promise<string> {
   const cause = Object.assign(new Error("refused"), {
     code: 8,
     details: "etcdserver: mvcc: database space exceeded",
-    metadata: {},
+    metadata: new Metadata(),
   });
   const command: Command = line.command;
   const context = { command, invocation: "raftctl" } as CommandContext;
   const client = { shortMembers: async () => [3] } as unknown as KvClient;
   const refused = explainingSpace(context, { client, cluster: null }, async () => {
-    throw new CliError("refused", 1, { cause });
+    throw callFailed({ method: "Put", writes: true, endpoint: "member", error: cause });
   });
   return await refused.then(
     () => "accepted",

@@ -1,0 +1,86 @@
+import { ConfigurationError } from "../../process/process-outcome.ts";
+import { openOwnSnapshot, type OwnSnapshot } from "../../snapshot-files/own-snapshot.ts";
+import type { BackupDestination } from "../backup-destination.ts";
+import { BackupError } from "../backup-error.ts";
+
+/** A snapshot, or a folder of them, at a backup destination. */
+export interface SnapshotObject {
+  readonly destination: BackupDestination;
+  /**
+   * The object key (a path) within the bucket or directory. A folder's key is empty or ends with a
+   * slash.
+   */
+  readonly key: string;
+}
+
+export function isFolderKey(key: string): boolean {
+  return key === "" || key.endsWith("/");
+}
+
+/**
+ * Writes a backup file to its destination, and then calls `check`, which reads the file back. If
+ * the check fails, the file is deleted again and the error is thrown.
+ */
+export async function writeChecked<Checked>(
+  { destination, key }: SnapshotObject,
+  pieces: AsyncIterable<Uint8Array>,
+  check: () => Promise<Checked>,
+): Promise<Checked> {
+  await destination.write(key, pieces);
+  try {
+    return await check();
+  } catch (error) {
+    await removeDamaged(destination, key, error);
+    throw error;
+  }
+}
+
+/**
+ * Deletes a backup file that failed verification with the error `reason`. If the deletion fails
+ * too, that is only appended to the message of `reason`, because the original error matters more.
+ */
+async function removeDamaged(
+  destination: BackupDestination,
+  key: string,
+  reason: unknown,
+): Promise<void> {
+  try {
+    await destination.delete(key);
+  } catch (error) {
+    if (!(error instanceof BackupError && reason instanceof Error)) {
+      throw error;
+    }
+    reason.message += `; it cannot be deleted either: ${error.message}`;
+  }
+}
+
+/**
+ * Opens a snapshot at a backup destination and verifies it by reading all of it. A restore reads
+ * the object a second time, so that no local copy is needed.
+ *
+ * @throws ConfigurationError if it is damaged; BackupError if it cannot be read, or needs a key.
+ */
+export async function readObject(
+  { destination, key }: SnapshotObject,
+  signal: AbortSignal,
+): Promise<OwnSnapshot> {
+  try {
+    return await openOwnSnapshot({
+      name: destination.locationOf(key),
+      read: () => untilAborted(destination.read(key), signal),
+    });
+  } catch (error) {
+    const isDamaged = error instanceof BackupError && error.code === "DAMAGED";
+    throw isDamaged ? new ConfigurationError(error.message, { cause: error }) : error;
+  }
+}
+
+export async function* untilAborted(
+  pieces: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void, void> {
+  for await (const piece of pieces) {
+    signal.throwIfAborted();
+    yield piece;
+  }
+}

@@ -1,0 +1,129 @@
+import type { BackupNotes } from "../../../backup/adapters/save-backup.ts";
+import type { ConnectionProblem } from "../../../etcd-client/connection-problem.ts";
+import {
+  EtcdError,
+  type EtcdFailure,
+  type FailedCall,
+  isUnavailable,
+} from "../../../etcd-client/etcd-error.ts";
+import { closedText } from "../../../model/spaces.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { CommandContext } from "../shell/context.ts";
+
+/** How the user gives each credential, in words that continue advice such as "log in". */
+export type CredentialAdvice = Readonly<Record<"ca" | "certificate" | "login", string>>;
+
+const OWN_OPTIONS: CredentialAdvice = {
+  ca: "with --cacert",
+  certificate: "with --cert and --key",
+  login: "with --login",
+};
+
+/** Gives an EtcdError its sentence and its exit code. Returns other errors unchanged. */
+export function worded(error: unknown): unknown {
+  return error instanceof EtcdError
+    ? new CliError(failureText(error.failure), exitCodeOf(error.failure), { cause: error })
+    : error;
+}
+
+/** Prints the failures that a long read, such as a backup, gets over. */
+export function notesOf({ terminal }: Pick<CommandContext, "terminal">): BackupNotes {
+  return {
+    note: (sentence) => terminal.note(sentence),
+    describe: failureText,
+    startingOver: (failure, endpoint) =>
+      terminal.note(`${failureText(failure)}; starting over with ${endpoint}`),
+  };
+}
+
+export function failureText(failure: EtcdFailure, advice: CredentialAdvice = OWN_OPTIONS): string {
+  switch (failure.kind) {
+    case "call":
+      return callText(failure, advice);
+    case "unreachable":
+      return `cannot connect to ${failure.endpoints.join(", ")}: nothing was sent; ${failure.hint ?? "is the cluster running?"}`;
+    case "handshake":
+      return `cannot connect to ${failure.endpoint}: nothing was sent; ${connectionText(failure.problem, advice)}`;
+    case "watchBroken":
+    case "watchRefused":
+      return `Watch at ${failure.endpoint}: ${failure.details}`;
+    case "notCaughtUp":
+      return `${callText(failure.call, advice)}; to save what this member has, which may be outdated, add --serializable`;
+    case "unusableSnapshot":
+      return `Snapshot at ${failure.endpoint}: ${failure.details}`;
+    case "closedTenant":
+      return `${failure.tenant} is closed by a mirror or by an unfinished restore: the cluster's owner must finish or cancel that first`;
+    case "everyMember": {
+      // The message is one line, because the operator copies the last output line of a backup Job
+      // into the RaftBackup's status.
+      const reasons = failure.members.map(
+        ({ endpoint, failure: own }, at) =>
+          `(${at + 1}) ${own === null ? `cannot connect to ${endpoint}` : failureText(own, advice)}`,
+      );
+      return `every member failed, so nothing was saved: ${reasons.join(" ")}`;
+    }
+  }
+}
+
+function callText(call: FailedCall, advice: CredentialAdvice): string {
+  const { method, endpoint, error, problem } = call;
+  const said = (text: string): string =>
+    call.outcome === "unknown"
+      ? `${method} at ${endpoint}: ${text}; it may or may not have taken effect: read before you write again`
+      : `${method} at ${endpoint}: ${text}`;
+  switch (problem.kind) {
+    case "customMachine":
+      return `${endpoint} runs a custom state machine instead of the key-value store: write to it with propose, and read with query`;
+    case "closed":
+      return said(closedText(problem.state));
+    case "needsLogin":
+      return said(`${error.details}; log in ${advice.login} NAME:PASSWORD`);
+    case "cannotServe":
+      return said("this member cannot serve: raftctl status names the cause");
+    case "timeout":
+      return said(`no answer within ${Number(problem.seconds.toFixed(1))} s`);
+    case "other":
+      return said(error.details);
+  }
+}
+
+/** Says why a connection failed. The text does not include the address. */
+export function connectionText(
+  problem: ConnectionProblem,
+  { ca, certificate }: CredentialAdvice = OWN_OPTIONS,
+): string {
+  switch (problem.kind) {
+    case "mayRequireTls":
+      return `it closes the connection, as if it required TLS: give its CA ${ca}`;
+    case "mayRequireCertificate":
+      return `it closes the connection, as if it required a client certificate: give one ${certificate}`;
+    case "untrustedServer":
+      return `its certificate is signed by a CA that is not trusted: give that CA ${ca}`;
+    case "requiresCertificate":
+      return `it requires a client certificate: give one ${certificate}`;
+    case "refusesCertificate":
+      return `it refuses your certificate: give one that a CA of the cluster has signed, ${certificate}`;
+    case "other":
+      return problem.reason;
+  }
+}
+
+function exitCodeOf(failure: EtcdFailure): ExitCode {
+  if (isUnavailable(failure)) {
+    return EXIT_CODE.unavailable;
+  }
+  switch (failure.kind) {
+    case "call":
+      return failure.outcome === "unknown" ? EXIT_CODE.temporary : EXIT_CODE.failure;
+    case "unusableSnapshot":
+    case "closedTenant":
+      return EXIT_CODE.configuration;
+    case "everyMember": {
+      const first = failure.members[0]?.failure;
+      return first ? exitCodeOf(first) : EXIT_CODE.failure;
+    }
+    default:
+      return EXIT_CODE.failure;
+  }
+}
