@@ -3,7 +3,7 @@ import { codeOf } from "./call-failure.ts";
 import { EtcdError, type EtcdFailure } from "./etcd-error.ts";
 import { KvClient, type KvClientOptions } from "./kv-client.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
-import { pause } from "../cli/raftctl/shell/pause.ts";
+import { pause } from "../utils/pause.ts";
 
 /**
  * The pauses before the second and the third round of trying each member for a long read, such as a

@@ -1,7 +1,7 @@
 import type { ArchiveFolder } from "./archive-index.ts";
 import type { BackupDestination } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
-import { pause } from "../../cli/raftctl/shell/pause.ts";
+import { pause } from "../../utils/pause.ts";
 
 /**
  * The timeout for checking, at startup, that the encryption keys fit the backup folder. If the S3

@@ -11,7 +11,7 @@ import { valueAt } from "../../utils/json.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { KvClient, type KvClientOptions, startingAt } from "../../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
-import { pause } from "../../cli/raftctl/shell/pause.ts";
+import { pause } from "../../utils/pause.ts";
 
 /** The largest response that a mirror accepts. It is above etcd's largest advised value. */
 const RESPONSE_BYTES_MAX = 16 * MIB;

@@ -33,7 +33,7 @@ import { ClusterSource } from "../../../backup/adapters/cluster-source.ts";
 import { type Command, integerOption } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { quoteWord } from "../shell/invocation.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import { findFolder } from "../snapshot/snapshot-destination.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
 import { MIB } from "../../../utils/byte-units.ts";

@@ -8,7 +8,7 @@ import type { Clock } from "../../../utils/clock.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { askNodes } from "../status/node-answers.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 
 const CALL_MAX_MS = 10_000;
 /**

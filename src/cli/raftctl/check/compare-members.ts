@@ -4,7 +4,7 @@ import type { NodeComparison } from "../../../operator/facts/node-integrity.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import {
   ask,
   assignedOf,

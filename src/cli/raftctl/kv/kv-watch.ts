@@ -17,7 +17,7 @@ import { failureText, worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { integerOption, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import { field, requireKey } from "./kv.ts";
 
 const RETRY_MS = 500;

@@ -13,7 +13,7 @@ import {
 import { CliError } from "../shell/cli-error.ts";
 import { integerOption, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import { type LogLine, LogReader } from "./log-reader.ts";
 
 const FOLLOW_EVERY_MS = 200;

@@ -21,7 +21,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { withNamedTarget } from "./named-mirror.ts";

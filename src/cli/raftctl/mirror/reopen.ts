@@ -9,7 +9,7 @@ import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { WALL_CLOCK, withSpace } from "./target-side.ts";

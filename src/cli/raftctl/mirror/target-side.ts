@@ -9,7 +9,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { MemberLink, type Side } from "../../../mirror/adapters/member-link.ts";
 

@@ -24,7 +24,7 @@ import { MemberChanges } from "./member-changes.ts";
 import { drawMembers, fit } from "./member-table.ts";
 import { askNodes, askedOf, describeAll, requirePods } from "./node-answers.ts";
 import { askVolumes, withVolumes } from "./node-volumes.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import type { Screen } from "../shell/terminal.ts";
 
 interface ClusterReading {

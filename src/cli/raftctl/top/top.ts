@@ -4,7 +4,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { type Command, integerOption, secondsOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import type { Screen } from "../shell/terminal.ts";
 import { fit } from "../status/member-table.ts";
 import { clockTime } from "../status/status.ts";

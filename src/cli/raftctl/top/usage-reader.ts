@@ -8,7 +8,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { pause } from "../shell/pause.ts";
+import { pause } from "../../../utils/pause.ts";
 import { type Asked, askedOf, explainFailure, requirePods } from "../status/node-answers.ts";
 import { mergePrefixes, mergeUsers, type SortField, sortUsage } from "./merge-usage.ts";
 import type { UsageView } from "./usage-view.ts";
