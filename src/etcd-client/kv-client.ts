@@ -370,7 +370,7 @@ export class KvConnection implements Disposable {
   }
 }
 
-/** Returns the endpoints in their order, but beginning with the one at `first`, which may wrap. */
+/** Returns the endpoints, rotated to begin at index `first`, which may exceed their number. */
 export function startingAt(first: number, endpoints: readonly string[]): readonly string[] {
   const at = first % endpoints.length;
   return [...endpoints.slice(at), ...endpoints.slice(0, at)];

@@ -8,7 +8,7 @@ import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "./space-methods.ts";
 
 type Connection = Pick<PinnedConnection, "call">;
 
-/** Returns the cluster's revision afterwards, or null if the entry is outdated. @throws EtcdError */
+/** Returns the cluster's new revision, or null if the entry is outdated. @throws EtcdError */
 export async function applyToSpace(
   connection: Connection,
   command: SpaceCommand,

@@ -1,5 +1,3 @@
-import type { Int64 } from "../utils/bytes.ts";
-
 /** A put or deletion of one key. */
 export interface Change {
   readonly revision: number;
@@ -8,7 +6,7 @@ export interface Change {
   readonly record: {
     readonly createRevision: number;
     readonly version: number;
-    readonly lease: Int64;
+    readonly lease: number | bigint;
     readonly value: Uint8Array;
   } | null;
 }

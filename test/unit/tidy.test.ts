@@ -79,7 +79,16 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "model",
     "utils",
   ],
-  "etcd-client": ["grpc", "gen", "tls", "utils"],
+  "etcd-client": [
+    "api/status.ts",
+    "api/spaces/space-messages.ts",
+    "state-machine/kv/auth/auth-texts.ts",
+    "grpc",
+    "gen",
+    "tls",
+    "model",
+    "utils",
+  ],
   backup: ["model", "utils"],
   mirror: ["snapshot-files/sorted-rows.ts", "state-machine", "model", "utils"],
   operator: ["fairness", "grpc", "gen", "tls", "utils"],
@@ -105,6 +114,21 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "cli/raftctl/top/usage-tables.ts",
     "utils/assert.ts",
     "utils/bytes-text.ts",
+  ],
+};
+
+/**
+ * What the folder `adapters` of a module may import in addition. It connects the module to a real
+ * cluster, and the rest of the module knows nothing of gRPC, so that it can be simulated.
+ */
+const allowedInAdapters: Readonly<Record<string, readonly string[]>> = {
+  backup: ["etcd-client", "snapshot-files", "process/process-outcome.ts", "grpc", "gen"],
+  mirror: [
+    "etcd-client",
+    "api/auth/named-tenant.ts",
+    "api/spaces/space-messages.ts",
+    "grpc",
+    "gen",
   ],
 };
 
@@ -228,14 +252,29 @@ describe("the sources", () => {
   });
 
   it.each(files)("%s imports only what its module may import", (file) => {
-    const home = file.split("/")[0] ?? "";
+    const [home = "", folder] = file.split("/");
+    const further = folder === "adapters" ? allowedInAdapters[home] : [];
     for (const target of targetsOf(file)) {
       const inside = target === home || target.startsWith(`${home}/`);
-      const permitted = (allowed[home] ?? []).some(
+      const permitted = [...(allowed[home] ?? []), ...(further ?? [])].some(
         (rule) => target === rule || target.startsWith(`${rule}/`),
       );
       expect(inside || permitted, `${file} -> ${target}`).toBe(true);
     }
+  });
+
+  it.each(Object.keys(allowedInAdapters))("%s uses gRPC only in its adapters", (home) => {
+    const adapters = `${home}/adapters/`;
+    const imported = files
+      .filter((file) => file.startsWith(`${home}/`) && !file.startsWith(adapters))
+      .flatMap((file) => [
+        ...targetsOf(file),
+        ...importsOf(readFileSync(path.join("src", file), "utf8")),
+      ]);
+
+    expect(imported.filter((one) => one.startsWith(adapters) || one.startsWith("@grpc/"))).toEqual(
+      [],
+    );
   });
 
   it.each(files.filter((file) => file.startsWith("operator/") && file.split("/").length > 2))(
