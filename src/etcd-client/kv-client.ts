@@ -349,7 +349,7 @@ export class KvConnection implements Disposable {
     this.#client = openChannel(options.endpoint, { isShared: false });
   }
 
-  /** @throws EtcdError, whose outcome is "unknown" if the write may or may not have taken effect. */
+  /** @throws EtcdError, whose outcome is "unknown" if the write may have taken effect. */
   async put(
     row: { readonly key: Uint8Array; readonly value: Uint8Array },
     limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
