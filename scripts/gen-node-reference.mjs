@@ -26,7 +26,7 @@ const { TransportMetrics } = await import("../src/transport/transport-metrics.ts
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
 const { registerMeters, registerRetained } = await import("../src/api/tenants/user-metrics.ts");
 const { RuntimeMetrics } = await import("../src/operator/kube-runtime/runtime-metrics.ts");
-const { registerUserMetrics } = await import("../src/operator/users/user-metrics.ts");
+const { registerUserMetrics } = await import("../src/operator/kubernetes-host/user-metrics.ts");
 const { registerMirrorMetrics } = await import("../src/operator/mirrors/mirror-metrics.ts");
 const { registerClusterMetrics } = await import(
   "../src/operator/kubernetes-host/cluster-metrics.ts"

@@ -39,10 +39,14 @@ import { askStatus } from "./raftctl-pods/ask-status.ts";
 import { createAdminToken } from "./rotation/new-credentials.ts";
 import { UserAdminClient } from "./facts/user-admin.ts";
 import { SharedClusters } from "./users/shared-clusters.ts";
-import { findUndeclaredUsers } from "./users/undeclared-users.ts";
-import { registerUserMetrics } from "./users/user-metrics.ts";
+import { findUndeclaredUsers } from "./kubernetes-host/undeclared-users.ts";
+import { registerUserMetrics } from "./kubernetes-host/user-metrics.ts";
 import { UserReconciler } from "./users/user-reconciler.ts";
-import { clusterOfWatched, progressOfWatched, WATCHED_USERS } from "./users/watched-users.ts";
+import {
+  clusterOfWatched,
+  progressOfWatched,
+  WATCHED_USERS,
+} from "./kubernetes-host/watched-users.ts";
 
 export interface OperatorProcessOptions {
   /** The namespaces to watch. An empty list means all namespaces. */

@@ -9,7 +9,7 @@ import {
   type ResourceKind,
   trueConditionOf,
 } from "../kube-runtime/kube-object.ts";
-import { matchesTerms } from "./selectors.ts";
+import { matchesTerms } from "../kube-runtime/selectors.ts";
 import { isReady } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";
 

@@ -3,7 +3,7 @@ import { someNames } from "../../utils/some-names.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { keyText } from "../crd/names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { matchesLabels } from "../kubernetes-host/selectors.ts";
+import { matchesLabels } from "../kube-runtime/selectors.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { CLOSED_TEXTS } from "../crd/closed-cluster.ts";

@@ -26,7 +26,7 @@ import { isAsleep, type ReadyRequest, untilReady } from "./local-ready.ts";
 import { startSupervisor } from "./local-supervisor.ts";
 import { troubleSentence, untilStuck } from "../status/local-trouble.ts";
 import type { Supervisor } from "./local-supervisor.ts";
-import { LocalUsers } from "./users-reconciler.ts";
+import { LocalUsers } from "../../../operator/local-host/local-users.ts";
 import { untilUsersReady } from "./users-ready.ts";
 import { nodeEnvironment } from "../shell/node-command.ts";
 import { resultLine } from "../shell/result.ts";

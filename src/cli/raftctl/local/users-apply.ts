@@ -11,7 +11,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { DeclaredUser } from "./manifest-users.ts";
-import { passwordFile, readPasswordSecret } from "./users-files.ts";
+import { passwordFile, readPasswordSecret } from "../../../operator/local-host/user-files.ts";
 
 interface Target {
   readonly folder: string;

@@ -10,7 +10,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { quoteWord } from "../shell/invocation.ts";
-import { credentialsFolder, readUserFiles } from "./users-files.ts";
+import { credentialsFolder, readUserFiles } from "../../../operator/local-host/user-files.ts";
 import { notReadySentence, readinessOf } from "./users-ready.ts";
 
 /**

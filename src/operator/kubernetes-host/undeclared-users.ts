@@ -3,8 +3,8 @@ import { AdminError } from "../facts/admin-client.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { UserAdminClient } from "../facts/user-admin.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
-import { usersLeader } from "./look-at-user.ts";
-import { userNameOf } from "./raft-user.ts";
+import { usersLeader } from "../users/look-at-user.ts";
+import { userNameOf } from "../users/raft-user.ts";
 import { clusterOfWatched } from "./watched-users.ts";
 
 /**

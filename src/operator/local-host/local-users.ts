@@ -1,43 +1,33 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  API_GROUP,
-  API_VERSION,
-  type ClusterEvent,
-  FINALIZER,
-} from "../../../operator/crd/api-types.ts";
-import { HostError } from "../../../operator/crd/host-error.ts";
-import {
-  CREDENTIALS_ANNOTATION,
-  keyText,
-  USER_ANNOTATION,
-  usersSecretName,
-} from "../../../operator/crd/names.ts";
-import { type AdminApi, AdminClient, AdminError } from "../../../operator/facts/admin-client.ts";
-import { ask } from "../../../operator/facts/ask.ts";
-import { type ManagedUser, UserAdminClient } from "../../../operator/facts/user-admin.ts";
-import { textIn } from "../../../operator/kube-runtime/secret-text.ts";
-import type { LocalHost } from "../../../operator/local-host/local-host.ts";
-import { LocalStore, type LocalUser } from "../../../operator/local-host/local-store.ts";
-import { replaceFolder } from "../../../operator/local-host/replace-folder.ts";
-import { certificateLifeMs, issueCertificate } from "../../../operator/users/credentials.ts";
-import { type UserVerdict, whyClosed } from "../../../operator/users/judge-user.ts";
+import { API_GROUP, API_VERSION, type ClusterEvent, FINALIZER } from "../crd/api-types.ts";
+import { HostError } from "../crd/host-error.ts";
+import { CREDENTIALS_ANNOTATION, keyText, USER_ANNOTATION, usersSecretName } from "../crd/names.ts";
+import { type AdminApi, AdminClient, AdminError } from "../facts/admin-client.ts";
+import { ask } from "../facts/ask.ts";
+import { type ManagedUser, UserAdminClient } from "../facts/user-admin.ts";
+import { textIn } from "../kube-runtime/secret-text.ts";
+import type { LocalHost } from "./local-host.ts";
+import { LocalStore, type LocalUser } from "./local-store.ts";
+import { replaceFolder } from "./replace-folder.ts";
+import { certificateLifeMs, issueCertificate } from "../users/credentials.ts";
+import { type UserVerdict, whyClosed } from "../users/judge-user.ts";
 import {
   CALL_DEADLINE_MS,
   type LeaderAnswer,
   type UserFacts,
   usersLeader,
-} from "../../../operator/users/look-at-user.ts";
-import { usersEpoch } from "../../../operator/users/managed-user.ts";
-import { planUser, type UserStep } from "../../../operator/users/plan-user.ts";
-import { type RaftUser, secretNameOf, userNameOf } from "../../../operator/users/raft-user.ts";
-import type { FoundCluster } from "../../../operator/users/shared-clusters.ts";
-import { buildUserSecret, type UserSecret } from "../../../operator/users/user-secret.ts";
-import { eventOf, statusWith } from "../../../operator/users/user-status.ts";
-import { credentialsOf } from "../../../tls/certificate-folder.ts";
-import { assertNever } from "../../../utils/assert.ts";
-import type { Logger } from "../../../utils/logger.ts";
-import { pause } from "../shell/pause.ts";
-import { USER_KIND } from "./manifest-users.ts";
+} from "../users/look-at-user.ts";
+import { usersEpoch } from "../users/managed-user.ts";
+import { planUser, type UserStep } from "../users/plan-user.ts";
+import { type RaftUser, secretNameOf, userNameOf } from "../users/raft-user.ts";
+import type { FoundCluster } from "../users/shared-clusters.ts";
+import { buildUserSecret, type UserSecret } from "../users/user-secret.ts";
+import { eventOf, statusWith } from "../users/user-status.ts";
+import { credentialsOf } from "../../tls/certificate-folder.ts";
+import { assertNever } from "../../utils/assert.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { pause } from "../../cli/raftctl/shell/pause.ts";
+import { USER_KIND } from "../../cli/raftctl/local/manifest-users.ts";
 import {
   asSecret,
   credentialsFolder,
@@ -45,8 +35,8 @@ import {
   readPasswordSecret,
   readUserFiles,
   removeUserFiles,
-} from "./users-files.ts";
-import { PASSING_REASONS, readinessOf } from "./users-ready.ts";
+} from "./user-files.ts";
+import { PASSING_REASONS, readinessOf } from "../../cli/raftctl/local/users-ready.ts";
 
 const LOOK_EVERY_MS = 500;
 /** How often unchanged users are reconciled, which renews certificates and restores files. */

@@ -1,5 +1,5 @@
 import { listAt, textAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import type { KubeObject } from "./kube-object.ts";
 
 /**
  * Whether a Kubernetes node matches a `NodeSelector`, as pods and volumes have it: any of its

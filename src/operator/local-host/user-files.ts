@@ -1,11 +1,11 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { ClusterKey } from "../../../operator/crd/names.ts";
-import type { KubeObject } from "../../../operator/kube-runtime/kube-object.ts";
-import { secretsFolder } from "../../../operator/local-host/local-certificates.ts";
-import { readIfThere } from "../../../operator/local-host/local-host.ts";
-import { userNameOf } from "../../../operator/users/raft-user.ts";
-import { errorCode } from "../../../utils/thrown.ts";
+import type { ClusterKey } from "../crd/names.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { secretsFolder } from "./local-certificates.ts";
+import { readIfThere } from "./local-host.ts";
+import { userNameOf } from "../users/raft-user.ts";
+import { errorCode } from "../../utils/thrown.ts";
 
 export type Files = Readonly<Record<string, string>>;
 interface NamedUser {
