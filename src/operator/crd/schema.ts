@@ -206,7 +206,7 @@ function whyNotMatchingObject(
       ? [
           {
             path: at,
-            message: `${at} is an unknown field: ${path} has ${Object.keys(properties).join(", ")}`,
+            message: `${at} is an unknown field: ${path || "a manifest"} has ${Object.keys(properties).join(", ")}`,
           },
         ]
       : whyNotMatchingSchema(inner, { value: value[key], path: at });

@@ -76,11 +76,7 @@ export function readUsers(
       `${file}:${explainProblem(resource, { path, message: `${resource.title}: ${message}` })}`;
     const { status: _exported, ...written } = isJsonObject(resource.value) ? resource.value : {};
     const whole = { value: withDefaults(USER_SCHEMA, written), path: "" };
-    // The message for an unknown field names its parent, whose path is empty at the top level.
-    const shape = whyNotMatchingSchema(USER_SCHEMA, whole).map(({ path, message }) => ({
-      path,
-      message: message.replace("field:  has", "field: a manifest has"),
-    }));
+    const shape = whyNotMatchingSchema(USER_SCHEMA, whole);
     const invalid = [...shape, ...whyNotMeetingRules(USER_SCHEMA, whole, shape)];
     if (invalid.length > 0) {
       problems.push(...invalid.map(explain));
