@@ -15,6 +15,12 @@ import { secretsFolder } from "./local-host/local-certificates.ts";
 import { LocalHost, clusterFolder } from "./local-host/local-host.ts";
 import type { LocalHostOptions } from "./local-host/local-host.ts";
 import { LocalRotation } from "./local-host/local-rotation.ts";
+import { LocalStore } from "./local-host/local-store.ts";
+import { LocalUsers } from "./local-host/local-users.ts";
+import { runUserLoop } from "./local-host/user-loop.ts";
+import { UserAdminClient } from "./facts/user-admin.ts";
+import { SharedClusters } from "./users/shared-clusters.ts";
+import { UserReconciler } from "./users/user-reconciler.ts";
 
 export interface LocalOperatorOptions extends LocalHostOptions {
   /** How long each node's process may take to exit when the operator stops. */
@@ -42,7 +48,7 @@ const FAILURE_MAX_MS = 5000;
 const LOCAL_IMAGE = "local";
 
 /**
- * The operator of one local cluster: the same reconciler as in Kubernetes, with processes and
+ * The operator of one local cluster: the same reconcilers as in Kubernetes, with processes and
  * folders instead of pods and volumes.
  */
 export class LocalOperator {
@@ -90,7 +96,12 @@ export class LocalOperator {
     let outcome: "stopped" | "deleted" = "stopped";
     try {
       await writingTo(this.#folder, () => this.#host.open(signal));
-      outcome = await this.#loop(signal);
+      // If one loop ends, even because of a bug, the other ends too before the nodes are stopped.
+      const ended = new AbortController();
+      const running = AbortSignal.any([signal, ended.signal]);
+      const loops = [this.#loop(running), this.#loopOverUsers(running)] as const;
+      await Promise.allSettled(loops.map((loop) => loop.finally(() => ended.abort())));
+      [outcome] = await Promise.all(loops);
     } catch (error) {
       if (!signal.aborted) {
         throw error;
@@ -134,6 +145,20 @@ export class LocalOperator {
       await this.#sleep(delayMs, signal);
     }
     return "stopped";
+  }
+
+  #loopOverUsers(signal: AbortSignal): Promise<void> {
+    const { admin, logger, event, now: nowMs } = this.#dependencies;
+    const folder = this.#folder;
+    const { certificates } = this.#host;
+    const host = new LocalUsers({ folder, host: this.#host, event });
+    const clusters = new SharedClusters({ host, certificates, admin, nowMs });
+    const users = new UserAdminClient();
+    const onCreated = (): void => this.#ring();
+    const reconciler = new UserReconciler({ host, clusters, users, logger, nowMs, onCreated });
+    const forgetCluster = (): void => clusters.forget(this.#options.key);
+    const store = new LocalStore({ folder });
+    return runUserLoop({ store, reconciler, forgetCluster, logger }, signal);
   }
 
   /**

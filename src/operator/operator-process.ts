@@ -30,6 +30,7 @@ import { registerClusterMetrics } from "./kubernetes-host/cluster-metrics.ts";
 import { EndingNamespaces } from "./kubernetes-host/ending-namespaces.ts";
 import { KubernetesHost } from "./kubernetes-host/kubernetes-host.ts";
 import { KubernetesRotation } from "./kubernetes-host/kubernetes-rotation.ts";
+import { KubernetesUsers } from "./kubernetes-host/kubernetes-users.ts";
 import type { AdminDial } from "./kubernetes-host/observation.ts";
 import { WATCHED_KINDS } from "./kubernetes-host/watched-kinds.ts";
 import { registerMirrorMetrics } from "./mirrors/mirror-metrics.ts";
@@ -153,11 +154,16 @@ export class OperatorProcess {
     registerClusterMetrics({ registry, clusters: () => this.#loop.objects });
     registerUserMetrics({ registry, users: () => this.#users.objects });
     registerMirrorMetrics({ registry, mirrors: () => this.#mirrors.objects });
+    const userHost = new KubernetesUsers({ client, host, events: this.#events });
     const users = new UserReconciler({
-      client,
-      clusters: new SharedClusters({ client, host, admin: this.#admin, nowMs: Date.now }),
+      host: userHost,
+      clusters: new SharedClusters({
+        host: userHost,
+        certificates: host.certificates,
+        admin: this.#admin,
+        nowMs: Date.now,
+      }),
       users: new UserAdminClient(),
-      events: this.#events,
       logger,
       nowMs: Date.now,
       onCreated: (cluster) => this.#loop.look(cluster),
@@ -169,7 +175,8 @@ export class OperatorProcess {
     const own = options.lease?.namespace;
     this.#ending = new EndingNamespaces({
       ...shared,
-      releaseUsers: (namespace, signal) => users.releaseAll(namespace, signal),
+      releaseUsers: async (namespace, signal) =>
+        await users.releaseAll(await userHost.heldUsers(namespace, signal), signal),
       namespaces: () =>
         [...this.#loop.resources, ...this.#users.resources, ...this.#mirrors.resources].flatMap(
           ({ namespace }) =>

@@ -146,20 +146,12 @@ const allowedInOperator: Readonly<Record<string, readonly string[]>> = {
   verdicts: ["members", "facts", "crd"],
   plan: ["verdicts", "members", "facts", "crd"],
   reconcile: ["rotation", "plan", "verdicts", "members", "cluster-certificates", "facts", "crd"],
-  "kubernetes-host": ["rotation", "kube-runtime", "cluster-certificates", "facts", "crd"],
-  "local-host": ["rotation", "cluster-certificates", "facts", "crd"],
+  users: ["kube-runtime", "members", "facts", "cluster-certificates", "crd"],
+  "kubernetes-host": ["users", "rotation", "kube-runtime", "cluster-certificates", "facts", "crd"],
+  "local-host": ["users", "rotation", "cluster-certificates", "facts", "crd"],
   "raftctl-pods": ["kubernetes-host", "kube-runtime", "crd"],
   mirrors: ["raftctl-pods", "kubernetes-host", "kube-runtime", "crd"],
   backup: ["raftctl-pods", "kubernetes-host", "kube-runtime", "crd"],
-  users: [
-    "rotation",
-    "kubernetes-host",
-    "kube-runtime",
-    "members",
-    "facts",
-    "cluster-certificates",
-    "crd",
-  ],
 };
 
 const LINES_MAX = 700;

@@ -53,11 +53,6 @@ export interface LocalHostOptions {
    * Members use other ports if these are taken. Default: any free ports.
    */
   readonly clientPortFirst?: number | null;
-  /**
-   * A task that runs beside the reconciler for as long as this process holds the cluster's lock. It
-   * must end when the signal aborts, and must not reject.
-   */
-  readonly whileOpen?: ((host: LocalHost, signal: AbortSignal) => Promise<void>) | null;
 }
 
 export interface LocalHostDependencies {
@@ -103,12 +98,10 @@ export class LocalHost implements Host {
   readonly #volumes: LocalVolumes;
   readonly #runLock: FileLock;
   readonly #pods: LocalPods;
-  readonly #closing = new AbortController();
-  #task: Promise<void> | undefined;
   #startingUntilMs = 0;
 
   constructor(options: LocalHostOptions, dependencies: LocalHostDependencies) {
-    this.#options = { readyDeadlineMs: 1000, clientPortFirst: null, whileOpen: null, ...options };
+    this.#options = { readyDeadlineMs: 1000, clientPortFirst: null, ...options };
     this.#dependencies = dependencies;
     this.#folder = clusterFolder(options.root, options.key);
     this.certificates = new LocalCertificates({ folder: this.#folder });
@@ -146,7 +139,6 @@ export class LocalHost implements Host {
     await this.#runLock.acquire({ waitMs: 0, signal });
     await this.#volumes.clean();
     await this.#pods.takeOver(signal);
-    this.#task = this.#options.whileOpen?.(this, this.#closing.signal);
   }
 
   /**
@@ -158,8 +150,6 @@ export class LocalHost implements Host {
     readonly processes: "stop" | "leave";
     readonly graceMs: number;
   }): Promise<void> {
-    this.#closing.abort(new Error("the cluster is no longer run"));
-    await this.#task;
     await this.#pods.close(options);
     await this.#runLock.release();
   }

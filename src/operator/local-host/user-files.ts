@@ -1,7 +1,6 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ClusterKey } from "../crd/names.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { secretsFolder } from "./local-certificates.ts";
 import { readIfThere } from "./local-host.ts";
 import { userNameOf } from "../users/raft-user.ts";
@@ -43,23 +42,13 @@ export function passwordFile(folder: string, secretName: string): string {
   return join(secretsFolder(folder), secretName, "password");
 }
 
-export async function readPasswordSecret(
+export async function readChosenPassword(
   folder: string,
   secretName: string | undefined,
-): Promise<KubeObject | null> {
-  const password =
-    secretName === undefined ? null : await readIfThere(passwordFile(folder, secretName));
-  return password === null ? null : asSecret({ password });
+): Promise<string | null> {
+  return secretName === undefined ? null : await readIfThere(passwordFile(folder, secretName));
 }
 
-/** Presents files as a Kubernetes Secret, which is the form that the operator's code reads. */
-export function asSecret(files: Files, annotations: Files = {}): KubeObject {
-  return {
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: "", uid: "", resourceVersion: "", annotations },
-    data: Object.fromEntries(
-      Object.entries(files).map(([name, text]) => [name, Buffer.from(text).toString("base64")]),
-    ),
-  };
+export function isFileError(error: unknown): error is Error {
+  return error instanceof Error && "syscall" in error;
 }

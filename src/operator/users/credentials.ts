@@ -13,11 +13,10 @@ import {
 import { isValidFor } from "../cluster-certificates/user-certificates.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
-import { textIn } from "../kube-runtime/secret-text.ts";
-import type { UserFacts } from "./look-at-user.ts";
 import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
-import { ownerOf, recordIn } from "./user-secret.ts";
+import type { UserFacts } from "./user-facts.ts";
+import type { UserSecret } from "./user-host.ts";
+import { recordIn } from "./user-secret.ts";
 
 /** The longest password that is accepted, because bcrypt ignores further bytes. */
 export const PASSWORD_BYTES_MAX = 72;
@@ -26,8 +25,8 @@ export const PASSWORD_BYTES_MAX = 72;
  * Returns the Secret with the RaftUser's credentials, or null if there is none or if it belongs to
  * somebody else.
  */
-export function ownSecret({ user, secret }: UserFacts): KubeObject | null {
-  return secret !== null && ownerOf(user, secret) === "own" ? secret : null;
+export function ownSecret({ secret }: UserFacts): UserSecret | null {
+  return secret?.owner === "own" ? secret : null;
 }
 
 /**
@@ -59,11 +58,11 @@ export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
 }
 
 /**
- * Returns the password in a Secret, or an empty text if it is missing or too long. A trailing
- * newline is removed, because `echo` and editors add one.
+ * Returns the password in a Secret's entry, or an empty text if it is missing or too long. A
+ * trailing newline is removed, because `echo` and editors add one.
  */
-export function passwordIn(secret: KubeObject | null): string {
-  const password = textIn(secret, "password").replace(/\r?\n$/, "");
+export function passwordIn(entry: string | null | undefined): string {
+  const password = (entry ?? "").replace(/\r?\n$/, "");
   return Buffer.byteLength(password) <= PASSWORD_BYTES_MAX ? password : "";
 }
 
@@ -81,12 +80,12 @@ export function passwordOf(
     return null;
   }
   if (spec.authentication.passwordSecretName !== undefined) {
-    return passwordIn(facts.passwordSecret);
+    return passwordIn(facts.chosenPassword);
   }
   const secret = ownSecret(facts);
   const isCurrent = secret !== null && isDeepStrictEqual(recordIn(secret), record);
   return (
-    (isCurrent ? passwordIn(secret) : "") ||
+    (isCurrent ? passwordIn(secret.texts["password"]) : "") ||
     createHmac("sha256", token).update(`${metadata.uid} ${record.validFrom}`).digest("hex")
   );
 }
@@ -114,8 +113,8 @@ export function keptCertificate(
   facts: UserFacts,
   { ca, record, nowMs, lifeMs = LEAF_LIFE_MS }: Signing,
 ): (KeyPair & { readonly leaf: Certificate }) | null {
-  const secret = ownSecret(facts);
-  const pair = { certificate: textIn(secret, "tls.crt"), key: textIn(secret, "tls.key") };
+  const { "tls.crt": certificate = "", "tls.key": key = "" } = ownSecret(facts)?.texts ?? {};
+  const pair = { certificate, key };
   const files = credentialsOf({ ...pair, trusted: ca.trusted, clientAuthorities: null });
   const [leaf] = files === null ? [] : readCertificates(files.certificate);
   return files !== null &&

@@ -9,10 +9,9 @@ import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { CLOSED_TEXTS } from "../crd/closed-cluster.ts";
 import { AdminError } from "../facts/admin-client.ts";
 import { PASSWORD_BYTES_MAX, passwordIn } from "./credentials.ts";
-import type { LeaderAnswer, UserFacts } from "./look-at-user.ts";
 import { clusterKeyOf, isGuest, keyPrefixOf, type RaftUser, secretNameOf } from "./raft-user.ts";
-import type { FoundCluster } from "./shared-clusters.ts";
-import { ownerOf, trustedByClients } from "./user-secret.ts";
+import type { FoundCluster, LeaderAnswer, UserFacts } from "./user-facts.ts";
+import { trustedByClients } from "./user-secret.ts";
 import { withoutRotatedCas } from "../cluster-certificates/user-certificates.ts";
 
 /**
@@ -124,7 +123,7 @@ export function whyNotAllowed({
       `spec.access ${access} is only for users in the namespace ${metadata.namespace}`,
     );
   }
-  if (user.status?.clusterUID === metadata.uid) {
+  if (namespaceLabels === null || user.status?.clusterUID === metadata.uid) {
     return null;
   }
   if (typeof namespaceLabels === "string") {
@@ -181,13 +180,13 @@ export function whyClosed(
       };
 }
 
-export function whyNoPassword({ user, passwordSecret }: UserFacts): UserVerdict | null {
+export function whyNoPassword({ user, chosenPassword }: UserFacts): UserVerdict | null {
   const name = user.spec.authentication.passwordSecretName;
-  if (name === undefined || passwordIn(passwordSecret) !== "") {
+  if (name === undefined || passwordIn(chosenPassword) !== "") {
     return null;
   }
   const problem =
-    passwordSecret === null
+    chosenPassword === null
       ? "does not exist"
       : `must have the key password, with 1 to ${PASSWORD_BYTES_MAX} bytes`;
   const message = `the Secret ${name} of spec.authentication.passwordSecretName ${problem}`;
@@ -195,7 +194,7 @@ export function whyNoPassword({ user, passwordSecret }: UserFacts): UserVerdict 
 }
 
 export function whySecretIsTaken({ user, secret }: UserFacts): UserVerdict | null {
-  const owner = secret === null ? "own" : ownerOf(user, secret);
+  const owner = secret?.owner ?? "own";
   const name = secretNameOf(user);
   if (owner === "foreign") {
     // Never advise deleting the Secret: it may hold a cluster's CA or another user's credentials.

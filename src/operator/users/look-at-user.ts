@@ -1,93 +1,32 @@
-import { HostError } from "../crd/host-error.ts";
-import type { ClusterKey } from "../crd/names.ts";
 import { AdminError, type AdminTarget } from "../facts/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { StoredUser, UserAdmin } from "../facts/user-admin.ts";
-import type { KubeClient } from "../kube-runtime/kube-client.ts";
-import { NAMESPACES, RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import type { UserAdmin } from "../facts/user-admin.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { whyNotAllowed } from "./judge-user.ts";
-import {
-  clusterKeyOf,
-  isGuest,
-  namespacePrefixOf,
-  type RaftUser,
-  secretNameOf,
-  toRaftUser,
-  userNameOf,
-} from "./raft-user.ts";
-import type { ClusterOfUser, SharedClusters } from "./shared-clusters.ts";
+import { clusterKeyOf, namespacePrefixOf, type RaftUser, userNameOf } from "./raft-user.ts";
+import type { SharedClusters } from "./shared-clusters.ts";
+import type { LeaderAnswer, UserFacts } from "./user-facts.ts";
+import type { UserHost, UserObservation } from "./user-host.ts";
 
 export const CALL_DEADLINE_MS = 10_000;
 
-/** What the cluster's leader says about a user. */
-export type LeaderAnswer =
-  | {
-      readonly kind: "answered";
-      readonly target: AdminTarget;
-      readonly stored: StoredUser;
-      /**
-       * The key prefixes under which deleted tenants of the user's namespace have left data. They
-       * are only read for a new tenant from another namespace, and are null for any other user.
-       */
-      readonly retained: readonly string[] | null;
-    }
-  | { readonly kind: "unsupported" }
-  | { readonly kind: "unavailable"; readonly why: string };
-
-/**
- * Everything that is read from the API server and the Raft cluster to decide the next step for a
- * RaftUser.
- */
-export interface UserFacts {
-  readonly user: RaftUser;
-  /**
-   * The Secret with the name that the user's credentials are written to, whoever owns it. Null if
-   * it does not exist.
-   */
-  readonly secret: KubeObject | null;
-  /** The Secret named in `spec.authentication.passwordSecretName`, or null if there is none. */
-  readonly passwordSecret: KubeObject | null;
-  /**
-   * The labels of the user's namespace, or a text that says why they cannot be read. They are only
-   * read if the user is in another namespace than its cluster.
-   */
-  readonly namespaceLabels: Readonly<Record<string, string>> | string;
-  readonly cluster: ClusterOfUser;
-  readonly leader: LeaderAnswer;
-}
-
 export interface LookDependencies {
-  readonly client: KubeClient;
+  readonly host: UserHost;
   readonly clusters: Pick<SharedClusters, "read" | "forget">;
   readonly users: UserAdmin;
 }
 
-/**
- * Reads a RaftUser and its Secrets from the API server, and asks its cluster's leader about the
- * user. Returns null if the RaftUser does not exist.
- */
+/** Reads a RaftUser's Secrets from the host, and asks its cluster's leader about the user. */
 export async function lookAtUser(
-  key: ClusterKey,
+  user: RaftUser,
   dependencies: LookDependencies,
   signal: AbortSignal,
-): Promise<UserFacts | null> {
-  const { client, clusters } = dependencies;
-  const found = await client.get({ kind: RAFT_USERS, ...key }, signal);
-  if (found === null) {
-    return null;
-  }
-  const user = toRaftUser(found);
-  const readSecret = async (name: string | undefined): Promise<KubeObject | null> =>
-    name === undefined ? null : await client.get({ kind: SECRETS, ...key, name }, signal);
-  const [secret, passwordSecret, namespaceLabels, cluster] = await Promise.all([
-    readSecret(secretNameOf(user)),
-    readSecret(user.spec.authentication.passwordSecretName),
-    isGuest(user) ? readLabels(client, key.namespace, signal) : {},
-    clusters.read(clusterKeyOf(user), signal),
+): Promise<UserFacts> {
+  const [seen, cluster] = await Promise.all([
+    dependencies.host.observe(user, signal),
+    dependencies.clusters.read(clusterKeyOf(user), signal),
   ]);
-  const facts = { user, secret, passwordSecret, namespaceLabels, cluster };
+  const facts = { ...seen, cluster };
   if (cluster.kind !== "found") {
     return { ...facts, leader: { kind: "unavailable", why: "it was not found" } };
   }
@@ -96,23 +35,7 @@ export async function lookAtUser(
   if (user.status?.credentials === undefined && whyNotAllowed(facts) !== null) {
     return { ...facts, leader: { kind: "unavailable", why: "it was not asked" } };
   }
-  return { ...facts, leader: await askLeader(user, cluster.observation, dependencies, signal) };
-}
-
-async function readLabels(
-  client: KubeClient,
-  name: string,
-  signal: AbortSignal,
-): Promise<UserFacts["namespaceLabels"]> {
-  try {
-    const found = await client.get({ kind: NAMESPACES, namespace: null, name }, signal);
-    return found?.metadata.labels ?? {};
-  } catch (error) {
-    if (error instanceof HostError && error.code === "FORBIDDEN") {
-      return error.message;
-    }
-    throw error;
-  }
+  return { ...facts, leader: await askLeader(seen, cluster.observation, dependencies, signal) };
 }
 
 export type UsersLeader =
@@ -150,7 +73,7 @@ export function usersLeader(observation: ClusterObservation): UsersLeader {
 }
 
 async function askLeader(
-  user: RaftUser,
+  { user, namespaceLabels }: UserObservation,
   observation: ClusterObservation,
   { clusters, users }: LookDependencies,
   signal: AbortSignal,
@@ -165,7 +88,8 @@ async function askLeader(
     const stored = await users.readUser(target, userNameOf(user), options);
     // A user with a record of credentials was admitted earlier, even if a restore has lost it.
     const isNew = !stored.exists && user.status?.credentials === undefined;
-    const all = isNew && isGuest(user) ? await users.listRetained(target, options) : null;
+    const all =
+      isNew && namespaceLabels !== null ? await users.listRetained(target, options) : null;
     const own = namespacePrefixOf(user.metadata);
     const retained = all?.filter((prefix) => prefix.startsWith(own)) ?? null;
     return { kind: "answered", target, stored, retained };

@@ -37,9 +37,10 @@ export function managedUserOf(
     readonly cluster: RaftCluster;
     readonly record: CredentialsRecord;
     readonly password: string | null;
+    readonly command: string;
   },
 ): ManagedUser {
-  const { metadata, spec } = user;
+  const { spec } = user;
   return {
     name: userNameOf(user),
     access: spec.access,
@@ -48,7 +49,7 @@ export function managedUserOf(
     limits: toUserLimits(limitsInForce(user, facts.cluster)),
     password: facts.password,
     validFromMs: Date.parse(facts.record.validFrom),
-    command: `kubectl edit raftuser ${metadata.name} --namespace ${metadata.namespace}`,
+    command: facts.command,
   };
 }
 
@@ -71,6 +72,11 @@ function rangeOf({
     at === all.length - 1 ? byte + 1 : byte,
   );
   return { key: Buffer.from(prefix), rangeEnd, ...rights };
+}
+
+/** Returns the command that changes a user on Kubernetes, which `declaringResource` parses. */
+export function editCommand({ namespace, name }: ClusterKey): string {
+  return `kubectl edit raftuser ${name} --namespace ${namespace}`;
 }
 
 /**

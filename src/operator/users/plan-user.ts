@@ -27,7 +27,6 @@ import {
   whySecretIsTaken,
   whyTooManyRetained,
 } from "./judge-user.ts";
-import type { UserFacts } from "./look-at-user.ts";
 import { limitsInForce, managedUserOf } from "./managed-user.ts";
 import {
   type CredentialsRecord,
@@ -36,14 +35,9 @@ import {
   secretNameOf,
   userNameOf,
 } from "./raft-user.ts";
-import {
-  buildUserSecret,
-  isWritten,
-  type Login,
-  type SecretSource,
-  type UserSecret,
-  withoutOwner,
-} from "./user-secret.ts";
+import type { UserFacts } from "./user-facts.ts";
+import type { UserSecret } from "./user-host.ts";
+import { buildUserSecret, type Login, type SecretSource } from "./user-secret.ts";
 import { reportedBytes } from "./user-status.ts";
 
 export type UserStep =
@@ -54,7 +48,7 @@ export type UserStep =
    */
   | { readonly kind: "record"; readonly fields: RaftUserStatus }
   | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
-  | { readonly kind: "writeSecret"; readonly source: SecretSource; readonly login: Login }
+  | { readonly kind: "writeSecret"; readonly secret: UserSecret }
   | { readonly kind: "issue"; readonly source: SecretSource; readonly ca: CertificateFiles }
   /**
    * Deletes the user from its cluster, then the keys under `keyPrefix` if that is set, and then
@@ -83,11 +77,6 @@ export interface UserPlanContext {
    * to compare it.
    */
   readonly wasPut: (user: ManagedUser) => boolean;
-  /**
-   * True if the API server has forbidden the operator to restore the owner reference of the user's
-   * Secret.
-   */
-  readonly isOwnerRefused: boolean;
   /**
    * True if the RaftUser's namespace is being deleted, so that the operator is about to lose its
    * permissions there and cannot retry later.
@@ -130,9 +119,9 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   }
   const { target, stored } = reached.facts.leader;
   const password = passwordOf(facts, { record, token: target.token });
-  const managed = managedUserOf(user, { cluster, record, password });
+  const managed = managedUserOf(user, { cluster, record, password, command: facts.changeCommand });
   return stored.exists && context.wasPut(managed)
-    ? planSecret(reached.facts, { ...context, record, password })
+    ? planSecret(reached.facts, { record, password, nowMs: context.nowMs })
     : { kind: "putUser", target, user: managed };
 }
 
@@ -169,10 +158,9 @@ function planSecret(
     readonly record: CredentialsRecord;
     readonly password: string | null;
     readonly nowMs: number;
-    readonly isOwnerRefused: boolean;
   },
 ): UserStep {
-  const { record, password, nowMs, isOwnerRefused } = known;
+  const { record, password, nowMs } = known;
   const { user, secret, cluster } = facts;
   // A tenant (a user confined to its own key prefix) gets its first credentials only once the
   // cluster requires authentication. In another mode, its keys would be stored without that prefix.
@@ -181,13 +169,13 @@ function planSecret(
   if (obstacle !== null) {
     return report(obstacle);
   }
-  const source = { user, record, observation: cluster.observation, usersCa: cluster.usersCa };
-  const wanted = (login: Login): UserSecret =>
-    isOwnerRefused ? withoutOwner(buildUserSecret(source, login)) : buildUserSecret(source, login);
-  const keep = (login: Login, fields: RaftUserStatus): UserStep =>
-    secret !== null && isWritten(wanted(login), secret)
+  const source = { user, record, cluster };
+  const keep = (login: Login, fields: RaftUserStatus): UserStep => {
+    const wanted = buildUserSecret(source, login);
+    return secret?.holds(wanted) === true
       ? reportInForce(facts, fields)
-      : { kind: "writeSecret", source, login };
+      : { kind: "writeSecret", secret: wanted };
+  };
   if (password !== null) {
     return keep({ password }, {});
   }
@@ -217,7 +205,7 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
   const note =
     capped.length === 0 ? "" : `; spec.auth.maxLimits of the cluster lowers ${capped.join(", ")}`;
   const warning = passwordWarning(facts);
-  const message = `the credentials are in the Secret ${secretName}${note}${lifetimeNote(facts)}`;
+  const message = `the credentials are in ${facts.secretPlace}${note}${lifetimeNote(facts)}`;
   return {
     kind: "report",
     verdict: whyNotIsolated(facts) ?? {
@@ -236,8 +224,8 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
 }
 
 /** Invisible characters stay in the password, because its clients may already be sending them. */
-function passwordWarning({ user, passwordSecret }: ReachedFacts): string | null {
-  const ends = describeInvisibleEnds(passwordIn(passwordSecret));
+function passwordWarning({ user, chosenPassword }: ReachedFacts): string | null {
+  const ends = describeInvisibleEnds(passwordIn(chosenPassword));
   return ends === null
     ? null
     : `the password in the Secret ${user.spec.authentication.passwordSecretName} ${ends}, which clients must send as part of it: save it as plain UTF-8 without that, unless it is intended`;

@@ -1,13 +1,11 @@
 import { credentialsOf } from "../../tls/certificate-folder.ts";
-import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
+import type { CertificateStore } from "../cluster-certificates/certificate-store.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText, usersSecretName } from "../crd/names.ts";
 import type { AdminApi } from "../facts/admin-client.ts";
-import { ask, type ClusterObservation } from "../facts/ask.ts";
-import type { Host } from "../facts/host.ts";
-import { look } from "../facts/look.ts";
-import type { KubeClient } from "../kube-runtime/kube-client.ts";
-import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
+import { ask } from "../facts/ask.ts";
+import type { ClusterOfUser, FoundCluster } from "./user-facts.ts";
+import type { UserHost } from "./user-host.ts";
 
 /**
  * How long the state read from a cluster's pods and nodes is cached for all of its RaftUsers,
@@ -16,22 +14,9 @@ import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 const SHARED_MS = 10_000;
 const STATUS_DEADLINE_MS = 2000;
 
-export interface FoundCluster {
-  readonly kind: "found";
-  readonly observation: ClusterObservation;
-  /** The CA that signs the certificates of users, or null if the cluster has none yet. */
-  readonly usersCa: CertificateFiles | null;
-}
-
-export type ClusterOfUser =
-  | FoundCluster
-  /** The RaftCluster does not exist, or is being deleted. */
-  | { readonly kind: "missing" }
-  | { readonly kind: "unreadable"; readonly why: string };
-
 export interface SharedClustersDependencies {
-  readonly client: Pick<KubeClient, "get">;
-  readonly host: Host;
+  readonly host: UserHost;
+  readonly certificates: Pick<CertificateStore, "readOwn">;
   readonly admin: Pick<AdminApi, "status">;
   readonly nowMs: () => number;
 }
@@ -65,9 +50,9 @@ export class SharedClusters {
   }
 
   async #read(key: ClusterKey, signal: AbortSignal): Promise<ClusterOfUser> {
-    const { client, nowMs } = this.#dependencies;
-    const live = await client.get({ kind: RAFT_CLUSTERS, ...key }, signal);
-    if (live === null || live.metadata.deletionTimestamp !== undefined) {
+    const { host, nowMs } = this.#dependencies;
+    const version = await host.clusterVersion(key, signal);
+    if (version === null) {
       return { kind: "missing" };
     }
     for (const [name, { atMs }] of this.#known) {
@@ -76,7 +61,7 @@ export class SharedClusters {
       }
     }
     const known = this.#known.get(keyText(key))?.found;
-    if (known?.observation.cluster.metadata.resourceVersion === live.metadata.resourceVersion) {
+    if (known?.observation.cluster.metadata.resourceVersion === version) {
       return known;
     }
     const found = await this.#observe(key, signal);
@@ -88,11 +73,12 @@ export class SharedClusters {
   }
 
   async #observe(key: ClusterKey, signal: AbortSignal): Promise<FoundCluster | null> {
-    const { host, admin } = this.#dependencies;
-    const seen = await look(host, key, signal);
-    if (seen === null) {
+    const { host, certificates, admin } = this.#dependencies;
+    const look = await host.lookAtCluster(key, signal);
+    if (look === null) {
       return null;
     }
+    const { seen, clientAddress } = look;
     // These status requests ask the Raft nodes for their state on behalf of RaftUsers. A status
     // request can also carry new settings for the node, but none are sent here, because only the
     // RaftCluster's own reconcile knows the latest ones.
@@ -100,9 +86,9 @@ export class SharedClusters {
       admin.status(target, { deadlineMs, signal });
     const [observation, files] = await Promise.all([
       ask(seen, { admin: { status }, deadlineMs: STATUS_DEADLINE_MS }, signal),
-      host.certificates.readOwn(seen.cluster, usersSecretName(key.name), signal),
+      certificates.readOwn(seen.cluster, usersSecretName(key.name), signal),
     ]);
     const usersCa = files && credentialsOf({ ...files, clientAuthorities: null });
-    return { kind: "found", observation, usersCa };
+    return { kind: "found", observation, clientAddress, usersCa };
   }
 }

@@ -1,7 +1,7 @@
 import type { ClusterEvent } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
-import { copied } from "../crd/reasons.ts";
+import { copied, type EventReason } from "../crd/reasons.ts";
 import type { UserVerdict } from "./judge-user.ts";
 import type { RaftUser, RaftUserStatus } from "./raft-user.ts";
 
@@ -46,6 +46,15 @@ export function statusWith(
   };
 }
 
+export function normalEvent(reason: EventReason, message: string): ClusterEvent {
+  return { type: "Normal", reason, action: "Reconcile", message };
+}
+
+/** Whether a reason of a RaftUser's `Ready` condition ends without human action. */
+export function isPassing(reason: string): boolean {
+  return reason === "Waiting" || reason === "ClusterUnavailable";
+}
+
 /**
  * Returns the Kubernetes event for a change of a RaftUser's `Ready` condition. Returns null if the
  * reason is unchanged and there is no new warning, or if it resolves without human action.
@@ -64,9 +73,8 @@ export function eventOf(
       message: warning,
     };
   }
-  const isPassing = reason === "Waiting" || reason === "ClusterUnavailable";
   const isExpected = reason === "Ready" || reason === "ClusterClosed";
-  return isPassing || status?.conditions?.[0]?.reason === reason
+  return isPassing(reason) || status?.conditions?.[0]?.reason === reason
     ? null
     : {
         type: isExpected ? "Normal" : "Warning",

@@ -4,7 +4,6 @@ import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
 import { clientMethod } from "../../../src/grpc/unary-client.ts";
 import { issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
-import { SIGNAL } from "../../unit/operator/kubernetes-host/kubernetes-world.ts";
 import { closeAsStandby, openStandby } from "../../support/whole-gate.ts";
 import { DAY_MS, encode, type SharedNode, startSharedNode, UserWorld } from "./user-world.ts";
 
@@ -396,7 +395,7 @@ describe("a RaftUser", () => {
       await world.create(path);
       world.isReachable = isReachable;
 
-      await world.reconciler.releaseAll("default", SIGNAL);
+      await world.releaseAll("default");
 
       expect(world.get("raftusers", path)?.metadata.finalizers ?? []).toEqual([]);
       expect((await world.client(path).put("a")) === "OK").toBe(!isReachable);

@@ -11,6 +11,8 @@ import { type UserAdmin, UserAdminClient } from "../../../src/operator/facts/use
 import type { RaftUserStatus } from "../../../src/operator/users/raft-user.ts";
 import { SharedClusters } from "../../../src/operator/users/shared-clusters.ts";
 import { UserReconciler } from "../../../src/operator/users/user-reconciler.ts";
+import { KubernetesUsers } from "../../../src/operator/kubernetes-host/kubernetes-users.ts";
+import type { UserHost } from "../../../src/operator/users/user-host.ts";
 import { RAFT_USERS } from "../../../src/operator/kube-runtime/kube-kinds.ts";
 import { findUndeclaredUsers } from "../../../src/operator/kubernetes-host/undeclared-users.ts";
 import { shownUser } from "../../../src/operator/kubernetes-host/user-metrics.ts";
@@ -86,9 +88,15 @@ export async function startSharedNode(): Promise<SharedNode> {
 export class UserWorld {
   readonly server: FakeApiServer;
   readonly events: ClusterEvent[] = [];
+  readonly warnings: string[] = [];
   nowMs: number = START_MS;
   /** False: the node's admin port refuses every call. */
   isReachable = true;
+  /** If this is false, the node looks like a release from before RaftUsers. */
+  supportsUsers = true;
+  /** Is called before and after each user is sent to the node, and may throw. */
+  aroundPut: () => void = () => undefined;
+  host: KubernetesUsers;
   reconciler: UserReconciler;
   /** How often `usersDeclared` has asked the node for its users. */
   userListings = 0;
@@ -102,7 +110,8 @@ export class UserWorld {
     this.server = world.server;
     this.#world = world;
     this.#node = node;
-    this.reconciler = this.#createReconciler();
+    this.host = this.#createHost();
+    this.reconciler = this.createReconciler(this.host);
   }
 
   static async start(node: SharedNode, auth: object = {}): Promise<UserWorld> {
@@ -145,7 +154,8 @@ export class UserWorld {
   }
 
   restartOperator(): void {
-    this.reconciler = this.#createReconciler();
+    this.host = this.#createHost();
+    this.reconciler = this.createReconciler(this.host);
   }
 
   /** `path` is `NAMESPACE/NAME`. With the defaults of the CRD. */
@@ -169,6 +179,10 @@ export class UserWorld {
   async delete(path: string): Promise<string> {
     this.remove("raftusers", path);
     return await this.reconcile(path);
+  }
+
+  async releaseAll(namespace: string): Promise<void> {
+    await this.reconciler.releaseAll(await this.host.heldUsers(namespace, SIGNAL), SIGNAL);
   }
 
   /** Returns the reason of Ready, or "gone". */
@@ -214,7 +228,7 @@ export class UserWorld {
 
   /** The condition UsersDeclared, as the cluster's own reconcile would judge it. */
   async usersDeclared(raftUsers: readonly string[] | null): Promise<Verdict | null> {
-    const found = await this.#clusters().read(keyOf("default/demo"), SIGNAL);
+    const found = await this.#clusters(this.host).read(keyOf("default/demo"), SIGNAL);
     assert(found.kind === "found", "the cluster exists");
     const { items } = await this.#world.api.client.list(RAFT_USERS, { namespace: null }, SIGNAL);
     const watched = items
@@ -236,11 +250,28 @@ export class UserWorld {
     return usersDeclaredVerdict({ ...found.observation, undeclaredUsers });
   }
 
-  #clusters(): SharedClusters {
-    return new SharedClusters({
+  #createHost(): KubernetesUsers {
+    return new KubernetesUsers({
       client: this.#world.api.client,
       host: this.#world.host,
-      admin: { status: (target) => new AdminClient().status(this.#target(target), PATIENT) },
+      events: { record: (_subject, event) => void this.events.push(event) },
+    });
+  }
+
+  #clusters(host: UserHost): SharedClusters {
+    return new SharedClusters({
+      host,
+      certificates: this.#world.host.certificates,
+      admin: {
+        status: async (target) => {
+          const status = await new AdminClient().status(this.#target(target), PATIENT);
+          if (this.supportsUsers || status.state !== "Assigned") {
+            return status;
+          }
+          const { auth: _auth, ...older } = status;
+          return older;
+        },
+      },
       nowMs: () => this.nowMs,
     });
   }
@@ -259,8 +290,7 @@ export class UserWorld {
     };
   }
 
-  #createReconciler(): UserReconciler {
-    const { api } = this.#world;
+  createReconciler(host: UserHost): UserReconciler {
     const real = new UserAdminClient();
     const nowMs = (): number => this.nowMs;
     const users: UserAdmin = {
@@ -269,23 +299,26 @@ export class UserWorld {
         return real.readUser(this.#target(target), name, PATIENT);
       },
       listRetained: (target) => real.listRetained(this.#target(target), PATIENT),
-      putUser: (target, put) => real.putUser(this.#target(target), put, PATIENT),
+      putUser: async (target, put) => {
+        this.aroundPut();
+        await real.putUser(this.#target(target), put, PATIENT);
+        this.aroundPut();
+      },
       deleteUser: (target, name) => real.deleteUser(this.#target(target), name, PATIENT),
       deleteKeys: (target, prefix) => real.deleteKeys(this.#target(target), prefix, PATIENT),
     };
     return new UserReconciler({
-      client: api.client,
-      clusters: this.#clusters(),
+      host,
+      clusters: this.#clusters(host),
       users,
-      events: { record: (_subject, event) => this.events.push(event) },
-      logger: SILENT_LOGGER,
+      logger: { ...SILENT_LOGGER, warn: (message) => void this.warnings.push(message) },
       nowMs,
       onCreated: () => undefined,
     });
   }
 }
 
-function keyOf(path: string): { readonly namespace: string; readonly name: string } {
+export function keyOf(path: string): { readonly namespace: string; readonly name: string } {
   const [namespace = "", name = ""] = path.split("/");
   return { namespace, name };
 }

@@ -26,7 +26,6 @@ import { isAsleep, type ReadyRequest, untilReady } from "./local-ready.ts";
 import { startSupervisor } from "./local-supervisor.ts";
 import { troubleSentence, untilStuck } from "../status/local-trouble.ts";
 import type { Supervisor } from "./local-supervisor.ts";
-import { LocalUsers } from "../../../operator/local-host/local-users.ts";
 import { untilUsersReady } from "./users-ready.ts";
 import { nodeEnvironment } from "../shell/node-command.ts";
 import { resultLine } from "../shell/result.ts";
@@ -98,12 +97,6 @@ async function runHere(
   terminal.note(
     `${name} in ${clusterFolder(location.root, location.key)}; Ctrl-C stops it and keeps the data`,
   );
-  const logger = createLogger({ level: "warn", name: "raftctl" });
-  const event = (one: ClusterEvent): void => printEvent(terminal, one);
-  const folder = clusterFolder(location.root, location.key);
-  // A bug in the reconciler of users ends the program after its nodes have stopped, as a bug in the
-  // operator does.
-  const failed = new AbortController();
   const operator = new LocalOperator(
     {
       ...location,
@@ -111,25 +104,20 @@ async function runHere(
       nodeEnvironment: nodeEnvironment(environment),
       stopGraceMs: STOP_GRACE_MS,
       clientPortFirst,
-      whileOpen: (host, closing) =>
-        new LocalUsers({ folder, host, logger, event })
-          .run(closing)
-          .catch((error: unknown) => failed.abort(error)),
     },
     {
       admin: new AdminClient(),
       clock,
-      logger,
+      logger: createLogger({ level: "warn", name: "raftctl" }),
       now: Date.now,
-      event,
+      event: (event) => printEvent(terminal, event),
       crashPoint: crashPointHook(environment),
     },
   );
   const ended = new AbortController();
   const printed = printWhenReady(context, location, AbortSignal.any([signal, ended.signal]));
   try {
-    const outcome = await operator.run(AbortSignal.any([signal, failed.signal]));
-    failed.signal.throwIfAborted();
+    const outcome = await operator.run(signal);
     terminal.note(
       outcome === "deleted"
         ? `${name} is deleted`

@@ -11,7 +11,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { DeclaredUser } from "./manifest-users.ts";
-import { passwordFile, readPasswordSecret } from "../../../operator/local-host/user-files.ts";
+import { passwordFile, readChosenPassword } from "../../../operator/local-host/user-files.ts";
 
 interface Target {
   readonly folder: string;
@@ -98,7 +98,7 @@ async function problemsOf(
   }
   if (
     passwordSecretName !== undefined &&
-    passwordIn(await readPasswordSecret(folder, passwordSecretName)) === ""
+    passwordIn(await readChosenPassword(folder, passwordSecretName)) === ""
   ) {
     refuse(
       "spec.authentication.passwordSecretName",

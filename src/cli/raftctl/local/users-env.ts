@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { keyText } from "../../../operator/crd/names.ts";
 import type { LocalUser } from "../../../operator/local-host/local-store.ts";
+import { readinessOf } from "../../../operator/local-host/user-loop.ts";
 import { CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE } from "../../../tls/certificate-folder.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -11,7 +12,7 @@ import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { quoteWord } from "../shell/invocation.ts";
 import { credentialsFolder, readUserFiles } from "../../../operator/local-host/user-files.ts";
-import { notReadySentence, readinessOf } from "./users-ready.ts";
+import { notReadySentence } from "./users-ready.ts";
 
 /**
  * Returns the output of `raftctl local env --user NAME`.

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { keyText } from "../../../operator/crd/names.ts";
 import { LocalStore, type LocalUser } from "../../../operator/local-host/local-store.ts";
+import { readinessOf } from "../../../operator/local-host/user-loop.ts";
+import { isPassing } from "../../../operator/users/user-status.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -11,29 +13,12 @@ import { withUsersDue } from "./users-apply.ts";
 const LOOK_EVERY_MS = 100;
 /** After this many looks, which take about ten seconds, the command says what it waits for. */
 const SILENT_LOOKS = 100;
-/** The reasons of a RaftUser's `Ready` condition that end without human action. */
-export const PASSING_REASONS: ReadonlySet<string> = new Set(["Waiting", "ClusterUnavailable"]);
 /** The reasons that follow from what the owner has asked for, and so are not failures. */
 const CHOSEN_REASONS: ReadonlySet<string> = new Set([
   "ClusterPaused",
   "ClusterClosed",
   "UsersNotRequired",
 ]);
-
-/** Returns the reason and message of a user's `Ready` condition, unless that is outdated. */
-export function readinessOf({ metadata, status }: LocalUser): {
-  readonly reason: string;
-  readonly message: string;
-} {
-  const [ready] = status?.conditions ?? [];
-  return ready?.observedGeneration === metadata.generation
-    ? ready
-    : {
-        reason: "Waiting",
-        message:
-          "the process that runs the cluster has not reconciled it yet; if that is an older raftctl, stop the cluster and start it again",
-      };
-}
 
 export function notReadySentence(user: LocalUser): string {
   return `RaftUser ${keyText(user.metadata)} is not ready: ${readinessOf(user).message}`;
@@ -58,7 +43,7 @@ export async function untilUsersReady(
   // The stored conditions may date from an earlier run, or from before the cluster was ready.
   let { users = [] } = await store.change(withUsersDue, signal);
   for (let looks = 0; ; looks += 1) {
-    const waiting = users.find((user) => PASSING_REASONS.has(readinessOf(user).reason));
+    const waiting = users.find((user) => isPassing(readinessOf(user).reason));
     if (waiting === undefined) {
       break;
     }

@@ -1,0 +1,69 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Logger } from "../../utils/logger.ts";
+import { HostError } from "../crd/host-error.ts";
+import type { UserReconciler } from "../users/user-reconciler.ts";
+import { isPassing } from "../users/user-status.ts";
+import type { LocalStore, LocalUser } from "./local-store.ts";
+import { isFileError } from "./user-files.ts";
+
+const LOOK_EVERY_MS = 500;
+/** How often unchanged users are reconciled, which renews certificates and restores files. */
+const STEADY_MS = 10_000;
+const RETRY_MS = 2500;
+
+export interface UserLoopDependencies {
+  readonly store: LocalStore;
+  readonly reconciler: Pick<UserReconciler, "reconcile">;
+  /** Drops the cached state of the cluster, whose members send no notifications. */
+  readonly forgetCluster: () => void;
+  readonly logger: Logger;
+}
+
+/** Reconciles the users of a local cluster until the signal aborts. It rejects only for a bug. */
+export async function runUserLoop(
+  { store, reconciler, forgetCluster, logger }: UserLoopDependencies,
+  signal: AbortSignal,
+): Promise<void> {
+  let allDueAtMs = 0;
+  let delayMs = 0;
+  while (!signal.aborted) {
+    try {
+      await sleep(delayMs, undefined, { signal });
+      const areAllDue = performance.now() >= allDueAtMs;
+      if (areAllDue) {
+        allDueAtMs = performance.now() + STEADY_MS;
+      }
+      forgetCluster();
+      for (const user of (await store.read()).users ?? []) {
+        if (areAllDue || isPassing(readinessOf(user).reason)) {
+          await reconciler.reconcile(user.metadata, signal);
+        }
+      }
+      delayMs = LOOK_EVERY_MS;
+    } catch (error) {
+      if (signal.aborted) {
+        return;
+      }
+      if (!(error instanceof HostError || isFileError(error))) {
+        throw error;
+      }
+      logger.warn("reconcile of users failed", { reason: error.message });
+      delayMs = RETRY_MS;
+    }
+  }
+}
+
+/** Returns the reason and message of a user's `Ready` condition, unless that is outdated. */
+export function readinessOf({ metadata, status }: LocalUser): {
+  readonly reason: string;
+  readonly message: string;
+} {
+  const [ready] = status?.conditions ?? [];
+  return ready?.observedGeneration === metadata.generation
+    ? ready
+    : {
+        reason: "Waiting",
+        message:
+          "the process that runs the cluster has not reconciled it yet; if that is an older raftctl, stop the cluster and start it again",
+      };
+}
