@@ -209,20 +209,25 @@ function importsWithin(folder: string): ReadonlyMap<string, ReadonlySet<string>>
   return imports;
 }
 
-/** The parts that are in a circle, or between two; none if all imports go one way. */
-function inCircles(imports: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] {
-  let left = [...imports.keys()];
-  for (;;) {
-    const inner = left.filter(
-      (part) =>
-        left.some((other) => imports.get(part)?.has(other)) &&
-        left.some((other) => imports.get(other)?.has(part)),
-    );
-    if (inner.length === left.length) {
-      return left;
+/** Returns one cycle of imports, with its first part repeated at the end; null if there is none. */
+function findCycle(imports: ReadonlyMap<string, Iterable<string>>): string | null {
+  const visited = new Set<string>();
+  const search = (parts: Iterable<string>, trail: readonly string[]): string | null => {
+    for (const part of parts) {
+      if (trail.includes(part)) {
+        return [...trail.slice(trail.indexOf(part)), part].join(" -> ");
+      }
+      if (!visited.has(part)) {
+        visited.add(part);
+        const cycle = search(imports.get(part) ?? [], [...trail, part]);
+        if (cycle !== null) {
+          return cycle;
+        }
+      }
     }
-    left = inner;
-  }
+    return null;
+  };
+  return search(imports.keys(), []);
 }
 
 /** Comments may name what code may not use. */
@@ -282,23 +287,24 @@ describe("the sources", () => {
     },
   );
 
-  it.each(folders)("%s has no circle of imports through its folders", (folder) => {
-    const parts = inCircles(importsWithin(folder));
-
-    // A few neighbouring files may import each other.
-    expect(parts.some((part) => !part.includes(".")) ? parts : []).toEqual([]);
+  it("has no cycle of imports between files, not even of types", () => {
+    expect(findCycle(new Map(files.map((file) => [file, targetsOf(file)])))).toBeNull();
   });
 
-  it("finds a circle of imports", () => {
+  // Two folders can import each other through different files, which form no cycle themselves.
+  it.each(folders)("%s has no cycle of imports through its folders", (folder) => {
+    expect(findCycle(importsWithin(folder))).toBeNull();
+  });
+
+  it("names the parts of a cycle of imports, and no others", () => {
     const imports = new Map([
-      ["rows", new Set(["commands"])],
-      ["commands", new Set(["reading"])],
-      ["reading", new Set(["rows"])],
-      ["machine.ts", new Set(["reading"])],
-      ["bytes.ts", new Set<string>()],
+      ["machine.ts", ["bytes.ts", "rows"]],
+      ["rows", ["bytes.ts", "commands"]],
+      ["commands", ["reading"]],
+      ["reading", ["rows"]],
     ]);
 
-    expect(inCircles(imports)).toEqual(["rows", "commands", "reading"]);
+    expect(findCycle(imports)).toBe("rows -> commands -> reading -> rows");
   });
 
   it.each(files.filter((file) => file.startsWith("raft/")))(
