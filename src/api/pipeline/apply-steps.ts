@@ -29,8 +29,8 @@ export function applySteps(
     methods: service.methods.map((method): RpcMethod => {
       const enters = steps.flatMap((step) => step.before?.(describe(method)) ?? []);
       return method.kind === "unary"
-        ? { ...method, call: enters.reduceRight(beforeUnary, method.call) }
-        : { ...method, call: enters.reduceRight(beforeStream, method.call) };
+        ? { ...method, call: enters.reduceRight(beforeUnary, method.call.bind(method)) }
+        : { ...method, call: enters.reduceRight(beforeStream, method.call.bind(method)) };
     }),
   };
 }

@@ -61,8 +61,12 @@ describe.each(["unary", "stream"])("a %s call", (method) => {
     expect(await callAll(service, method, REQUEST)).toEqual([RESPONSE]);
 
     expect(seen.filter((event) => !event.includes("bytes"))).toEqual([
-      ...["a", "b", "c", "method"],
-      ...["c leaves", "a leaves"],
+      "a",
+      "b",
+      "c",
+      "method",
+      "c leaves",
+      "a leaves",
     ]);
     expect(seen.filter((event) => event.includes("bytes"))).toEqual([
       "c sees 3 bytes",
