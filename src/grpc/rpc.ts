@@ -177,25 +177,29 @@ export interface RpcService {
   readonly tracerOf?: (method: RpcMethod) => Tracer;
 }
 
-/** The encoder and decoder of a protobuf message type, as generated in `gen/`. */
-export interface MessageCodec<Decoded, Encoded> {
-  decode(bytes: Uint8Array | Reader): Decoded;
-  encode(message: Encoded): { finish(): Uint8Array };
+/**
+ * What a server needs of a method in `gen/methods.ts`. A method that encodes its responses in its
+ * own way replaces the codec, as in `{ ...KV.Range, response }`.
+ */
+interface ServerMethod<Request, Response, Shape extends RpcShape, Encoded = Uint8Array> {
+  readonly name: string;
+  readonly shape: Shape;
+  readonly request: { readonly decode: (bytes: Uint8Array | Reader) => Request };
+  readonly response: { readonly encode: (message: Response) => { finish(): Encoded } };
 }
 
-interface MethodCodecs<Request, Response> {
-  readonly name: string;
-  readonly request: Pick<MessageCodec<Request, never>, "decode">;
-  readonly response: Pick<MessageCodec<never, Response>, "encode">;
-}
+type StreamHandler<Request, Response> = (
+  requests: AsyncIterable<Request>,
+  context: RpcContext,
+) => AsyncIterable<Response>;
 
 function decodeRequest<Request>(
-  codecs: { readonly name: string; readonly request: Pick<MessageCodec<Request, never>, "decode"> },
+  method: ServerMethod<Request, never, RpcShape, unknown>,
   bytes: Uint8Array,
   { trace }: RpcContext,
 ): Request {
   try {
-    const request = codecs.request.decode(limitFields(bytes));
+    const request = method.request.decode(limitFields(bytes));
     trace?.requested(request);
     return request;
   } catch (error) {
@@ -204,7 +208,7 @@ function decodeRequest<Request>(
     }
     throw new RpcError(
       RPC_CODE.INVALID_ARGUMENT,
-      `the request of ${codecs.name} is not a protobuf message of its type: ${errorText(error)}`,
+      `the request of ${method.name} is not a protobuf message of its type: ${errorText(error)}`,
       { cause: error },
     );
   }
@@ -212,16 +216,14 @@ function decodeRequest<Request>(
 
 /** Defines a method with one request and one response. */
 export function unaryMethod<Request, Response>(
-  codecs: Omit<MethodCodecs<Request, Response>, "response"> & {
-    readonly response: { encode(message: Response): { finish(): Uint8Array | DividedAnswer } };
-  },
+  method: ServerMethod<Request, Response, "unary", Uint8Array | DividedAnswer>,
   call: (request: Request, context: RpcContext) => Promise<Response>,
 ): RpcMethod {
   return {
     kind: "unary",
-    name: codecs.name,
+    name: method.name,
     call: async (bytes, context) =>
-      codecs.response.encode(await call(decodeRequest(codecs, bytes, context), context)).finish(),
+      method.response.encode(await call(decodeRequest(method, bytes, context), context)).finish(),
   };
 }
 
@@ -230,18 +232,18 @@ export function unaryMethod<Request, Response>(
  * graceful stop aborts the call instead of waiting for it.
  */
 export function longUnaryMethod<Request, Response>(
-  codecs: MethodCodecs<Request, Response>,
+  method: ServerMethod<Request, Response, "unary">,
   call: (request: Request, context: RpcContext) => Promise<Response>,
 ): RpcMethod {
   async function* answer(
     requests: AsyncIterable<Request>,
     context: RpcContext,
   ): AsyncIterable<Response> {
-    const request = await onlyRequest(codecs.name, requests);
+    const request = await onlyRequest(method.name, requests);
     using untilStopped = new UntilStopped(context);
     yield await call(request, withSignal(context, untilStopped.signal));
   }
-  return streamMethod({ ...codecs, shape: "unary" }, answer);
+  return servedAsStream(method, answer);
 }
 
 /**
@@ -282,23 +284,30 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
 
 /** Defines a streaming method, with any number of requests and responses. */
 export function streamMethod<Request, Response>(
-  codecs: MethodCodecs<Request, Response> & {
-    readonly shape?: RpcShape;
+  method: ServerMethod<Request, Response, "server_stream" | "bidi_stream"> & {
     readonly mayPause?: boolean;
   },
-  call: (requests: AsyncIterable<Request>, context: RpcContext) => AsyncIterable<Response>,
+  call: StreamHandler<Request, Response>,
+): RpcMethod {
+  return servedAsStream(method, call, method.mayPause);
+}
+
+function servedAsStream<Request, Response>(
+  method: ServerMethod<Request, Response, RpcShape>,
+  call: StreamHandler<Request, Response>,
+  mayPause = false,
 ): RpcMethod {
   async function* encoded(responses: AsyncIterable<Response>): AsyncIterable<Uint8Array> {
     for await (const response of responses) {
-      yield codecs.response.encode(response).finish();
+      yield method.response.encode(response).finish();
     }
   }
   return {
     kind: "stream",
-    name: codecs.name,
-    shape: codecs.shape ?? "bidi_stream",
-    mayPause: codecs.mayPause === true,
-    call: (requests, context) => encoded(call(decoded(codecs, requests, context), context)),
+    name: method.name,
+    shape: method.shape,
+    mayPause,
+    call: (requests, context) => encoded(call(decoded(method, requests, context), context)),
   };
 }
 
@@ -308,7 +317,7 @@ export function streamMethod<Request, Response>(
  * response costs several promises in each wrapper, and stays in memory until the next one.
  */
 export function writingMethod<Request>(
-  codecs: Omit<MethodCodecs<Request, never>, "response">,
+  method: ServerMethod<Request, never, "bidi_stream">,
   call: (
     requests: AsyncIterable<Request>,
     context: RpcContext,
@@ -317,13 +326,13 @@ export function writingMethod<Request>(
 ): RpcMethod {
   return {
     kind: "stream",
-    name: codecs.name,
-    shape: "bidi_stream",
+    name: method.name,
+    shape: method.shape,
     call: (requests, context) => ({
       [Symbol.asyncIterator]: () => ({
         next: async () => {
           assert(context.write !== undefined, "a streaming call cannot write its responses");
-          await call(decoded(codecs, requests, context), context, context.write);
+          await call(decoded(method, requests, context), context, context.write);
           return { done: true, value: undefined };
         },
       }),
@@ -332,12 +341,12 @@ export function writingMethod<Request>(
 }
 
 async function* decoded<Request>(
-  codecs: Omit<MethodCodecs<Request, never>, "response">,
+  method: ServerMethod<Request, never, RpcShape>,
   requests: AsyncIterable<Uint8Array>,
   context: RpcContext,
 ): AsyncIterable<Request> {
   for await (const bytes of requests) {
-    yield decodeRequest(codecs, bytes, context);
+    yield decodeRequest(method, bytes, context);
   }
 }
 

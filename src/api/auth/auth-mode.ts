@@ -1,3 +1,4 @@
+import { ADMIN } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcMethod, unaryMethod } from "../../grpc/rpc.ts";
@@ -30,27 +31,24 @@ const MODES: Readonly<Record<AuthMode, raft.v1.AuthMode>> = {
  */
 export function setAuthModeMethod({ access }: { readonly access: NodeAccess }): RpcMethod {
   const headers = new ResponseHeaders();
-  return unaryMethod(
-    { name: "SetAuthMode", request: v1.SetAuthModeRequest, response: v1.SetAuthModeResponse },
-    async (request, { deadlineMs, peer }) => {
-      const wanted = toChange(request);
-      const { node, machine } = runningKv(access);
-      await node.read({ deadlineMs });
-      const { state } = machine.auth;
-      const change = withoutNeedOfRoot(wanted, state);
-      const after = state.after(change);
-      if (!(after instanceof AuthState)) {
-        throw rejectionError(after.code, after.message);
-      }
-      // Propose only a real change, because the first log entry about authentication makes a
-      // downgrade to an older release impossible.
-      if (after !== state) {
-        const command = { type: "auth", change } as const;
-        await proposeCommand(command, { deadlineMs, caller: CLUSTER, peer }, { node, headers });
-      }
-      return {};
-    },
-  );
+  return unaryMethod(ADMIN.SetAuthMode, async (request, { deadlineMs, peer }) => {
+    const wanted = toChange(request);
+    const { node, machine } = runningKv(access);
+    await node.read({ deadlineMs });
+    const { state } = machine.auth;
+    const change = withoutNeedOfRoot(wanted, state);
+    const after = state.after(change);
+    if (!(after instanceof AuthState)) {
+      throw rejectionError(after.code, after.message);
+    }
+    // Propose only a real change, because the first log entry about authentication makes a
+    // downgrade to an older release impossible.
+    if (after !== state) {
+      const command = { type: "auth", change } as const;
+      await proposeCommand(command, { deadlineMs, caller: CLUSTER, peer }, { node, headers });
+    }
+    return {};
+  });
 }
 
 export function toAuthStatus(status: AuthStatus): raft.v1.AuthStatus.$Shape {

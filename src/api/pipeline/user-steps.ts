@@ -1,4 +1,5 @@
 /** The steps that charge a call to its user. `context.caller` must be set before they run. */
+import { LEASE } from "../../gen/methods.ts";
 import type { Hold } from "../../fairness/holds.ts";
 import { CALLS_A_TURN } from "../../grpc/call-turns.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
@@ -12,7 +13,7 @@ type Meters = Pick<UserMeters, "of" | "partyOf">;
 const EXEMPT = { isExempt: true };
 
 export function isRenewal({ name }: StepMethod): boolean {
-  return name === "LeaseKeepAlive";
+  return name === LEASE.LeaseKeepAlive.name;
 }
 
 /** Decides on whose account a call uses the shared budgets. */

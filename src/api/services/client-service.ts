@@ -1,5 +1,6 @@
 import { RaftError, RefusalError } from "../../core/errors.ts";
-import { raft } from "../../gen/proto.js";
+import { CLIENT } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import {
   checkInteger,
   type RpcContext,
@@ -49,17 +50,6 @@ export interface ClientServiceDependencies {
   readonly queryBudget: { readonly budget: FairBudget; readonly readBytesMax: number } | null;
 }
 
-const {
-  MembersRequest,
-  MembersResponse,
-  OpenSessionRequest,
-  OpenSessionResponse,
-  ProposeRequest,
-  ProposeResponse,
-  QueryRequest,
-  QueryResponse,
-} = raft.v1;
-
 export const registration: ServiceRegistration = {
   port: "client",
   readsWithdrawn: true,
@@ -82,29 +72,25 @@ export function createClientService(
   dependencies: ClientServiceDependencies,
 ): RpcService {
   return {
-    name: "raft.v1.Client",
+    name: CLIENT.name,
     toStatus: toRaftStatus,
     methods: [
       unaryMethod(
-        { name: "OpenSession", request: OpenSessionRequest, response: OpenSessionResponse },
+        CLIENT.OpenSession,
         async (_request, context) => await openSession(context, dependencies),
       ),
       unaryMethod(
-        { name: "Propose", request: ProposeRequest, response: ProposeResponse },
+        CLIENT.Propose,
         async (request, context) => await propose(request, context, dependencies),
       ),
-      streamMethod(
-        { name: "ProposeStream", request: ProposeRequest, response: ProposeResponse },
-        (requests, context) => proposeStream(requests, context, { options, dependencies }),
+      streamMethod(CLIENT.ProposeStream, (requests, context) =>
+        proposeStream(requests, context, { options, dependencies }),
       ),
       unaryMethod(
-        { name: "Query", request: QueryRequest, response: QueryResponse },
+        CLIENT.Query,
         async (request, context) => await query(request, context, dependencies),
       ),
-      unaryMethod(
-        { name: "Members", request: MembersRequest, response: MembersResponse },
-        async () => members(dependencies),
-      ),
+      unaryMethod(CLIENT.Members, async () => members(dependencies)),
     ],
   };
 }

@@ -1,3 +1,4 @@
+import { ELECTION } from "../../gen/methods.ts";
 import { mvccpb, v3electionpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
@@ -57,38 +58,19 @@ export function createElectionService(
   dependencies: QueueDependencies,
 ): RpcService {
   const elections = new ElectionService(new LeaseQueue(options, dependencies));
-  const pb = v3electionpb;
   return {
-    name: "v3electionpb.Election",
+    name: ELECTION.name,
     toStatus: toClientStatus,
     methods: [
-      longUnaryMethod(
-        { name: "Campaign", request: pb.CampaignRequest, response: pb.CampaignResponse },
-        (request, context) => elections.campaign(request, context),
+      longUnaryMethod(ELECTION.Campaign, (request, context) =>
+        elections.campaign(request, context),
       ),
-      unaryMethod(
-        { name: "Proclaim", request: pb.ProclaimRequest, response: pb.ProclaimResponse },
-        (request, context) => elections.proclaim(request, context),
-      ),
-      unaryMethod(
-        { name: "Leader", request: pb.LeaderRequest, response: pb.LeaderResponse },
-        (request, context) => elections.leader(request, context),
-      ),
+      unaryMethod(ELECTION.Proclaim, (request, context) => elections.proclaim(request, context)),
+      unaryMethod(ELECTION.Leader, (request, context) => elections.leader(request, context)),
       resumable(
-        streamMethod(
-          {
-            name: "Observe",
-            shape: "server_stream",
-            request: pb.LeaderRequest,
-            response: pb.LeaderResponse,
-          },
-          (requests, context) => elections.observe(requests, context),
-        ),
+        streamMethod(ELECTION.Observe, (requests, context) => elections.observe(requests, context)),
       ),
-      unaryMethod(
-        { name: "Resign", request: pb.ResignRequest, response: pb.ResignResponse },
-        (request, context) => elections.resign(request, context),
-      ),
+      unaryMethod(ELECTION.Resign, (request, context) => elections.resign(request, context)),
     ],
   };
 }
@@ -151,7 +133,7 @@ class ElectionService {
     requests: AsyncIterable<v3electionpb.LeaderRequest>,
     context: RpcContext,
   ): AsyncIterable<v3electionpb.LeaderResponse.$Shape> {
-    const { name } = storedRequest(await onlyRequest("Observe", requests), context);
+    const { name } = storedRequest(await onlyRequest(ELECTION.Observe.name, requests), context);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
     const { deadlineMs, caller, party, peer } = context;

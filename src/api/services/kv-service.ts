@@ -1,4 +1,5 @@
-import { etcdserverpb } from "../../gen/proto.js";
+import { KV } from "../../gen/methods.ts";
+import type { etcdserverpb } from "../../gen/proto.js";
 import type { WaitLimit } from "../../fairness/fair-budget.ts";
 import {
   type DividedAnswer,
@@ -113,45 +114,29 @@ export function createKvService(
   dependencies: KvServiceDependencies,
 ): RpcService {
   const kv = new KvService(options, dependencies);
-  const pb = etcdserverpb;
   const rangeResponse = {
     encode: (answer: RangeAnswer | DividedAnswer) => ({
       finish: () => ("parts" in answer ? answer : encodeRangeAnswer(answer)),
     }),
   };
   return {
-    name: "etcdserverpb.KV",
+    name: KV.name,
     toStatus: toEtcdStatus,
     methods: [
-      unaryMethod(
-        { name: "Range", request: pb.RangeRequest, response: rangeResponse },
-        (request, context) => kv.range(request, context),
+      unaryMethod({ ...KV.Range, response: rangeResponse }, (request, context) =>
+        kv.range(request, context),
       ),
       streamMethod(
         {
-          name: "RangeStream",
-          shape: "server_stream",
-          request: pb.RangeRequest,
+          ...KV.RangeStream,
           response: { encode: (part: RangePart) => ({ finish: () => encodeStreamPart(part) }) },
         },
         (requests, context) => kv.rangeStream(requests, context),
       ),
-      unaryMethod(
-        { name: "Put", request: pb.PutRequest, response: pb.PutResponse },
-        (request, context) => kv.put(request, context),
-      ),
-      unaryMethod(
-        { name: "DeleteRange", request: pb.DeleteRangeRequest, response: pb.DeleteRangeResponse },
-        (request, context) => kv.deleteRange(request, context),
-      ),
-      unaryMethod(
-        { name: "Txn", request: pb.TxnRequest, response: pb.TxnResponse },
-        (request, context) => kv.txn(request, context),
-      ),
-      longUnaryMethod(
-        { name: "Compact", request: pb.CompactionRequest, response: pb.CompactionResponse },
-        (request, context) => kv.compact(request, context),
-      ),
+      unaryMethod(KV.Put, (request, context) => kv.put(request, context)),
+      unaryMethod(KV.DeleteRange, (request, context) => kv.deleteRange(request, context)),
+      unaryMethod(KV.Txn, (request, context) => kv.txn(request, context)),
+      longUnaryMethod(KV.Compact, (request, context) => kv.compact(request, context)),
     ],
   };
 }
@@ -271,7 +256,7 @@ class KvService {
     requests: AsyncIterable<etcdserverpb.RangeRequest>,
     context: RpcContext,
   ): AsyncGenerator<RangePart, void, void> {
-    const request = await onlyRequest("RangeStream", requests);
+    const request = await onlyRequest(KV.RangeStream.name, requests);
     const space = keySpaceOf(context);
     const asked = toRangeRequest(request);
     checkStreamed(asked);

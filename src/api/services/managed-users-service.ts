@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { raft } from "../../gen/proto.js";
+import { MANAGED_USERS } from "../../gen/methods.ts";
+import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger, type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
@@ -47,43 +48,31 @@ export const registration: ServiceRegistration = {
  */
 export function createManagedUsersService(dependencies: ManagedUsersDependencies): RpcService {
   const service = new ManagedUsersService(dependencies);
-  const { v1 } = raft;
   return {
-    name: "raft.v1.ManagedUsers",
+    name: MANAGED_USERS.name,
     toStatus: toRaftStatus,
     methods: [
       unaryMethod(
-        { name: "PutUser", request: v1.PutUserRequest, response: v1.PutUserResponse },
+        MANAGED_USERS.PutUser,
         async (request, context) => await service.put(request, context),
       ),
       unaryMethod(
-        { name: "DeleteUser", request: v1.DeleteUserRequest, response: v1.DeleteUserResponse },
+        MANAGED_USERS.DeleteUser,
         async ({ name }, context) => await service.change({ type: "deleteUser", name }, context),
       ),
       unaryMethod(
-        {
-          name: "DeleteTenantData",
-          request: v1.DeleteTenantDataRequest,
-          response: v1.DeleteTenantDataResponse,
-        },
+        MANAGED_USERS.DeleteTenantData,
         async ({ keyPrefix }, context) =>
           await service.deleteData(checkPrefix(keyPrefix, "key_prefix"), context),
       ),
       unaryMethod(
-        { name: "ListUsers", request: v1.ListUsersRequest, response: v1.ListUsersResponse },
+        MANAGED_USERS.ListUsers,
         async ({ name }, context) => await service.list(name, context),
       ),
-      unaryMethod(
-        {
-          name: "SetDefaultLimits",
-          request: v1.SetDefaultLimitsRequest,
-          response: v1.SetDefaultLimitsResponse,
-        },
-        async (request, context) => {
-          const limits = checkLimits(request.limits, "limits");
-          return await service.change({ type: "setDefaultLimits", limits }, context);
-        },
-      ),
+      unaryMethod(MANAGED_USERS.SetDefaultLimits, async (request, context) => {
+        const limits = checkLimits(request.limits, "limits");
+        return await service.change({ type: "setDefaultLimits", limits }, context);
+      }),
     ],
   };
 }

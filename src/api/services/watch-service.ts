@@ -1,4 +1,5 @@
-import { etcdserverpb } from "../../gen/proto.js";
+import { WATCH } from "../../gen/methods.ts";
+import type { etcdserverpb } from "../../gen/proto.js";
 import type { RpcContext, RpcService, WriteResponse } from "../../grpc/rpc.ts";
 import { writingMethod } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
@@ -79,10 +80,8 @@ export function createWatchService(dependencies: WatchServiceDependencies): RpcS
     return stream.run().finally(() => streams.delete(stream));
   };
   return {
-    name: "etcdserverpb.Watch",
+    name: WATCH.name,
     toStatus: toEtcdStatus,
-    methods: [
-      resumable(writingMethod({ name: "Watch", request: etcdserverpb.WatchRequest }, watch)),
-    ],
+    methods: [resumable(writingMethod(WATCH.Watch, watch))],
   };
 }

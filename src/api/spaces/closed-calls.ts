@@ -1,4 +1,5 @@
 /** Decides which calls a closed key space refuses. Writes are checked again when applied. */
+import { ARCHIVE, ELECTION, KV, LEASE, LOCK, MAINTENANCE, WATCH } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type Caller, tenantOfCaller } from "../../model/caller.ts";
 import { CLOSED_SPACE_HEADER, closedText, type Gate, WHOLE_SPACE } from "../../model/spaces.ts";
@@ -7,13 +8,13 @@ import { SPACE_CLOSED } from "../../state-machine/kv/auth/closed-spaces.ts";
 
 /** The services and methods that serve a space's keys or leases. */
 const OF_SPACES: ReadonlySet<string> = new Set([
-  "etcdserverpb.KV",
-  "etcdserverpb.Watch",
-  "etcdserverpb.Lease",
-  "etcdserverpb.Maintenance/Snapshot",
-  "v3lockpb.Lock",
-  "v3electionpb.Election",
-  "raft.v1.Archive",
+  KV.name,
+  WATCH.name,
+  LEASE.name,
+  MAINTENANCE.Snapshot.path,
+  LOCK.name,
+  ELECTION.name,
+  ARCHIVE.name,
 ]);
 
 export interface SpaceCall {
@@ -22,7 +23,7 @@ export interface SpaceCall {
 }
 
 export function servesSpaces(service: string, method: string): boolean {
-  return OF_SPACES.has(service) || OF_SPACES.has(`${service}/${method}`);
+  return OF_SPACES.has(service) || OF_SPACES.has(`/${service}/${method}`);
 }
 
 /** Returns the gates that a call must pass: the whole cluster's, and that of its tenant. */

@@ -1,3 +1,4 @@
+import { KV } from "../../gen/methods.ts";
 import type { RpcMethod, TracedCall, Tracer } from "../../grpc/rpc.ts";
 import { RPC_CODE, rpcCodeName } from "../../grpc/rpc-error.ts";
 import type { AuditedWrite, CallPhase, CallTrace, TracedKeys } from "../../model/call-trace.ts";
@@ -49,7 +50,7 @@ export function createTracer(
   tracing: Tracing,
 ): Tracer {
   // The other streaming methods, such as watches and locks, are meant to take long.
-  const isTimed = port === "client" && (kind === "unary" || name === "RangeStream");
+  const isTimed = port === "client" && (kind === "unary" || name === KV.RangeStream.name);
   const method = {
     name: `${service}/${name}`,
     port,

@@ -1,22 +1,20 @@
 import { describe, expect, it } from "vitest";
+import { KV } from "../../../src/gen/methods.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { FIELDS_MAX } from "../../../src/grpc/field-limit.ts";
 import { unaryMethod } from "../../../src/grpc/rpc.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { fakeContext } from "../../support/service-fakes.ts";
 
-const { PutRequest, PutResponse, TxnRequest, TxnResponse } = etcdserverpb;
+const { PutRequest } = etcdserverpb;
 
 /** The number of operations that a service was given. */
 async function operationsOf(request: Uint8Array): Promise<number> {
   let count = -1;
-  const method = unaryMethod(
-    { name: "Txn", request: TxnRequest, response: TxnResponse },
-    async ({ success }) => {
-      count = success.length;
-      return {};
-    },
-  );
+  const method = unaryMethod(KV.Txn, async ({ success }) => {
+    count = success.length;
+    return {};
+  });
   await (method.kind === "unary" ? method.call(request, fakeContext({})) : null);
   return count;
 }
@@ -47,13 +45,10 @@ describe("the fields of a request", () => {
   it("may be as large as the request", async () => {
     const value = Buffer.alloc(1024 * 1024, 0x08);
     let found: Uint8Array | null = null;
-    const method = unaryMethod(
-      { name: "Put", request: PutRequest, response: PutResponse },
-      async (request) => {
-        found = request.value;
-        return {};
-      },
-    );
+    const method = unaryMethod(KV.Put, async (request) => {
+      found = request.value;
+      return {};
+    });
     const request = PutRequest.encode({ key: Buffer.from("k"), value }).finish();
 
     await (method.kind === "unary" ? method.call(request, fakeContext({})) : null);
