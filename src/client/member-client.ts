@@ -1,20 +1,13 @@
-import { raft } from "../gen/proto.js";
-import { type ChannelSecurity, clientMethod } from "../grpc/unary-client.ts";
+import { CLIENT } from "../gen/methods.ts";
+import type { ChannelSecurity } from "../grpc/unary-client.ts";
 import { CallLimits } from "./call-limits.ts";
 import { checkTimeout, toBytes } from "./check-input.ts";
 import { LastingSession, type ProposeAttempt } from "./lasting-session.ts";
 import { type ClientEnvironment, createEnvironment } from "./environment.ts";
 import { InFlight } from "./in-flight.ts";
 import { Members } from "./members.ts";
-import { PROPOSE } from "./opened-session.ts";
 import { send } from "./requests.ts";
 import type { ClientSession, RaftClient, RequestLimits } from "./types.ts";
-
-const QUERY = clientMethod<raft.v1.QueryRequest.$Shape, raft.v1.QueryResponse>(
-  "raft.v1.Client",
-  "Query",
-  { request: raft.v1.QueryRequest, response: raft.v1.QueryResponse },
-);
 
 /** The options of `connect`, with all defaults. */
 export interface MemberClientOptions {
@@ -55,7 +48,7 @@ export class MemberClient implements RaftClient {
   async propose(command: Uint8Array | string, limits: RequestLimits = {}): Promise<Buffer> {
     return await this.#propose(command, limits, (data, running) =>
       send(
-        { method: PROPOSE, request: { data }, kind: "command" },
+        { method: CLIENT.Propose, request: { data }, kind: "command" },
         { limits: running, members: this.#members },
       ),
     );
@@ -69,7 +62,7 @@ export class MemberClient implements RaftClient {
     const { serializable = false } = options;
     return await this.#run(data, options, async (limits) => {
       const { result } = await send(
-        { method: QUERY, request: { data, serializable }, kind: "query" },
+        { method: CLIENT.Query, request: { data, serializable }, kind: "query" },
         { limits, members: this.#members },
       );
       return asBuffer(result);

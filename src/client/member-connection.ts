@@ -1,13 +1,8 @@
-import { raft } from "../gen/proto.js";
+import { CLIENT } from "../gen/methods.ts";
+import type { raft } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
-import { clientMethod, isCallError } from "../grpc/unary-client.ts";
+import { isCallError } from "../grpc/unary-client.ts";
 import type { ClientEnvironment, MemberCall, MemberChannel } from "./environment.ts";
-
-const MEMBERS = clientMethod<raft.v1.MembersRequest.$Shape, raft.v1.MembersResponse>(
-  "raft.v1.Client",
-  "Members",
-  { request: raft.v1.MembersRequest, response: raft.v1.MembersResponse },
-);
 
 /**
  * The timeout for asking a member for the member list. It is needed because a machine that is gone
@@ -60,7 +55,7 @@ export class MemberConnection implements Disposable {
   async members(signal: AbortSignal): Promise<MemberList> {
     const deadlineMs = this.#clock.now() + ANSWER_MAX_MS;
     try {
-      return await this.#channel.call({ method: MEMBERS, request: {}, deadlineMs, signal });
+      return await this.#channel.call({ method: CLIENT.Members, request: {}, deadlineMs, signal });
     } catch (error) {
       if (isCallError(error) && error.code === RPC_CODE.UNIMPLEMENTED) {
         return null;

@@ -1,5 +1,5 @@
-import { raft } from "../gen/proto.js";
-import { clientMethod } from "../grpc/unary-client.ts";
+import { CLIENT } from "../gen/methods.ts";
+import type { raft } from "../gen/proto.js";
 import { createDeferred } from "../utils/deferred.ts";
 import type { CallLimits } from "./call-limits.ts";
 import type { Members } from "./members.ts";
@@ -10,22 +10,6 @@ import { send } from "./requests.ts";
  * the client acknowledges them.
  */
 const RESULTS_MAX = 1024;
-
-const OPEN_SESSION = clientMethod<raft.v1.OpenSessionRequest.$Shape, raft.v1.OpenSessionResponse>(
-  "raft.v1.Client",
-  "OpenSession",
-  {
-    request: raft.v1.OpenSessionRequest,
-    response: raft.v1.OpenSessionResponse,
-  },
-);
-
-export const PROPOSE: ReturnType<
-  typeof clientMethod<raft.v1.ProposeRequest.$Shape, raft.v1.ProposeResponse>
-> = clientMethod("raft.v1.Client", "Propose", {
-  request: raft.v1.ProposeRequest,
-  response: raft.v1.ProposeResponse,
-});
 
 /**
  * One client session that is registered in the cluster, so that retried commands are deduplicated.
@@ -56,7 +40,7 @@ export class OpenedSession {
   static async open(limits: CallLimits, members: Members): Promise<OpenedSession> {
     // Opening a session can be retried like a query: a duplicate only leaves an unused session.
     const { clientId } = await send(
-      { method: OPEN_SESSION, request: {}, kind: "query" },
+      { method: CLIENT.OpenSession, request: {}, kind: "query" },
       { limits, members },
     );
     return new OpenedSession(clientId, { members });
@@ -82,7 +66,7 @@ export class OpenedSession {
     const request = { clientId: this.#clientId, sequence, acknowledged, data };
     try {
       return await send(
-        { method: PROPOSE, request, kind: "sessionCommand", clusterId: this.#clusterId },
+        { method: CLIENT.Propose, request, kind: "sessionCommand", clusterId: this.#clusterId },
         { limits, members: this.#members },
       );
     } finally {

@@ -1,5 +1,6 @@
 import type { Client, ClientDuplexStream, Metadata } from "@grpc/grpc-js";
-import { etcdserverpb, mvccpb } from "../gen/proto.js";
+import { WATCH } from "../gen/methods.ts";
+import { type etcdserverpb, mvccpb } from "../gen/proto.js";
 import { isCallError } from "../grpc/unary-client.ts";
 import type { Change, WatchStep } from "../model/changes.ts";
 import { onAbort } from "../utils/on-abort.ts";
@@ -83,10 +84,10 @@ export class GrpcChangeWatch implements Disposable {
     // With this header, a member that has no leader ends the watch instead of staying silent.
     metadata.set("hasleader", "true");
     this.#call = connection.client.makeBidiStreamRequest(
-      "/etcdserverpb.Watch/Watch",
+      WATCH.Watch.path,
       (request: etcdserverpb.WatchRequest.$Properties) =>
-        Buffer.from(etcdserverpb.WatchRequest.encode(request).finish()),
-      (bytes: Buffer) => etcdserverpb.WatchResponse.decode(bytes),
+        Buffer.from(WATCH.Watch.request.encode(request).finish()),
+      (bytes: Buffer) => WATCH.Watch.response.decode(bytes),
       metadata,
     );
     this.#call.on("data", (response: etcdserverpb.WatchResponse) => this.#receive(response));

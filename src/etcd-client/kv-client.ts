@@ -1,4 +1,5 @@
 import type { Client, Metadata } from "@grpc/grpc-js";
+import { AUTH, KV, MAINTENANCE } from "../gen/methods.ts";
 import { etcdserverpb } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import {
@@ -13,7 +14,6 @@ import { AUTH_NOT_ENABLED } from "../state-machine/kv/auth/auth-texts.ts";
 import { callFailed, mayAskAnother, unless } from "./call-failure.ts";
 import { connectionProblem } from "./connection-problem.ts";
 import { EtcdError } from "./etcd-error.ts";
-import { ALARM, AUTHENTICATE, COMPACT, DELETE, PUT, RANGE, TXN } from "./etcd-methods.ts";
 import { PinnedConnection } from "./pinned-connection.ts";
 import { onAbort } from "../utils/on-abort.ts";
 
@@ -76,7 +76,7 @@ const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 const SILENCE_MAX_MS = 10_000;
 
 /** The methods that change data. They are never retried if their response is lost. */
-const WRITES: ReadonlySet<unknown> = new Set([PUT, DELETE, TXN, COMPACT]);
+const WRITES: ReadonlySet<unknown> = new Set([KV.Put, KV.DeleteRange, KV.Txn, KV.Compact]);
 
 /**
  * A client for the parts of the etcd v3 key-value API that the commands need. A write is sent to
@@ -94,7 +94,7 @@ export class KvClient {
 
   /** Returns the store's revision after the write. @throws EtcdError */
   async put(key: Uint8Array, value: Uint8Array): Promise<number> {
-    const answer = await this.#call(PUT, { key, value });
+    const answer = await this.#call(KV.Put, { key, value });
     return answer.header?.revision ?? 0;
   }
 
@@ -108,13 +108,13 @@ export class KvClient {
   }): Promise<readonly KeyValueRow[]> {
     const { key, prefix, limit, serializable, keysOnly = false } = request;
     const range = prefix ? prefixRange(key) : { key };
-    const answer = await this.#call(RANGE, { ...range, limit, serializable, keysOnly });
+    const answer = await this.#call(KV.Range, { ...range, limit, serializable, keysOnly });
     return answer.kvs.map(toRow);
   }
 
   /** Sends a Range request with any options of the etcd API. @throws EtcdError */
   async range(request: etcdserverpb.IRangeRequest): Promise<etcdserverpb.RangeResponse> {
-    return await this.#call(RANGE, request);
+    return await this.#call(KV.Range, request);
   }
 
   /**
@@ -123,13 +123,13 @@ export class KvClient {
    */
   async getFrom(key: Uint8Array, limit: number): Promise<readonly KeyValueRow[]> {
     const rangeEnd = Uint8Array.of(0);
-    const answer = await this.#call(RANGE, { key, rangeEnd, limit, serializable: true });
+    const answer = await this.#call(KV.Range, { key, rangeEnd, limit, serializable: true });
     return answer.kvs.map(toRow);
   }
 
   /** Returns the number of deleted keys. @throws EtcdError */
   async delete(key: Uint8Array, options: { readonly prefix: boolean }): Promise<number> {
-    const answer = await this.#call(DELETE, options.prefix ? prefixRange(key) : { key });
+    const answer = await this.#call(KV.DeleteRange, options.prefix ? prefixRange(key) : { key });
     return answer.deleted;
   }
 
@@ -141,7 +141,7 @@ export class KvClient {
    */
   async tryPut(key: Uint8Array): Promise<void> {
     const { CompareTarget, CompareResult } = etcdserverpb.Compare;
-    await this.#call(TXN, {
+    await this.#call(KV.Txn, {
       compare: [
         { key, target: CompareTarget.CREATE, result: CompareResult.GREATER, createRevision: 0 },
       ],
@@ -155,23 +155,23 @@ export class KvClient {
    */
   async hasKeys(): Promise<boolean> {
     const request = { key: Uint8Array.of(0), countOnly: true, serializable: true };
-    return (await unless([RPC_CODE.UNIMPLEMENTED], this.#call(RANGE, request))) !== null;
+    return (await unless([RPC_CODE.UNIMPLEMENTED], this.#call(KV.Range, request))) !== null;
   }
 
   /** The store's current revision. @throws EtcdError */
   async revision(): Promise<number> {
-    const answer = await this.#call(RANGE, { key: Uint8Array.of(0), countOnly: true });
+    const answer = await this.#call(KV.Range, { key: Uint8Array.of(0), countOnly: true });
     return answer.header?.revision ?? 0;
   }
 
   /** @throws EtcdError */
   async compact(revision: number): Promise<void> {
-    await this.#call(COMPACT, { revision });
+    await this.#call(KV.Compact, { revision });
   }
 
   /** The ids of the members whose volumes are short of space. @throws EtcdError */
   async shortMembers(): Promise<readonly number[]> {
-    const { alarms } = await this.#call(ALARM, {});
+    const { alarms } = await this.#call(MAINTENANCE.Alarm, {});
     return alarms
       .filter(({ alarm }) => alarm === etcdserverpb.AlarmType.NOSPACE)
       .map(({ memberID }) => memberID ?? 0);
@@ -220,7 +220,7 @@ export class KvClient {
     } catch (error) {
       client.close();
       throw isCallError(error)
-        ? callFailed({ method: AUTHENTICATE.name, writes: false, endpoint, error })
+        ? callFailed({ method: AUTH.Authenticate.name, writes: false, endpoint, error })
         : error;
     }
   }
@@ -239,7 +239,7 @@ export class KvClient {
         throw failure ?? (await this.unreachable());
       }
       const { client, endpoint } = connection;
-      let step = { name: AUTHENTICATE.name, writes: false };
+      let step = { name: AUTH.Authenticate.name, writes: false };
       try {
         const metadata = await this.#logIn(client, deadline);
         step = { name: method.name, writes: WRITES.has(method) };
@@ -268,7 +268,7 @@ export class KvClient {
     if (this.#metadata === null) {
       const metadata = tokenMetadata(login ? undefined : token);
       if (login) {
-        const call = { method: AUTHENTICATE, request: login, deadline, signal };
+        const call = { method: AUTH.Authenticate, request: login, deadline, signal };
         try {
           metadata.set("token", (await callUnary(client, call)).token);
         } catch (error) {
@@ -356,12 +356,17 @@ export class KvConnection implements Disposable {
   ): Promise<void> {
     const deadline = Date.now() + limits.timeoutMs;
     try {
-      await callUnary(this.#client, { method: PUT, request: row, deadline, signal: limits.signal });
+      await callUnary(this.#client, {
+        method: KV.Put,
+        request: row,
+        deadline,
+        signal: limits.signal,
+      });
     } catch (error) {
       if (!isCallError(error)) {
         throw error;
       }
-      throw callFailed({ method: PUT.name, writes: true, endpoint: this.#endpoint, error });
+      throw callFailed({ method: KV.Put.name, writes: true, endpoint: this.#endpoint, error });
     }
   }
 

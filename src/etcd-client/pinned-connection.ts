@@ -62,7 +62,7 @@ export class PinnedConnection implements Disposable {
     return await new Promise((resolve, reject) => {
       const running = client.makeUnaryRequest(
         method.path,
-        (value: Request) => Buffer.from(method.encode(value)),
+        (value: Request) => Buffer.from(method.request.encode(value).finish()),
         (bytes: Buffer) => bytes,
         request,
         metadata,
@@ -84,15 +84,15 @@ export class PinnedConnection implements Disposable {
    * connected. @throws as `call`
    */
   async *stream<Request, Response>(
-    method: ClientMethod<Request, Response>,
+    method: ClientMethod<Request, Response, "server_stream" | "bidi_stream">,
     request: Request,
   ): AsyncGenerator<Response, void, void> {
     const { client, metadata, signal } = this.#parts;
     signal.throwIfAborted();
     const running = client.makeServerStreamRequest(
       method.path,
-      (value: Request) => Buffer.from(method.encode(value)),
-      (bytes: Buffer) => method.decode(bytes),
+      (value: Request) => Buffer.from(method.request.encode(value).finish()),
+      (bytes: Buffer) => method.response.decode(bytes),
       request,
       metadata,
     );

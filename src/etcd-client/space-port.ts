@@ -1,10 +1,10 @@
+import { SPACES } from "../gen/methods.ts";
 import { toCopyRequest } from "../api/spaces/space-messages.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import type { SpaceCommand } from "../model/spaces.ts";
 import { assertNever } from "../utils/assert.ts";
 import { unless } from "./call-failure.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
-import { CLOSE_SPACE, COPY_TO_SPACE, OPEN_SPACE } from "./space-methods.ts";
 
 type Connection = Pick<PinnedConnection, "call">;
 
@@ -19,11 +19,11 @@ export async function applyToSpace(
 function send(connection: Connection, command: SpaceCommand): Promise<{ revision: number }> {
   switch (command.type) {
     case "closeSpace":
-      return connection.call(CLOSE_SPACE, command);
+      return connection.call(SPACES.Close, command);
     case "copyToSpace":
-      return connection.call(COPY_TO_SPACE, toCopyRequest(command));
+      return connection.call(SPACES.Copy, toCopyRequest(command));
     case "openSpace":
-      return connection.call(OPEN_SPACE, command);
+      return connection.call(SPACES.Open, command);
     default:
       return assertNever(command);
   }

@@ -10,6 +10,7 @@ import {
 import { expectOneOf } from "../tls/certificate-hosts.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { onAbort } from "../utils/on-abort.ts";
+import type { RpcShape } from "./rpc.ts";
 
 /** The error of a failed client call. It has the shape of grpc-js's ServiceError. */
 export interface CallError extends Error {
@@ -19,34 +20,14 @@ export interface CallError extends Error {
   readonly metadata: Metadata;
 }
 
-/** How a client calls a unary method. */
-export interface ClientMethod<Request, Response> {
+/** What a client needs of a method in `gen/methods.ts`. By default the method must be unary. */
+export interface ClientMethod<Request, Response, Shape extends RpcShape = "unary"> {
   readonly name: string;
   /** The method's path, as `/package.Service/Method`. */
   readonly path: string;
-  readonly encode: (request: Request) => Uint8Array;
-  readonly decode: (bytes: Uint8Array) => Response;
-}
-
-/**
- * Describes a unary method for a client. `service` includes the package, and the codecs are message
- * types from `gen/`.
- */
-export function clientMethod<Request, Response>(
-  service: string,
-  name: string,
-  codecs: {
-    readonly request: { encode(message: Request): { finish(): Uint8Array } };
-    readonly response: { decode(bytes: Uint8Array): Response };
-  },
-): ClientMethod<Request, Response> {
-  const { request, response } = codecs;
-  return {
-    name,
-    path: `/${service}/${name}`,
-    encode: (message) => request.encode(message).finish(),
-    decode: (bytes) => response.decode(bytes),
-  };
+  readonly shape: Shape;
+  readonly request: { readonly encode: (message: Request) => { finish(): Uint8Array } };
+  readonly response: { readonly decode: (bytes: Uint8Array) => Response };
 }
 
 /**
@@ -145,7 +126,7 @@ export function tokenMetadata(token: string | undefined): Metadata {
 export function callUnary<Request, Response>(
   channel: Client,
   call: {
-    readonly method: Pick<ClientMethod<Request, Response>, "path" | "encode" | "decode">;
+    readonly method: ClientMethod<Request, Response>;
     readonly request: Request;
     /** The call's deadline, as Unix time in milliseconds. */
     readonly deadline: number;
@@ -161,8 +142,8 @@ export function callUnary<Request, Response>(
     }
     const running = channel.makeUnaryRequest(
       method.path,
-      (value: Request) => Buffer.from(method.encode(value)),
-      (bytes: Buffer) => method.decode(bytes),
+      (value: Request) => Buffer.from(method.request.encode(value).finish()),
+      (bytes: Buffer) => method.response.decode(bytes),
       request,
       metadata,
       { deadline },

@@ -1,5 +1,6 @@
 import type { Buffer } from "node:buffer";
 import { Socket } from "node:net";
+import { TRANSPORT } from "../gen/methods.ts";
 import { decodeStatusMessage, messagePrefix } from "../grpc/grpc-wire.ts";
 import {
   ClientStream,
@@ -185,7 +186,7 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
           { name: ":method", value: "POST" },
           { name: ":scheme", value: options.security.kind === "tls" ? "https" : "http" },
           { name: ":authority", value: options.address },
-          { name: ":path", value: `/raft.v1.Transport/${options.method}` },
+          { name: ":path", value: TRANSPORT[options.method].path },
           { name: "content-type", value: "application/grpc" },
           { name: "te", value: "trailers" },
           { name: "authorization", value: options.authorization },

@@ -1,10 +1,9 @@
 import { createSecureContext } from "node:tls";
 import { type Client, Metadata } from "@grpc/grpc-js";
-import { etcdserverpb as etcd } from "../../src/gen/proto.js";
+import { AUTH, KV } from "../../src/gen/methods.ts";
 import {
   callUnary,
   type ClientMethod,
-  clientMethod,
   isCallError,
   openChannel,
 } from "../../src/grpc/unary-client.ts";
@@ -13,20 +12,6 @@ import { WAIT_MAX_MS } from "./patience.ts";
 /** The decoded data of a RaftUser's Secret. */
 export type SecretTexts = Readonly<Record<string, string>>;
 
-const KV = "etcdserverpb.KV";
-const PUT = clientMethod(KV, "Put", { request: etcd.PutRequest, response: etcd.PutResponse });
-const RANGE = clientMethod(KV, "Range", {
-  request: etcd.RangeRequest,
-  response: etcd.RangeResponse,
-});
-const DELETE = clientMethod(KV, "DeleteRange", {
-  request: etcd.DeleteRangeRequest,
-  response: etcd.DeleteRangeResponse,
-});
-const AUTHENTICATE = clientMethod("etcdserverpb.Auth", "Authenticate", {
-  request: etcd.AuthenticateRequest,
-  response: etcd.AuthenticateResponse,
-});
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
 export function decodeSecret(secret: object | null): SecretTexts {
@@ -57,7 +42,7 @@ export class SecretClient implements Disposable {
   /** Returns "OK", or the error's text. */
   async put(key: string, value = "1"): Promise<string> {
     try {
-      await this.call(PUT, { key: Buffer.from(key), value: Buffer.from(value) });
+      await this.call(KV.Put, { key: Buffer.from(key), value: Buffer.from(value) });
       return "OK";
     } catch (error) {
       if (!isCallError(error)) {
@@ -69,12 +54,12 @@ export class SecretClient implements Disposable {
 
   /** All that it sees. */
   async keys(): Promise<readonly string[]> {
-    const { kvs } = await this.call(RANGE, { ...ALL, keysOnly: true });
+    const { kvs } = await this.call(KV.Range, { ...ALL, keysOnly: true });
     return kvs.map(({ key }) => Buffer.from(key ?? []).toString());
   }
 
   async deleteAll(): Promise<void> {
-    await this.call(DELETE, ALL);
+    await this.call(KV.DeleteRange, ALL);
   }
 
   /** Makes the next call log in again. */
@@ -91,7 +76,7 @@ export class SecretClient implements Disposable {
     if (name === undefined || password === undefined) {
       return {};
     }
-    this.#token ??= (await this.#send(AUTHENTICATE, { name, password }, {})).token;
+    this.#token ??= (await this.#send(AUTH.Authenticate, { name, password }, {})).token;
     return { token: this.#token };
   }
 

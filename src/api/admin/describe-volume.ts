@@ -1,14 +1,9 @@
-import { raft } from "../../gen/proto.js";
+import { VOLUMES } from "../../gen/methods.ts";
 import { memberSecurity } from "../../grpc/member-security.ts";
-import { callUnary, clientMethod, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
+import { callUnary, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { MemberBook } from "../../storage/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 
-const { DescribeVolumeRequest, DescribeVolumeResponse } = raft.v1;
-const DESCRIBE = clientMethod("raft.v1.Volumes", "Describe", {
-  request: DescribeVolumeRequest,
-  response: DescribeVolumeResponse,
-});
 const ANSWER_MS_MAX = 1000;
 
 /**
@@ -38,7 +33,7 @@ export async function describeVolume(
   const channel = openChannel(address, { isShared: false, security });
   try {
     const answer = await callUnary(channel, {
-      method: DESCRIBE,
+      method: VOLUMES.Describe,
       request: {},
       deadline: Date.now() + ANSWER_MS_MAX,
       signal: options.signal,

@@ -1,11 +1,10 @@
 import { Buffer } from "node:buffer";
-import { raft } from "../../gen/proto.js";
+import { MEMBER_CHECKS } from "../../gen/methods.ts";
 import { memberSecurity } from "../../grpc/member-security.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
   type ClientMethod,
   callUnary,
-  clientMethod,
   isCallError,
   openChannel,
   tokenMetadata,
@@ -14,22 +13,6 @@ import type { NodeId } from "../../raft/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import { fromCopyMessage, toComparisonMessage, toWantedMessage } from "./integrity-messages.ts";
 import type { MemberChecks } from "./integrity-port.ts";
-
-const { v1 } = raft;
-const SERVICE = "raft.v1.MemberChecks";
-
-const FETCH_VALUES = clientMethod(SERVICE, "FetchValues", {
-  request: v1.FetchValuesRequest,
-  response: v1.FetchValuesResponse,
-});
-const HASH_AT = clientMethod(SERVICE, "HashAt", {
-  request: v1.HashAtRequest,
-  response: v1.HashAtResponse,
-});
-const REPORT_COMPARISON = clientMethod(SERVICE, "ReportComparison", {
-  request: v1.ReportComparisonRequest,
-  response: v1.ReportComparisonResponse,
-});
 
 const SHORT_CALL_MS = 5000;
 /**
@@ -64,11 +47,18 @@ export function remoteChecks(member: RemoteMember): MemberChecks {
     fetchValues: async (wanted, { signal }) => {
       const request = { ...meant, values: wanted.map(toWantedMessage) };
       const limits = { signal, timeoutMs: SHORT_CALL_MS };
-      return (await call(member, FETCH_VALUES, request, limits)).copies.map(fromCopyMessage);
+      return (await call(member, MEMBER_CHECKS.FetchValues, request, limits)).copies.map(
+        fromCopyMessage,
+      );
     },
     hashAt: async (index, { signal }) => {
       const limits = { signal, timeoutMs: Number.POSITIVE_INFINITY };
-      const { hash, appliedIndex } = await call(member, HASH_AT, { ...meant, index }, limits);
+      const { hash, appliedIndex } = await call(
+        member,
+        MEMBER_CHECKS.HashAt,
+        { ...meant, index },
+        limits,
+      );
       return hash.length > 0
         ? { kind: "hash", hash: Buffer.from(hash).toString("hex") }
         : { kind: "passed", appliedIndex };
@@ -79,7 +69,10 @@ export function remoteChecks(member: RemoteMember): MemberChecks {
         comparison: toComparisonMessage(comparison),
         outvotedNodeIds: [...outvotedNodeIds],
       };
-      await call(member, REPORT_COMPARISON, request, { signal, timeoutMs: SHORT_CALL_MS });
+      await call(member, MEMBER_CHECKS.ReportComparison, request, {
+        signal,
+        timeoutMs: SHORT_CALL_MS,
+      });
     },
   };
 }

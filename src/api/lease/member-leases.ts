@@ -1,27 +1,13 @@
-import { raft } from "../../gen/proto.js";
+import { LEASES } from "../../gen/methods.ts";
 import { memberSecurity } from "../../grpc/member-security.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import {
-  type ClientMethod,
-  callUnary,
-  clientMethod,
-  openChannel,
-  tokenMetadata,
-} from "../../grpc/unary-client.ts";
+import { callUnary, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { NodeId } from "../../raft/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { fromAnswer, toTimesRequest } from "./lease-questions.ts";
 import type { LeaseSource } from "./lease-times.ts";
 import type { LeaseQuestion, LeaseTime } from "./lessor.ts";
-
-const { LeaseTimesRequest, LeaseTimesResponse } = raft.v1;
-
-export const TIMES: ClientMethod<raft.v1.LeaseTimesRequest.$Shape, raft.v1.LeaseTimesResponse> =
-  clientMethod("raft.v1.Leases", "Times", {
-    request: LeaseTimesRequest,
-    response: LeaseTimesResponse,
-  });
 
 export interface MemberLeasesDependencies {
   /** `host:port` of a member's peer port; null if there is no such member. */
@@ -79,7 +65,7 @@ export class MemberLeases implements Disposable {
     });
     try {
       const { leftMs } = await callUnary(open.channel, {
-        method: TIMES,
+        method: LEASES.Times,
         request: toTimesRequest(questions, {
           clusterId: this.#options.clusterId,
           toNodeId: nodeId,

@@ -10,17 +10,17 @@ import {
   type SourceConnection,
   SourceError,
 } from "../archive/change-source.ts";
+import { ARCHIVE, LEASE } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
 import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
 import { KvClient, type KvClientOptions, startingAt } from "../../etcd-client/kv-client.ts";
-import { LEASES } from "../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import { askHash, type BackupNotes, saveBackup } from "./save-backup.ts";
 import { clusterOfSnapshot } from "./snapshot-cluster.ts";
-import { OBSERVE, packLeaseIds } from "../../etcd-client/space-methods.ts";
+import { packLeaseIds } from "../../etcd-client/lease-ids.ts";
 
 /** The timeout for listing all leases. It is long enough for millions of leases. */
 const LEASES_MAX_MS = 30_000;
@@ -109,7 +109,7 @@ class ObservedMember implements SourceConnection {
     const leases = packLeaseIds(leaseIds);
     const request = { usersVersion: this.#usersVersion, leases };
     const answer = await this.#asking(() =>
-      this.#member.call(OBSERVE, request, { timeoutMs: OBSERVE_MAX_MS }),
+      this.#member.call(ARCHIVE.Observe, request, { timeoutMs: OBSERVE_MAX_MS }),
     );
     if (answer.usersVersion !== this.#usersVersion) {
       this.#usersVersion = answer.usersVersion;
@@ -122,7 +122,7 @@ class ObservedMember implements SourceConnection {
 
   async leaseIds(): Promise<readonly Int64[]> {
     const { leases } = await this.#asking(() =>
-      this.#member.call(LEASES, {}, { timeoutMs: LEASES_MAX_MS }),
+      this.#member.call(LEASE.LeaseLeases, {}, { timeoutMs: LEASES_MAX_MS }),
     );
     return leases.map(({ ID }) => ID ?? 0);
   }

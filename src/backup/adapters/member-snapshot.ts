@@ -1,8 +1,8 @@
+import { KV, MAINTENANCE } from "../../gen/methods.ts";
 import { failedCall } from "../../etcd-client/call-failure.ts";
 import { EtcdError } from "../../etcd-client/etcd-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
 import { type LongRead, readFromAnyMember } from "../../etcd-client/any-member.ts";
-import { RANGE, SNAPSHOT } from "../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 
 export interface SnapshotRequest
@@ -48,7 +48,7 @@ export async function saveFromAnyMember<Saved>(
 }
 
 async function* piecesOf(member: PinnedConnection): AsyncGenerator<Uint8Array, void, void> {
-  for await (const { blob } of member.stream(SNAPSHOT, {})) {
+  for await (const { blob } of member.stream(MAINTENANCE.Snapshot, {})) {
     yield blob;
   }
 }
@@ -58,7 +58,7 @@ export async function currentRevision(
   member: PinnedConnection,
   limit: { readonly timeoutMs?: number } = {},
 ): Promise<number> {
-  const { header } = await member.call(RANGE, { key: Uint8Array.of(0), countOnly: true }, limit);
+  const { header } = await member.call(KV.Range, { key: Uint8Array.of(0), countOnly: true }, limit);
   return header?.revision ?? 0;
 }
 

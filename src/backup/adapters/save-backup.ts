@@ -1,3 +1,4 @@
+import { MAINTENANCE } from "../../gen/methods.ts";
 import { EtcdError, type EtcdFailure } from "../../etcd-client/etcd-error.ts";
 import { archiveIndexOf } from "../archive/archive-index.ts";
 import { WrongKeysError } from "../archive/encryption-check.ts";
@@ -8,7 +9,6 @@ import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts"
 import type { Snapshot } from "../../snapshot-files/snapshot.ts";
 import { readSnapshotStream, type SnapshotStream } from "../../snapshot-files/snapshot-stream.ts";
 import { errorText } from "../../utils/thrown.ts";
-import { HASH_KV } from "../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import { isFolderKey, readObject, type SnapshotObject, writeChecked } from "./snapshot-object.ts";
@@ -62,7 +62,7 @@ export async function saveBackup(
 
 /** Returns the hash of all keys at a revision. @throws EtcdError */
 export async function askHash(member: PinnedConnection, revision: number): Promise<number> {
-  return (await member.call(HASH_KV, { revision }, { timeoutMs: HASH_MAX_MS })).hash;
+  return (await member.call(MAINTENANCE.HashKV, { revision }, { timeoutMs: HASH_MAX_MS })).hash;
 }
 
 async function saveWithHash(

@@ -1,8 +1,8 @@
 import { unless } from "../../etcd-client/call-failure.ts";
+import { KV, MAINTENANCE } from "../../gen/methods.ts";
 import { etcdserverpb } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import type { AlarmPort } from "../ports.ts";
-import { ALARM, TXN } from "../../etcd-client/etcd-methods.ts";
 import type { MemberLink } from "./member-link.ts";
 
 const { AlarmType, AlarmRequest, Compare } = etcdserverpb;
@@ -25,18 +25,20 @@ export function etcdAlarms(link: MemberLink): AlarmPort {
   const alarm = AlarmType.CORRUPT;
   return {
     list: async () =>
-      (await link.read("root", ALARM, {})).alarms.map((raised) => ({
+      (await link.read("root", MAINTENANCE.Alarm, {})).alarms.map((raised) => ({
         memberId: raised.memberID ?? 0,
         type: raised.alarm === alarm ? "CORRUPT" : "NOSPACE",
       })),
     raise: async (memberID) => {
       // A repeated request could raise the alarm after the promotion has been given up.
-      await link.once(({ root }) => root.call(ALARM, { action: ACTIVATE, alarm, memberID }));
+      await link.once(({ root }) =>
+        root.call(MAINTENANCE.Alarm, { action: ACTIVATE, alarm, memberID }),
+      );
     },
     disarm: async (memberID) => {
-      await link.read("root", ALARM, { action: DEACTIVATE, alarm, memberID });
+      await link.read("root", MAINTENANCE.Alarm, { action: DEACTIVATE, alarm, memberID });
     },
     refusesWrites: async () =>
-      (await unless([RPC_CODE.DATA_LOSS], link.read("root", TXN, EMPTY_WRITE))) === null,
+      (await unless([RPC_CODE.DATA_LOSS], link.read("root", KV.Txn, EMPTY_WRITE))) === null,
   };
 }

@@ -1,3 +1,4 @@
+import { AUTH, KV, LEASE, MAINTENANCE } from "../../gen/methods.ts";
 import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
 import { codeOf, unless } from "../../etcd-client/call-failure.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
@@ -6,7 +7,6 @@ import type { Source, SourceControl } from "../ports.ts";
 import { MirrorProblem } from "../problems.ts";
 import { type CopiedLease, WHOLE_SPACE } from "../../model/spaces.ts";
 import type { Int64 } from "../../utils/bytes.ts";
-import { AUTH_STATUS, RANGE, STATUS, TIME_TO_LIVE } from "../../etcd-client/etcd-methods.ts";
 import { etcdAlarms } from "./etcd-alarms.ts";
 import { GrpcStore } from "./grpc-store.ts";
 import { GrpcSourceWatch } from "./grpc-watch.ts";
@@ -29,7 +29,7 @@ interface Server extends Pick<Source, "control" | "hasUsers" | "authMode"> {
 export async function connectSource(link: MemberLink, prefix: string): Promise<Source> {
   const store = new GrpcStore(link, prefix);
   const { tenant } = link.side;
-  const { header, version } = await link.read("root", STATUS, {});
+  const { header, version } = await link.read("root", MAINTENANCE.Status, {});
   const server = await examine(store, version);
   const { endpoints } = await link.side.options();
   const text = [
@@ -86,7 +86,7 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
     }
     throw error;
   }
-  const { enabled } = await link.read("root", AUTH_STATUS, {});
+  const { enabled } = await link.read("root", AUTH.AuthStatus, {});
   return {
     ...plain,
     control: unfenced("it runs a release without mirrors"),
@@ -98,7 +98,7 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
 /** A server without tenants ignores the header that names one, and would return all its keys. */
 async function tenantPrefix({ link, range }: GrpcStore): Promise<string> {
   const request = { key: range.key, countOnly: true };
-  const trailers = await link.repeat(({ keys }) => keys.trailersOf(RANGE, request));
+  const trailers = await link.repeat(({ keys }) => keys.trailersOf(KV.Range, request));
   const [prefix = WHOLE_SPACE] = trailers.get(TENANT_HEADER);
   if (link.side.tenant !== "" && prefix === WHOLE_SPACE) {
     throw new MirrorProblem("SourceRefused", "the source has no tenants, so name a prefix instead");
@@ -137,7 +137,7 @@ async function leasesOneByOne(
   const leases: CopiedLease[] = [];
   const read = async (id: Int64): Promise<void> => {
     // An expired lease that a fence keeps alive has a negative TTL, but still its granted one.
-    const { grantedTTL: ttl } = await link.read("keys", TIME_TO_LIVE, { ID: id });
+    const { grantedTTL: ttl } = await link.read("keys", LEASE.LeaseTimeToLive, { ID: id });
     if (ttl > 0) {
       leases.push({ id, ttl, owner: 0 });
     }

@@ -1,5 +1,6 @@
 import { toCopiedChange, toSpaceFacts } from "../../api/spaces/space-messages.ts";
 import { unless } from "../../etcd-client/call-failure.ts";
+import { ARCHIVE, KV, LEASE, SPACES } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { bytesOf } from "../entries.ts";
@@ -8,9 +9,8 @@ import type { KeyValue } from "../../model/key-value.ts";
 import type { CopiedChange, SpaceCommand, SpaceFacts } from "../../model/spaces.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import type { Int64 } from "../../utils/bytes.ts";
-import { LEASES, RANGE } from "../../etcd-client/etcd-methods.ts";
 import { prefixRange } from "../../etcd-client/kv-client.ts";
-import { DESCRIBE_SPACE, OBSERVE, packLeaseIds } from "../../etcd-client/space-methods.ts";
+import { packLeaseIds } from "../../etcd-client/lease-ids.ts";
 import { applyToSpace } from "../../etcd-client/space-port.ts";
 import type { MemberLink } from "./member-link.ts";
 
@@ -35,23 +35,23 @@ export class GrpcStore implements Target {
 
   async revision(): Promise<number> {
     const request = { key: this.range.key, countOnly: true };
-    return (await this.link.read("keys", RANGE, request)).header?.revision ?? 0;
+    return (await this.link.read("keys", KV.Range, request)).header?.revision ?? 0;
   }
 
   async count(revision: number): Promise<number> {
     const request = { ...this.range, revision, countOnly: true };
-    return (await this.link.read("keys", RANGE, request)).count;
+    return (await this.link.read("keys", KV.Range, request)).count;
   }
 
   async record(key: Uint8Array, revision: number): Promise<CopiedChange | null> {
-    const [kv] = (await this.link.read("keys", RANGE, { key, revision })).kvs;
+    const [kv] = (await this.link.read("keys", KV.Range, { key, revision })).kvs;
     return kv === undefined ? null : toCopiedChange({ kv });
   }
 
   async *pages(revision: number): AsyncGenerator<readonly CopiedChange[], void, void> {
     let { key } = this.range;
     for (let limit = FIRST_PAGE_KEYS; ; ) {
-      const reading = this.link.read("keys", RANGE, { ...this.range, key, revision, limit });
+      const reading = this.link.read("keys", KV.Range, { ...this.range, key, revision, limit });
       const response = await unless(limit > 1 ? [RPC_CODE.RESOURCE_EXHAUSTED] : [], reading);
       if (response === null) {
         limit = Math.ceil(limit / 8);
@@ -72,15 +72,15 @@ export class GrpcStore implements Target {
   async leaseIds(): Promise<readonly Int64[]> {
     const { leases } = await this.link.repeat(async ({ keys }) => {
       // etcd lists leases without catching up, so a linearizable read at that member comes first.
-      await keys.call(RANGE, { key: this.range.key, countOnly: true });
-      return await keys.call(LEASES, {});
+      await keys.call(KV.Range, { key: this.range.key, countOnly: true });
+      return await keys.call(LEASE.LeaseLeases, {});
     });
     return leases.map(({ ID }) => ID ?? 0);
   }
 
   async users(): Promise<readonly KeyValue[]> {
     const known = this.#users;
-    const response = await this.link.read("root", OBSERVE, { usersVersion: known.version });
+    const response = await this.link.read("root", ARCHIVE.Observe, { usersVersion: known.version });
     if (response.usersVersion !== known.version) {
       const rows = response.users.map((row) => new raft.v1.StateRow(row));
       this.#users = { version: response.usersVersion, rows };
@@ -92,13 +92,13 @@ export class GrpcStore implements Target {
   async leaseRows(ids: readonly Int64[]): Promise<readonly KeyValue[]> {
     const leases = packLeaseIds(ids);
     const request = { usersVersion: this.#users.version, leases };
-    const response = await this.link.read("root", OBSERVE, request);
+    const response = await this.link.read("root", ARCHIVE.Observe, request);
     return response.leases.map((row) => new raft.v1.StateRow(row));
   }
 
   async describe(): Promise<SpaceFacts> {
     const { tenant } = this.link.side;
-    return toSpaceFacts(await this.link.read("root", DESCRIBE_SPACE, { tenant }));
+    return toSpaceFacts(await this.link.read("root", SPACES.Describe, { tenant }));
   }
 
   async apply(command: SpaceCommand): Promise<number | null> {

@@ -1,10 +1,10 @@
+import { ADMIN, CHECKS, MANAGED_USERS } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import {
   type ChannelSecurity,
   type ClientMethod,
   callUnary,
-  clientMethod,
   isCallError,
   openChannel,
   tokenMetadata,
@@ -418,69 +418,6 @@ export class AdminError extends Error {
   }
 }
 
-function adminMethod<Request, Response>(
-  name: string,
-  codecs: Parameters<typeof clientMethod<Request, Response>>[2],
-): ClientMethod<Request, Response> {
-  return clientMethod("raft.v1.Admin", name, codecs);
-}
-
-type CheckMethod = ClientMethod<raft.v1.StartCheckRequest.$Shape, raft.v1.StartCheckResponse>;
-
-const STATUS = adminMethod("Status", { request: v1.StatusRequest, response: v1.StatusResponse });
-const BOOTSTRAP = adminMethod("Bootstrap", {
-  request: v1.BootstrapRequest,
-  response: v1.BootstrapResponse,
-});
-const JOIN = adminMethod("Join", { request: v1.JoinRequest, response: v1.JoinResponse });
-const RESTART = adminMethod("Restart", {
-  request: v1.RestartRequest,
-  response: v1.RestartResponse,
-});
-const RECOVER = adminMethod("Recover", {
-  request: v1.RecoverRequest,
-  response: v1.RecoverResponse,
-});
-const GIVE_UP_RECOVERY = adminMethod("GiveUpRecovery", {
-  request: v1.RecoverRequest,
-  response: v1.RecoverResponse,
-});
-const SET_AUTH_MODE = adminMethod("SetAuthMode", {
-  request: v1.SetAuthModeRequest,
-  response: v1.SetAuthModeResponse,
-});
-const CHECK_CODECS = { request: v1.StartCheckRequest, response: v1.StartCheckResponse };
-/**
- * The gRPC methods that start a scrub (a full check of a node's stored data) and a comparison of
- * the members' state hashes, for use with `call`. A release without integrity checks refuses both.
- */
-export const START_SCRUB: CheckMethod = clientMethod("raft.v1.Checks", "StartScrub", CHECK_CODECS);
-export const START_COMPARISON: CheckMethod = clientMethod(
-  "raft.v1.Checks",
-  "StartComparison",
-  CHECK_CODECS,
-);
-const SET_DEFAULT_LIMITS = clientMethod("raft.v1.ManagedUsers", "SetDefaultLimits", {
-  request: v1.SetDefaultLimitsRequest,
-  response: v1.SetDefaultLimitsResponse,
-});
-const ADD_LEARNER_NODE = adminMethod("AddLearnerNode", {
-  request: v1.AddLearnerNodeRequest,
-  response: v1.MembershipResponse,
-});
-const ADD_NODE = adminMethod("AddNode", {
-  request: v1.AddNodeRequest,
-  response: v1.MembershipResponse,
-});
-const REMOVE_NODE = adminMethod("RemoveNode", {
-  request: v1.RemoveNodeRequest,
-  response: v1.MembershipResponse,
-});
-const TRANSFER_LEADERSHIP = adminMethod("TransferLeadership", {
-  request: v1.TransferLeadershipRequest,
-  response: v1.TransferLeadershipResponse,
-});
-
 type Channel = ReturnType<typeof openChannel>;
 
 const UNAUTHENTICATED: number = RPC_CODE.UNAUTHENTICATED;
@@ -507,7 +444,7 @@ export class AdminClient implements AdminApi {
     return {
       status: async (options) =>
         statusFrom(
-          await callOn(channel, target, STATUS, { claimBytes: 0 }, options),
+          await callOn(channel, target, ADMIN.Status, { claimBytes: 0 }, options),
           target.address,
         ),
       [Symbol.dispose]: () => channel.close(),
@@ -528,7 +465,7 @@ export class AdminClient implements AdminApi {
       checkSchedule: options.checkSchedule ?? null,
       abandonedClusters: clusterIds === undefined ? null : { clusterIds: [...clusterIds] },
     };
-    const answer = await call(target, STATUS, request, options);
+    const answer = await call(target, ADMIN.Status, request, options);
     return statusFrom(answer, target.address);
   }
 
@@ -537,11 +474,11 @@ export class AdminClient implements AdminApi {
     request: BootstrapCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, BOOTSTRAP, request, options);
+    await call(target, ADMIN.Bootstrap, request, options);
   }
 
   async join(target: AdminTarget, request: JoinCall, options: AdminCallOptions): Promise<void> {
-    await call(target, JOIN, request, options);
+    await call(target, ADMIN.Join, request, options);
   }
 
   async recover(
@@ -549,7 +486,7 @@ export class AdminClient implements AdminApi {
     request: RecoverCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, RECOVER, request, options);
+    await call(target, ADMIN.Recover, request, options);
   }
 
   async giveUpRecovery(
@@ -557,15 +494,15 @@ export class AdminClient implements AdminApi {
     request: RecoverCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, GIVE_UP_RECOVERY, request, options);
+    await call(target, ADMIN.GiveUpRecovery, request, options);
   }
 
   async restart(target: AdminTarget, options: AdminCallOptions): Promise<void> {
-    await call(target, RESTART, {}, options);
+    await call(target, ADMIN.Restart, {}, options);
   }
 
   async startScrub(target: AdminTarget, id: string, options: AdminCallOptions): Promise<void> {
-    await call(target, START_SCRUB, { id }, options);
+    await call(target, CHECKS.StartScrub, { id }, options);
   }
 
   async setAuthMode(
@@ -573,7 +510,7 @@ export class AdminClient implements AdminApi {
     { mode, command }: SetAuthModeCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, SET_AUTH_MODE, { mode: encodeAuthMode(mode), command }, options);
+    await call(target, ADMIN.SetAuthMode, { mode: encodeAuthMode(mode), command }, options);
   }
 
   async setDefaultLimits(
@@ -581,7 +518,7 @@ export class AdminClient implements AdminApi {
     limits: UserLimits,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, SET_DEFAULT_LIMITS, { limits }, options);
+    await call(target, MANAGED_USERS.SetDefaultLimits, { limits }, options);
   }
 
   async addLearnerNode(
@@ -589,7 +526,7 @@ export class AdminClient implements AdminApi {
     request: AddLearnerNodeCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, ADD_LEARNER_NODE, request, options);
+    await call(target, ADMIN.AddLearnerNode, request, options);
   }
 
   async addNode(
@@ -597,7 +534,7 @@ export class AdminClient implements AdminApi {
     { replacesNodeId, ...request }: AddNodeCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, ADD_NODE, { ...request, replacesNodeId: replacesNodeId ?? 0 }, options);
+    await call(target, ADMIN.AddNode, { ...request, replacesNodeId: replacesNodeId ?? 0 }, options);
   }
 
   async removeNode(
@@ -605,7 +542,7 @@ export class AdminClient implements AdminApi {
     request: RemoveNodeCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, REMOVE_NODE, request, options);
+    await call(target, ADMIN.RemoveNode, request, options);
   }
 
   async transferLeadership(
@@ -613,7 +550,7 @@ export class AdminClient implements AdminApi {
     request: TransferLeadershipCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, TRANSFER_LEADERSHIP, request, options);
+    await call(target, ADMIN.TransferLeadership, request, options);
   }
 }
 

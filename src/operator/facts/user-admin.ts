@@ -1,5 +1,5 @@
+import { MANAGED_USERS } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
-import { type ClientMethod, clientMethod } from "../../grpc/unary-client.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 import { type AdminCallOptions, type AdminTarget, call } from "./admin-client.ts";
 
@@ -88,30 +88,6 @@ export interface UserAdmin {
   deleteKeys(target: AdminTarget, keyPrefix: string, options: AdminCallOptions): Promise<void>;
 }
 
-function usersMethod<Request, Response>(
-  name: string,
-  codecs: Parameters<typeof clientMethod<Request, Response>>[2],
-): ClientMethod<Request, Response> {
-  return clientMethod("raft.v1.ManagedUsers", name, codecs);
-}
-
-const LIST_USERS = usersMethod("ListUsers", {
-  request: v1.ListUsersRequest,
-  response: v1.ListUsersResponse,
-});
-const PUT_USER = usersMethod("PutUser", {
-  request: v1.PutUserRequest,
-  response: v1.PutUserResponse,
-});
-const DELETE_USER = usersMethod("DeleteUser", {
-  request: v1.DeleteUserRequest,
-  response: v1.DeleteUserResponse,
-});
-const DELETE_TENANT_DATA = usersMethod("DeleteTenantData", {
-  request: v1.DeleteTenantDataRequest,
-  response: v1.DeleteTenantDataResponse,
-});
-
 const ACCESS = {
   Tenant: v1.UserAccess.USER_ACCESS_TENANT,
   Root: v1.UserAccess.USER_ACCESS_ROOT,
@@ -129,7 +105,7 @@ export class UserAdminClient implements UserAdmin {
     target: AdminTarget,
     options: AdminCallOptions,
   ): Promise<readonly Pick<ManagedUser, "name" | "keyPrefix" | "command">[]> {
-    const { users } = await call(target, LIST_USERS, {}, options);
+    const { users } = await call(target, MANAGED_USERS.ListUsers, {}, options);
     return users.map(({ name, keyPrefix, command }) => ({
       name: name ?? "",
       keyPrefix: keyPrefix ?? "",
@@ -142,7 +118,12 @@ export class UserAdminClient implements UserAdmin {
     target: AdminTarget,
     options: AdminCallOptions,
   ): Promise<readonly ListedTenant[]> {
-    const { users, tenants, defaultLimits } = await call(target, LIST_USERS, {}, options);
+    const { users, tenants, defaultLimits } = await call(
+      target,
+      MANAGED_USERS.ListUsers,
+      {},
+      options,
+    );
     const ownLimits = new Map(users.map(({ name, limits }) => [name, limits]));
     return tenants.map(({ keyPrefix, userName, storedBytes, isCounted, closedAs }) => {
       const user = userName || null;
@@ -170,7 +151,7 @@ export class UserAdminClient implements UserAdmin {
     name: string,
     options: AdminCallOptions,
   ): Promise<StoredUser> {
-    const { users, tenants } = await call(target, LIST_USERS, { name }, options);
+    const { users, tenants } = await call(target, MANAGED_USERS.ListUsers, { name }, options);
     const user = users.find((one) => one.name === name);
     const tenant = tenants.find((one) => one.userName === name);
     return {
@@ -181,7 +162,7 @@ export class UserAdminClient implements UserAdmin {
   }
 
   async listRetained(target: AdminTarget, options: AdminCallOptions): Promise<readonly string[]> {
-    const { tenants } = await call(target, LIST_USERS, {}, options);
+    const { tenants } = await call(target, MANAGED_USERS.ListUsers, {}, options);
     return tenants.flatMap(({ userName, keyPrefix }) =>
       (userName ?? "") === "" ? [keyPrefix ?? ""] : [],
     );
@@ -206,11 +187,11 @@ export class UserAdminClient implements UserAdmin {
       password: password ?? "",
       previousPasswordUntilSeconds: Math.floor(previousUntilMs / 1000),
     };
-    await call(target, PUT_USER, request, options);
+    await call(target, MANAGED_USERS.PutUser, request, options);
   }
 
   async deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void> {
-    await call(target, DELETE_USER, { name }, options);
+    await call(target, MANAGED_USERS.DeleteUser, { name }, options);
   }
 
   async deleteKeys(
@@ -218,6 +199,6 @@ export class UserAdminClient implements UserAdmin {
     keyPrefix: string,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, DELETE_TENANT_DATA, { keyPrefix }, options);
+    await call(target, MANAGED_USERS.DeleteTenantData, { keyPrefix }, options);
   }
 }

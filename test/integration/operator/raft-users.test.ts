@@ -1,7 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
-import { clientMethod } from "../../../src/grpc/unary-client.ts";
+import { AUTH } from "../../../src/gen/methods.ts";
 import { issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
 import { closeAsStandby, openStandby } from "../../support/whole-gate.ts";
@@ -12,10 +11,6 @@ const BOTH_KINDS = [
   ["certificate", {}],
   ["password", PASSWORD],
 ] as const;
-const USER_ADD = clientMethod("etcdserverpb.Auth", "UserAdd", {
-  request: etcd.AuthUserAddRequest,
-  response: etcd.AuthUserAddResponse,
-});
 
 let node: SharedNode;
 beforeAll(async () => {
@@ -270,7 +265,9 @@ describe("a RaftUser", () => {
     const { "ca.crt": certificate = "", "ca.key": key = "" } = world.secret("default/kamaji");
     const name = "default/signed";
 
-    await world.client("default/kamaji").call(USER_ADD, { name, options: { noPassword: true } });
+    await world
+      .client("default/kamaji")
+      .call(AUTH.UserAdd, { name, options: { noPassword: true } });
     const pair = await issueLeaf(
       { certificate, key },
       { commonName: name, names: null, nowMs: Date.now() },
@@ -283,7 +280,7 @@ describe("a RaftUser", () => {
     expect(world.get("secrets", name)).toBeNull();
     expect(await world.delete(name)).toBe("gone");
     await expect(
-      world.client("default/kamaji").call(USER_ADD, { name, options: { noPassword: true } }),
+      world.client("default/kamaji").call(AUTH.UserAdd, { name, options: { noPassword: true } }),
     ).rejects.toThrow("already exists");
   });
 

@@ -1,8 +1,7 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
-import { clientMethod } from "../../../src/grpc/unary-client.ts";
+import { AUTH } from "../../../src/gen/methods.ts";
 import type { ClusterEvent } from "../../../src/operator/crd/api-types.ts";
 import { HostError } from "../../../src/operator/crd/host-error.ts";
 import { AdminError } from "../../../src/operator/facts/admin-client.ts";
@@ -31,14 +30,6 @@ const DEFAULTS = {
   retentionPolicy: { whenDeleted: "Retain" },
 };
 const CHOSEN = { authentication: { passwordSecretName: "chosen" } };
-const USER_ADD = clientMethod("etcdserverpb.Auth", "UserAdd", {
-  request: etcd.AuthUserAddRequest,
-  response: etcd.AuthUserAddResponse,
-});
-const USER_DELETE = clientMethod("etcdserverpb.Auth", "UserDelete", {
-  request: etcd.AuthUserDeleteRequest,
-  response: etcd.AuthUserDeleteResponse,
-});
 
 /** One host of users in front of the shared node, and what the owner of a user can do with it. */
 abstract class Place {
@@ -186,7 +177,7 @@ describe.each([
     const place = await start();
     await place.create(pathOf("root"), { access: "Root" });
     const root = place.world.client(await place.credentials(pathOf("root")));
-    await root.call(USER_ADD, { name: pathOf("taken"), options: { noPassword: true } });
+    await root.call(AUTH.UserAdd, { name: pathOf("taken"), options: { noPassword: true } });
 
     expect(await place.create(pathOf("taken"))).toMatchObject({
       reason: "NameTaken",
@@ -322,7 +313,7 @@ describe("the hosts of users differ:", () => {
     const refusalOf = async (place: Place, name: string): Promise<unknown> =>
       await place.world
         .client(await place.credentials(name))
-        .call(USER_DELETE, { name })
+        .call(AUTH.UserDelete, { name })
         .catch(String);
 
     expect((await kubernetes.create("default/k", { access: "Root" }))?.message).toBe(

@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { call, START_SCRUB } from "../../../src/operator/facts/admin-client.ts";
+import { CHECKS } from "../../../src/gen/methods.ts";
+import { call } from "../../../src/operator/facts/admin-client.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { closing, type Fault } from "./member-faults.ts";
@@ -39,7 +40,7 @@ export const DAMAGE_FAULTS: readonly Fault[] = [
       }
       const { addresses, token } = alone.node(1);
       const limits = { deadlineMs: WAIT_MAX_MS, signal: new AbortController().signal };
-      await call({ address: addresses.admin, token }, START_SCRUB, { id: "alerts" }, limits);
+      await call({ address: addresses.admin, token }, CHECKS.StartScrub, { id: "alerts" }, limits);
       await scene.expectAlerts("alone", { ours: ["RaftDatabaseDamaged"] });
     },
   },

@@ -1,15 +1,8 @@
-import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
-import { clientMethod } from "../../../src/grpc/unary-client.ts";
+import { KV } from "../../../src/gen/methods.ts";
 import { SecretClient } from "../../support/secret-client.ts";
 import { type ClusterRef, waitReady } from "./clients.ts";
 import type { ScenarioContext } from "./scenario.ts";
 
-const KV = "etcdserverpb.KV";
-const TXN = clientMethod(KV, "Txn", { request: etcd.TxnRequest, response: etcd.TxnResponse });
-const DELETE = clientMethod(KV, "DeleteRange", {
-  request: etcd.DeleteRangeRequest,
-  response: etcd.DeleteRangeResponse,
-});
 const PUTS_PER_TXN = 100;
 const WORKERS = 4;
 
@@ -45,7 +38,7 @@ export async function writeManyKeys(client: SecretClient, count: number): Promis
         const key = Buffer.from(manyKey(first + offset));
         return { requestPut: { key, value: key } };
       });
-      await client.call(TXN, { success });
+      await client.call(KV.Txn, { success });
     }
   };
   await Promise.all(Array.from({ length: WORKERS }, work));
@@ -60,5 +53,5 @@ export async function deleteManyKeys(
   end: number,
 ): Promise<number> {
   const range = { key: Buffer.from(manyKey(first)), rangeEnd: Buffer.from(manyKey(end)) };
-  return (await client.call(DELETE, range)).deleted;
+  return (await client.call(KV.DeleteRange, range)).deleted;
 }

@@ -1,19 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
-import { clientMethod } from "../../../src/grpc/unary-client.ts";
+import { KV } from "../../../src/gen/methods.ts";
 import { SecretClient } from "../../support/secret-client.ts";
 import { check } from "./scenario.ts";
 
-const KV = "etcdserverpb.KV";
-const PUT = clientMethod(KV, "Put", { request: etcd.PutRequest, response: etcd.PutResponse });
-const RANGE = clientMethod(KV, "Range", {
-  request: etcd.RangeRequest,
-  response: etcd.RangeResponse,
-});
-const COMPACT = clientMethod(KV, "Compact", {
-  request: etcd.CompactionRequest,
-  response: etcd.CompactionResponse,
-});
 const KEYS = 1000;
 const WORKERS = 50;
 
@@ -48,7 +37,7 @@ export class SteadyLoad implements Disposable {
         await sleep(Math.max(0, startMs + ((number - first) * 1000) / perSecond - Date.now()));
         const [key, value] = [`key-${number % KEYS}`, String(number)];
         const request = { key: Buffer.from(key), value: Buffer.from(value) };
-        const { header } = await this.#client.call(PUT, request);
+        const { header } = await this.#client.call(KV.Put, request);
         this.writes.push({ key, value, revision: header?.revision ?? 0, atMs: Date.now() });
       }
     });
@@ -58,15 +47,15 @@ export class SteadyLoad implements Disposable {
 
   /** Drops the history before a revision, by default before the current one. */
   async compact(revision?: number): Promise<void> {
-    const { header } = await this.#client.call(RANGE, { key: Buffer.from("none") });
-    await this.#client.call(COMPACT, { revision: revision ?? header?.revision ?? 0 });
+    const { header } = await this.#client.call(KV.Range, { key: Buffer.from("none") });
+    await this.#client.call(KV.Compact, { revision: revision ?? header?.revision ?? 0 });
   }
 
   /** Checks that another cluster has exactly the state of one revision, and returns that. */
   async revisionOf(address: string): Promise<number> {
     using restored = new SecretClient(address, {});
     const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-    const { header, kvs } = await restored.call(RANGE, all);
+    const { header, kvs } = await restored.call(KV.Range, all);
     const revision = header?.revision ?? 0;
     const wanted = new Map(
       this.writes

@@ -2,6 +2,7 @@ import { createSocket } from "node:dgram";
 import dns from "node:dns/promises";
 import { once } from "node:events";
 import { expect, it, onTestFinished } from "vitest";
+import { CLIENT } from "../../../src/gen/methods.ts";
 import { callUnary, openChannel } from "../../../src/grpc/unary-client.ts";
 import { freePort } from "../../support/free-port.ts";
 import { HANGS_AFTER_MS } from "../../support/patience.ts";
@@ -21,10 +22,9 @@ it("a name is only looked up as an address", async () => {
     server.close();
   });
 
-  const same = (bytes: Uint8Array): Uint8Array => bytes;
   const call = callUnary(channel, {
-    method: { path: "/raft.v1.Client/Query", encode: same, decode: same },
-    request: Buffer.alloc(0),
+    method: CLIENT.Query,
+    request: {},
     deadline: Date.now() + HANGS_AFTER_MS,
     signal: new AbortController().signal,
   });

@@ -1,9 +1,5 @@
-import {
-  AdminError,
-  type AssignedNodeStatus,
-  call,
-  type START_SCRUB,
-} from "../../../operator/facts/admin-client.ts";
+import type { CHECKS } from "../../../gen/methods.ts";
+import { AdminError, type AssignedNodeStatus, call } from "../../../operator/facts/admin-client.ts";
 import type { Clock } from "../../../utils/clock.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
@@ -56,7 +52,7 @@ export function assignedOf(answer: NodeAnswer | undefined): AssignedNodeStatus |
  */
 export async function startCheck(
   endpoint: AdminEndpoint,
-  { method, id }: { readonly method: typeof START_SCRUB; readonly id: string },
+  { method, id }: { readonly method: typeof CHECKS.StartScrub; readonly id: string },
   { patienceMs, signal }: CheckRun,
 ): Promise<string | null> {
   try {

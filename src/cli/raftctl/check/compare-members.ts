@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { START_COMPARISON } from "../../../operator/facts/admin-client.ts";
+import { CHECKS } from "../../../gen/methods.ts";
 import type { NodeComparison } from "../../../operator/facts/node-integrity.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
@@ -128,7 +128,7 @@ async function compareAt(
   const awaited = `the members' hashes${silent.length === 0 ? "" : ` (no answer from ${silent.join(", ")})`}`;
   report(`starting at ${endpoint.name}`);
   const id = randomUUID();
-  const refusal = await startCheck(endpoint, { method: START_COMPARISON, id }, run);
+  const refusal = await startCheck(endpoint, { method: CHECKS.StartComparison, id }, run);
   if (refusal !== null) {
     return { kind: "failed", why: refusal };
   }

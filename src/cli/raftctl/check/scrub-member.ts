@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { type AssignedNodeStatus, START_SCRUB } from "../../../operator/facts/admin-client.ts";
+import { CHECKS } from "../../../gen/methods.ts";
+import type { AssignedNodeStatus } from "../../../operator/facts/admin-client.ts";
 import type { NodeIntegrity, NodeScrub } from "../../../operator/facts/node-integrity.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
@@ -139,7 +140,7 @@ class MemberScrub {
     if (this.#starts === STARTS_MAX) {
       return { kind: "unchecked", why: `${STARTS_MAX} scrubs were interrupted or did not pass` };
     }
-    const request = { method: START_SCRUB, id: randomUUID() };
+    const request = { method: CHECKS.StartScrub, id: randomUUID() };
     const problem = await startCheck(this.#endpoint, request, this.#run);
     if (problem !== null) {
       return {

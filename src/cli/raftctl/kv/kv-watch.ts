@@ -1,3 +1,4 @@
+import { KV } from "../../../gen/methods.ts";
 import { EtcdError, isUnavailable } from "../../../etcd-client/etcd-error.ts";
 import type { Change } from "../../../model/changes.ts";
 import { escapeUnprintable } from "../../../utils/printable-bytes.ts";
@@ -5,7 +6,6 @@ import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { GrpcChangeWatch } from "../../../etcd-client/change-watch.ts";
 import { clientTarget, NoMembersError } from "../connect/client-target.ts";
-import { RANGE } from "../../../etcd-client/etcd-methods.ts";
 import {
   KvClient,
   type KvClientOptions,
@@ -119,7 +119,10 @@ class KeyWatch {
   }
 
   async #begin(member: PinnedConnection): Promise<void> {
-    const { header } = await member.call(RANGE, { key: this.#request.range.key, countOnly: true });
+    const { header } = await member.call(KV.Range, {
+      key: this.#request.range.key,
+      countOnly: true,
+    });
     const found = { clusterId: String(header?.clusterId), revision: header?.revision ?? 0 };
     const seen = this.#seen;
     if (seen !== null && (seen.clusterId !== found.clusterId || seen.revision > found.revision)) {

@@ -1,12 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { EtcdError } from "../../../etcd-client/etcd-error.ts";
-import { raft } from "../../../gen/proto.js";
+import { CLIENT } from "../../../gen/methods.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import {
   callUnary,
   type ChannelSecurity,
-  clientMethod,
   isCallError,
   openChannel,
 } from "../../../grpc/unary-client.ts";
@@ -29,10 +28,6 @@ import { conditionStatus } from "./local-get.ts";
 
 const LOOK_EVERY_MS = 200;
 const WRITE_MAX_MS = 2000;
-const OPEN_SESSION = clientMethod("raft.v1.Client", "OpenSession", {
-  request: raft.v1.OpenSessionRequest,
-  response: raft.v1.OpenSessionResponse,
-});
 
 export interface ReadyRequest {
   readonly root: string;
@@ -203,7 +198,7 @@ async function openSession(endpoint: string, { security, signal }: Access): Prom
   const channel = openChannel(endpoint, { isShared: true, security });
   const deadline = Date.now() + WRITE_MAX_MS;
   try {
-    await callUnary(channel, { method: OPEN_SESSION, request: {}, deadline, signal });
+    await callUnary(channel, { method: CLIENT.OpenSession, request: {}, deadline, signal });
     return true;
   } catch (error) {
     signal.throwIfAborted();

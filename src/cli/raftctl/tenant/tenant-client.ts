@@ -5,6 +5,7 @@ import {
   type RestoreFacts,
 } from "../../../api/tenants/restore-facts.ts";
 import { EtcdError } from "../../../etcd-client/etcd-error.ts";
+import { KV, LEASE, MAINTENANCE } from "../../../gen/methods.ts";
 import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import type { ClientMethod } from "../../../grpc/unary-client.ts";
@@ -20,19 +21,6 @@ import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KvClient } from "../../../etcd-client/kv-client.ts";
-import {
-  DELETE,
-  GRANT,
-  KEEP_ALIVE,
-  LEASES,
-  PUT,
-  RANGE,
-  RANGE_STREAM,
-  REVOKE,
-  STATUS,
-  TIME_TO_LIVE,
-  TXN,
-} from "../../../etcd-client/etcd-methods.ts";
 import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 
@@ -174,7 +162,7 @@ export class TenantClient implements Disposable {
   ): Promise<TenantClient> {
     member.metadata.set(TENANT_HEADER, name);
     const trailers = await member
-      .trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit)
+      .trailersOf(KV.Range, { key: ALL.key, countOnly: true }, limit)
       .catch((error: unknown) => {
         const call = failedCall(error);
         throw call?.problem.kind === "closed" ? closedTenant(name, { cause: call.error }) : error;
@@ -211,12 +199,17 @@ export class TenantClient implements Disposable {
 
   async capacity(): Promise<MemberCapacity> {
     const { endpoint } = this.#member;
-    const [facts] = (await this.#member.trailersOf(STATUS, {})).get(RESTORE_FACTS_TRAILER);
-    const { dbSize: storedBytes, dbSizeQuota: limitBytes } = await this.#member.call(STATUS, {});
+    const [facts] = (await this.#member.trailersOf(MAINTENANCE.Status, {})).get(
+      RESTORE_FACTS_TRAILER,
+    );
+    const { dbSize: storedBytes, dbSizeQuota: limitBytes } = await this.#member.call(
+      MAINTENANCE.Status,
+      {},
+    );
     if (typeof facts === "string") {
       return { ...parseRestoreFacts(facts), endpoint, storedBytes, isOlderRelease: false };
     }
-    const volume = await this.#outsideTenant(() => this.#member.call(STATUS, {}));
+    const volume = await this.#outsideTenant(() => this.#member.call(MAINTENANCE.Status, {}));
     return {
       endpoint,
       storedBytes,
@@ -234,7 +227,7 @@ export class TenantClient implements Disposable {
 
   /** Returns the cluster's revision. */
   async revision(): Promise<number> {
-    const { header } = await this.#member.call(RANGE, { key: ALL.key, countOnly: true });
+    const { header } = await this.#member.call(KV.Range, { key: ALL.key, countOnly: true });
     return header?.revision ?? 0;
   }
 
@@ -248,7 +241,7 @@ export class TenantClient implements Disposable {
     const revision = await this.revision();
     const leases = new Map<Int64, number>();
     await inGroups(await this.#leaseIds(), async (ID) => {
-      const { TTL, grantedTTL } = await member.call(TIME_TO_LIVE, { ID });
+      const { TTL, grantedTTL } = await member.call(LEASE.LeaseTimeToLive, { ID });
       // The leases of a closed tenant stay, even if their time has run out.
       if (TTL >= 0 || (this.isClosed && grantedTTL > 0)) {
         leases.set(ID, grantedTTL);
@@ -265,7 +258,7 @@ export class TenantClient implements Disposable {
     const member = this.#member;
     async function* pages(): AsyncGenerator<readonly mvccpb.KeyValue[], void, void> {
       let count = 0;
-      for await (const { rangeResponse } of member.stream(RANGE_STREAM, { ...ALL, revision })) {
+      for await (const { rangeResponse } of member.stream(KV.RangeStream, { ...ALL, revision })) {
         const records = (rangeResponse?.kvs ?? []).map((kv) => new mvccpb.KeyValue(kv));
         count += records.length;
         progress(count);
@@ -278,18 +271,20 @@ export class TenantClient implements Disposable {
   /** Grants each lease with its time to live in seconds, unless the lease exists already. */
   async grant(leases: ReadonlyMap<Int64, number>): Promise<void> {
     await inGroups([...leases], ([ID, TTL]) =>
-      unless([RPC_CODE.FAILED_PRECONDITION], this.#member.call(GRANT, { ID, TTL })),
+      unless([RPC_CODE.FAILED_PRECONDITION], this.#member.call(LEASE.LeaseGrant, { ID, TTL })),
     );
   }
 
   async revoke(ids: readonly Int64[]): Promise<void> {
-    await inGroups(ids, (ID) => unless([RPC_CODE.NOT_FOUND], this.#member.call(REVOKE, { ID })));
+    await inGroups(ids, (ID) =>
+      unless([RPC_CODE.NOT_FOUND], this.#member.call(LEASE.LeaseRevoke, { ID })),
+    );
   }
 
   /** Gives leases their full time to live again. */
   async renew(ids: readonly Int64[]): Promise<void> {
     await inGroups(ids, async (ID) => {
-      const answers = this.#member.stream(KEEP_ALIVE, { ID });
+      const answers = this.#member.stream(LEASE.LeaseKeepAlive, { ID });
       await answers.next();
       await answers.return();
     });
@@ -304,8 +299,8 @@ export class TenantClient implements Disposable {
   async releaseHistory(): Promise<void> {
     const key = Buffer.from(this.prefix);
     await this.#outsideTenant(async () => {
-      await this.#member.call(PUT, { key });
-      await this.#member.call(DELETE, { key });
+      await this.#member.call(KV.Put, { key });
+      await this.#member.call(KV.DeleteRange, { key });
     });
   }
 
@@ -327,8 +322,8 @@ export class TenantClient implements Disposable {
     for (let attempt = 1; ; attempt += 1) {
       await this.grant(leases);
       const writing: Promise<object> = onlyPut
-        ? this.#member.call(PUT, onlyPut)
-        : this.#member.call(TXN, { success });
+        ? this.#member.call(KV.Put, onlyPut)
+        : this.#member.call(KV.Txn, { success });
       const answer = await (attempt < PUT_ATTEMPTS_MAX
         ? unless([RPC_CODE.NOT_FOUND], writing)
         : writing);
@@ -356,7 +351,7 @@ export class TenantClient implements Disposable {
   }
 
   async #leaseIds(): Promise<readonly Int64[]> {
-    return (await this.#member.call(LEASES, {})).leases.map(({ ID }) => ID ?? 0);
+    return (await this.#member.call(LEASE.LeaseLeases, {})).leases.map(({ ID }) => ID ?? 0);
   }
 }
 

@@ -1,3 +1,4 @@
+import { SPACES } from "../../../gen/methods.ts";
 import { toSpaceFacts } from "../../../api/spaces/space-messages.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
@@ -9,7 +10,6 @@ import {
   WHOLE_SPACE,
 } from "../../../model/spaces.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { DESCRIBE_SPACE } from "../../../etcd-client/space-methods.ts";
 import { applyToSpace } from "../../../etcd-client/space-port.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";
@@ -41,7 +41,7 @@ export class TenantGate {
    */
   static async find(tenant: TenantClient): Promise<TenantGate | null> {
     const describe = async (space: string): Promise<SpaceFacts> =>
-      toSpaceFacts(await tenant.callAsOwner(DESCRIBE_SPACE, { tenant: space }));
+      toSpaceFacts(await tenant.callAsOwner(SPACES.Describe, { tenant: space }));
     const whole = await unless(
       [RPC_CODE.UNIMPLEMENTED, RPC_CODE.PERMISSION_DENIED],
       describe(WHOLE_SPACE),

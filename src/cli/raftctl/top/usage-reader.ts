@@ -1,6 +1,7 @@
-import { raft } from "../../../gen/proto.js";
+import { USAGE } from "../../../gen/methods.ts";
+import type { raft } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { clientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import { isCallError } from "../../../grpc/unary-client.ts";
 import { AdminError, call } from "../../../operator/facts/admin-client.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
@@ -13,14 +14,6 @@ import { type Asked, askedOf, explainFailure, requirePods } from "../status/node
 import { mergePrefixes, mergeUsers, type SortField, sortUsage } from "./merge-usage.ts";
 import type { UsageView } from "./usage-view.ts";
 
-const MEASURE = clientMethod("raft.v1.Usage", "MeasureActivity", {
-  request: raft.v1.MeasureActivityRequest,
-  response: raft.v1.MeasureActivityResponse,
-});
-const COUNT = clientMethod("raft.v1.Usage", "CountPrefixes", {
-  request: raft.v1.CountPrefixesRequest,
-  response: raft.v1.CountPrefixesResponse,
-});
 const POLL_MS = 200;
 /** A live view waits only this long for a member that hangs, so that it keeps being updated. */
 const LIVE_TIMEOUT_SECONDS = 3;
@@ -73,7 +66,7 @@ export class UsageReader {
     };
     const answers = await Promise.all(
       endpoints.map((one) =>
-        ask(one, call(one, MEASURE, { seconds, tenant }, { deadlineMs, signal })),
+        ask(one, call(one, USAGE.MeasureActivity, { seconds, tenant }, { deadlineMs, signal })),
       ),
     );
     const activities = answers.filter((answer) => answer !== null);
@@ -122,7 +115,7 @@ async function countPrefixes(
   deadlineMs: number,
 ): Promise<raft.v1.CountPrefixesResponse> {
   const count = (): Promise<raft.v1.CountPrefixesResponse> =>
-    call(endpoint, COUNT, { tenant }, { deadlineMs, signal });
+    call(endpoint, USAGE.CountPrefixes, { tenant }, { deadlineMs, signal });
   let census = await count();
   // Even a reader that does not wait asks a second time, which is enough for a small store.
   for (let waits = census.isCounting; waits; ) {

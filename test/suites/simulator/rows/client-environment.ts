@@ -73,7 +73,7 @@ export class SimClientEnvironment implements ClientEnvironment {
   ): Promise<Response> {
     signal.throwIfAborted();
     const { world, network } = this.#simulation;
-    const bytes = method.encode(request);
+    const bytes = method.request.encode(request).finish();
     const timeoutMs = deadlineMs - this.clock.now();
     const held: Disposable[] = [];
     const answer = new Promise<Uint8Array>((resolve, reject) => {
@@ -114,7 +114,7 @@ export class SimClientEnvironment implements ClientEnvironment {
       });
     });
     try {
-      return method.decode(await answer);
+      return method.response.decode(await answer);
     } finally {
       for (const one of held) {
         one[Symbol.dispose]();

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished } from "vitest";
+import { KV } from "../../../../src/gen/methods.ts";
 import { failureText } from "../../../../src/cli/raftctl/connect/failure-texts.ts";
-import { PUT } from "../../../../src/etcd-client/etcd-methods.ts";
 import { MemberLink } from "../../../../src/mirror/adapters/member-link.ts";
 import { serve } from "../../../support/fake-kv-server.ts";
 
@@ -26,7 +26,7 @@ async function start(code: status) {
   });
   const side = { tenant: "", options, describe: failureText, firstEndpoint: 0 };
   const link = new MemberLink({ name: "Target", ...side }, signal);
-  const write = () => link.once(({ root }) => root.call(PUT, {}));
+  const write = () => link.once(({ root }) => root.call(KV.Put, {}));
   await write();
   tokens.accepted = "new";
   tokens.received = [];
