@@ -8,33 +8,15 @@ import type {
   sendUnaryData,
 } from "@grpc/grpc-js";
 import { onTestFinished } from "vitest";
-import { etcdserverpb } from "../../src/gen/proto.js";
+import { KV, MAINTENANCE } from "../../src/gen/methods.ts";
+import { definitionOf } from "./service-definition.ts";
 
 export type Answer = (
   call: ServerUnaryCall<unknown, unknown>,
   done: sendUnaryData<unknown>,
 ) => void;
 
-const SERVICE: ServiceDefinition = Object.fromEntries(
-  (
-    [
-      ["Put", etcdserverpb.PutRequest, etcdserverpb.PutResponse],
-      ["Range", etcdserverpb.RangeRequest, etcdserverpb.RangeResponse],
-      ["DeleteRange", etcdserverpb.DeleteRangeRequest, etcdserverpb.DeleteRangeResponse],
-    ] as const
-  ).map(([name, Request, Response]) => [
-    name,
-    {
-      path: `/etcdserverpb.KV/${name}`,
-      requestStream: false,
-      responseStream: false,
-      requestSerialize: (value: object) => Buffer.from(Request.encode(value).finish()),
-      requestDeserialize: (bytes: Buffer) => Request.decode(bytes),
-      responseSerialize: (value: object) => Buffer.from(Response.encode(value).finish()),
-      responseDeserialize: (bytes: Buffer) => Response.decode(bytes),
-    },
-  ]),
-);
+const SERVICE = definitionOf(KV.Put, KV.Range, KV.DeleteRange);
 
 /** An etcd KV service with these answers, until the test ends; gives its endpoint. */
 export function serve(
@@ -44,18 +26,7 @@ export function serve(
   return listen(SERVICE, answers, credentials);
 }
 
-const { SnapshotRequest, SnapshotResponse } = etcdserverpb;
-const SNAPSHOT: ServiceDefinition = {
-  Snapshot: {
-    path: "/etcdserverpb.Maintenance/Snapshot",
-    requestStream: false,
-    responseStream: true,
-    requestSerialize: (value: object) => Buffer.from(SnapshotRequest.encode(value).finish()),
-    requestDeserialize: (bytes: Buffer) => SnapshotRequest.decode(bytes),
-    responseSerialize: (value: object) => Buffer.from(SnapshotResponse.encode(value).finish()),
-    responseDeserialize: (bytes: Buffer) => SnapshotResponse.decode(bytes),
-  },
-};
+const SNAPSHOT = definitionOf(MAINTENANCE.Snapshot);
 
 /** A member that sends this one piece of its snapshot, and then no more. */
 export function serveHalfSnapshot(blob: Buffer): Promise<string> {

@@ -1,8 +1,10 @@
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
+import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { ADMIN_PORT, peerAddress } from "../../../src/operator/crd/names.ts";
+import { definitionOf } from "../../support/service-definition.ts";
 
-const { NodeState, Role, StatusRequest, StatusResponse } = raft.v1;
+const { NodeState, Role } = raft.v1;
 
 /** Loopback addresses, of which every pod has its own: all nodes listen on the same port. */
 export function podAddress(cluster: number, ordinal: number): string {
@@ -18,20 +20,9 @@ export async function serveNode(node: {
 }): Promise<Server> {
   const answer = statusOf(node);
   const server = new Server();
-  server.addService(
-    {
-      Status: {
-        path: "/raft.v1.Admin/Status",
-        requestStream: false,
-        responseStream: false,
-        requestSerialize: (value: object) => Buffer.from(StatusRequest.encode(value).finish()),
-        requestDeserialize: (bytes: Buffer) => StatusRequest.decode(bytes),
-        responseSerialize: (value: object) => Buffer.from(StatusResponse.encode(value).finish()),
-        responseDeserialize: (bytes: Buffer) => StatusResponse.decode(bytes),
-      },
-    },
-    { Status: (_call: unknown, done: sendUnaryData<unknown>) => done(null, answer) },
-  );
+  server.addService(definitionOf(ADMIN.Status), {
+    Status: (_call: unknown, done: sendUnaryData<unknown>) => done(null, answer),
+  });
   await new Promise<void>((resolve, reject) => {
     const place = `${node.address}:${ADMIN_PORT}`;
     server.bindAsync(place, ServerCredentials.createInsecure(), (error) =>

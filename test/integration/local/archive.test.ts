@@ -1,7 +1,7 @@
 import { readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { AUTH, KV, LEASE } from "../../../src/gen/methods.ts";
 import { DELETE_KEYS_MAX } from "../../../src/state-machine/kv/writing/deletion-rules.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
@@ -12,7 +12,6 @@ import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { bytes, TestClient } from "../server/grpc-client.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
-const pb = etcdserverpb;
 const s3 = installS3Server();
 
 async function done(finished: Promise<Finished>): Promise<string> {
@@ -38,36 +37,23 @@ async function put(client: TestClient, key: string, value: string): Promise<numb
   return (await eventually(() => client.put(key, value))).header?.revision ?? 0;
 }
 
-function call<Request, Response>(
-  client: TestClient,
-  method: string,
-  codecs: Parameters<typeof client.unary<Request, Response>>[1],
-  request: Request,
-): Promise<Response> {
-  return client.unary(`/etcdserverpb.${method}`, codecs, request);
-}
-
 describe("raftctl archive", () => {
   it("restores the second before a mistake, with its leases and without a deleted user", async () => {
     const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
     const endpoint = cluster.node(1).addresses.client;
     const client = connect(endpoint);
     const folder = join(raftctl.root, "backups/");
-    const adding = { request: pb.AuthUserAddRequest, response: pb.AuthUserAddResponse };
     const addUser = (name: string): Promise<unknown> =>
-      call(client, "Auth/UserAdd", adding, { name, options: { noPassword: true } });
+      client.unary(AUTH.UserAdd, { name, options: { noPassword: true } });
     await addUser("eve");
     const archive = await RunningArchive.start(raftctl, [folder, `--endpoint=${endpoint}`]);
     await archive.until({ reason: "Archiving", revision: 1 });
 
     await addUser("ann");
-    const deleting = { request: pb.AuthUserDeleteRequest, response: pb.AuthUserDeleteResponse };
-    await call(client, "Auth/UserDelete", deleting, { name: "eve" });
+    await client.unary(AUTH.UserDelete, { name: "eve" });
     const ID = 2n ** 62n + 1n;
-    const granting = { request: pb.LeaseGrantRequest, response: pb.LeaseGrantResponse };
-    await call(client, "Lease/LeaseGrant", granting, { ID, TTL: 86_400 });
-    const putting = { request: pb.PutRequest, response: pb.PutResponse };
-    await call(client, "KV/Put", putting, { key: bytes("leased"), lease: ID });
+    await client.unary(LEASE.LeaseGrant, { ID, TTL: 86_400 });
+    await client.unary(KV.Put, { key: bytes("leased"), lease: ID });
     const good = await put(client, "a", "good");
     const { recoverableUntil } = await archive.until({ revision: good });
     // The second after it is surely after the write, and the mistake must be later still.
@@ -86,14 +72,8 @@ describe("raftctl archive", () => {
     const { endpoints } = JSON.parse(await done(raftctl.run("local", "env", "--json")));
     const back = connect(endpoints[0].replace("http://", ""));
     expect(await eventually(() => back.get("a"))).toBe("good");
-    const listing = { request: pb.AuthUserListRequest, response: pb.AuthUserListResponse };
-    expect((await eventually(() => call(back, "Auth/UserList", listing, {}))).users).toEqual([
-      "ann",
-    ]);
-    const asking = { request: pb.LeaseTimeToLiveRequest, response: pb.LeaseTimeToLiveResponse };
-    const lease = await eventually(() =>
-      call(back, "Lease/LeaseTimeToLive", asking, { ID, keys: true }),
-    );
+    expect((await eventually(() => back.unary(AUTH.UserList, {}))).users).toEqual(["ann"]);
+    const lease = await eventually(() => back.unary(LEASE.LeaseTimeToLive, { ID, keys: true }));
     expect([lease.grantedTTL, lease.keys.map(String)]).toEqual([86_400, ["leased"]]);
 
     const volume = join(raftctl.root, "volume");
@@ -143,12 +123,7 @@ describe("raftctl archive", () => {
         const success = Array.from({ length: 100 }, (_, number) => ({
           requestPut: { key: bytes(`k/${at + number}/${"x".repeat(200)}`) },
         }));
-        await call(
-          client,
-          "KV/Txn",
-          { request: pb.TxnRequest, response: pb.TxnResponse },
-          { success },
-        );
+        await client.unary(KV.Txn, { success });
       }
       await done(raftctl.run("kv", "del", "k/", "--prefix", endpoint, "--timeout=600"));
       const revision = await put(client, "k/1", "after");
@@ -240,11 +215,10 @@ describe("raftctl archive", () => {
       await second.until({ reason: "DestinationUnavailable", clusterRevision: revision });
       // It asks for the next revision only once it has the changes up to this one.
       await second.until({ clusterRevision: await put(client, "next", "") });
-      const compacting = { request: pb.CompactionRequest, response: pb.CompactionResponse };
       await eventually(() =>
-        call(client, "KV/Compact", compacting, { revision }).catch((error: Error) =>
-          expect(error.message).toContain("has been compacted"),
-        ),
+        client
+          .unary(KV.Compact, { revision })
+          .catch((error: Error) => expect(error.message).toContain("has been compacted")),
       );
       const last = await write();
       proxy.heal();

@@ -1,16 +1,15 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { KV, LEASE } from "../../../src/gen/methods.ts";
 import { bytes, TestClient } from "../server/grpc-client.ts";
 import { TIMEOUT_MS } from "./crash-points.ts";
 import { LocalCluster } from "./local-cluster.ts";
 import { SteadyWriter } from "./steady-writer.ts";
 
-const pb = etcdserverpb;
 /** So many keys are too many for one entry, and are deleted by sweeps. */
 const DELETED_KEYS = 12_100;
 const LEASED_KEYS = 3000;
 const PUTS_PER_TXN = 100;
-const LEASE = 7;
+const LEASE_ID = 7;
 
 async function putMany(
   client: TestClient,
@@ -20,12 +19,11 @@ async function putMany(
     lease,
   }: { readonly prefix: string; readonly count: number; readonly lease: number },
 ): Promise<void> {
-  const codecs = { request: pb.TxnRequest, response: pb.TxnResponse };
   for (let first = 0; first < count; first += PUTS_PER_TXN) {
     const success = Array.from({ length: PUTS_PER_TXN }, (_, at) => ({
       requestPut: { key: bytes(`${prefix}/${first + at}`), value: bytes("v"), lease },
     }));
-    await client.unary("/etcdserverpb.KV/Txn", codecs, { success });
+    await client.unary(KV.Txn, { success });
   }
 }
 
@@ -42,17 +40,14 @@ async function cpuSecondsOfFirstMember(cluster: LocalCluster): Promise<number> {
 }
 
 async function writeAndDelete(client: TestClient): Promise<void> {
-  const grant = { request: pb.LeaseGrantRequest, response: pb.LeaseGrantResponse };
-  await client.unary("/etcdserverpb.Lease/LeaseGrant", grant, { ID: LEASE, TTL: 3600 });
+  await client.unary(LEASE.LeaseGrant, { ID: LEASE_ID, TTL: 3600 });
   await putMany(client, { prefix: "gone/deleted", count: DELETED_KEYS, lease: 0 });
-  await putMany(client, { prefix: "gone/leased", count: LEASED_KEYS, lease: LEASE });
-  await client.unary(
-    "/etcdserverpb.KV/DeleteRange",
-    { request: pb.DeleteRangeRequest, response: pb.DeleteRangeResponse },
-    { key: bytes("gone/deleted/"), rangeEnd: bytes("gone/deleted0") },
-  );
-  const revoke = { request: pb.LeaseRevokeRequest, response: pb.LeaseRevokeResponse };
-  await client.unary("/etcdserverpb.Lease/LeaseRevoke", revoke, { ID: LEASE });
+  await putMany(client, { prefix: "gone/leased", count: LEASED_KEYS, lease: LEASE_ID });
+  await client.unary(KV.DeleteRange, {
+    key: bytes("gone/deleted/"),
+    rangeEnd: bytes("gone/deleted0"),
+  });
+  await client.unary(LEASE.LeaseRevoke, { ID: LEASE_ID });
 }
 
 describe("a local cluster in which many keys were deleted", () => {
@@ -74,11 +69,10 @@ describe("a local cluster in which many keys were deleted", () => {
       // whose lookups cross the tombstones takes more than ten times as long as they did.
       expect((await cpuSecondsOfFirstMember(cluster)) - cpuBefore).toBeLessThan(4 * cpuBefore);
       const newMember = await connect(cluster, 1);
-      const left = await newMember.unary(
-        "/etcdserverpb.KV/Range",
-        { request: pb.RangeRequest, response: pb.RangeResponse },
-        { key: bytes("gone/"), rangeEnd: bytes("gone0") },
-      );
+      const left = await newMember.unary(KV.Range, {
+        key: bytes("gone/"),
+        rangeEnd: bytes("gone0"),
+      });
       expect(left.kvs).toEqual([]);
       await cluster.setReplicas(1);
       await cluster.operate();

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { afterEach, describe, expect, it } from "vitest";
+import { ADMIN, CLIENT } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { bytes, leading, TestClient, text } from "../server/grpc-client.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -62,29 +63,20 @@ class CountingNode {
   }
 
   async propose(data: string, session: raft.v1.ProposeRequest.$Shape = {}): Promise<string> {
-    const { result } = await this.client.unary(
-      "/raft.v1.Client/Propose",
-      { request: v1.ProposeRequest, response: v1.ProposeResponse },
-      { ...session, data: bytes(data) },
-    );
+    const { result } = await this.client.unary(CLIENT.Propose, { ...session, data: bytes(data) });
     return text(result);
   }
 
   async openSession(): Promise<number> {
-    const { clientId } = await this.client.unary(
-      "/raft.v1.Client/OpenSession",
-      { request: v1.OpenSessionRequest, response: v1.OpenSessionResponse },
-      {},
-    );
+    const { clientId } = await this.client.unary(CLIENT.OpenSession, {});
     return clientId;
   }
 
   async read(name: string, options: { readonly serializable?: boolean } = {}): Promise<string> {
-    const { result } = await this.client.unary(
-      "/raft.v1.Client/Query",
-      { request: v1.QueryRequest, response: v1.QueryResponse },
-      { data: bytes(JSON.stringify(name)), ...options },
-    );
+    const { result } = await this.client.unary(CLIENT.Query, {
+      data: bytes(JSON.stringify(name)),
+      ...options,
+    });
     return text(result);
   }
 
@@ -213,12 +205,7 @@ describe("the counter sample in a real raft-node", () => {
   it("comes to a new member as a snapshot, once the log is cut", async () => {
     const { node } = await startFirst();
     await node.proposeAll(Array.from({ length: 500 }, (_, number) => add(`c${number % 50}`, 1)));
-    await node.admin.unary(
-      "/raft.v1.Admin/Snapshot",
-      { request: v1.SnapshotRequest, response: v1.SnapshotResponse },
-      {},
-      { token: TOKEN },
-    );
+    await node.admin.unary(ADMIN.Snapshot, {}, { token: TOKEN });
     const folder = new NodeFolder();
     cleanups.push(() => folder.remove());
     const second = await CountingNode.start(folder);
@@ -226,8 +213,7 @@ describe("the counter sample in a real raft-node", () => {
     await second.admin.join({ clusterId: "test", ...identity });
     const { configurationIndex } = await node.admin.status();
     await node.admin.unary(
-      "/raft.v1.Admin/AddLearnerNode",
-      { request: v1.AddLearnerNodeRequest, response: v1.MembershipResponse },
+      ADMIN.AddLearnerNode,
       { configurationIndex, ...identity, peerAddress },
       { token: TOKEN },
     );

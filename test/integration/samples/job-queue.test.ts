@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { afterEach, describe, expect, it } from "vitest";
 import { connect } from "../../../src/client/connect.ts";
+import { CLIENT } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
@@ -54,20 +55,12 @@ async function start(
 }
 
 async function propose(client: TestClient, command: unknown): Promise<unknown> {
-  const { result } = await client.unary(
-    "/raft.v1.Client/Propose",
-    { request: v1.ProposeRequest, response: v1.ProposeResponse },
-    { data: bytes(JSON.stringify(command)) },
-  );
+  const { result } = await client.unary(CLIENT.Propose, { data: bytes(JSON.stringify(command)) });
   return JSON.parse(text(result));
 }
 
 async function query(client: TestClient, request: unknown): Promise<unknown> {
-  const { result } = await client.unary(
-    "/raft.v1.Client/Query",
-    { request: v1.QueryRequest, response: v1.QueryResponse },
-    { data: bytes(JSON.stringify(request)) },
-  );
+  const { result } = await client.unary(CLIENT.Query, { data: bytes(JSON.stringify(request)) });
   return JSON.parse(text(result));
 }
 

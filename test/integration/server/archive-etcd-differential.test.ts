@@ -2,7 +2,8 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { openArchivedState } from "../../../src/cli/raftctl/snapshot/archived-state.ts";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { KV } from "../../../src/gen/methods.ts";
+import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { isCallError } from "../../../src/grpc/unary-client.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import { leaseOf } from "../../../src/state-machine/kv/commands/record.ts";
@@ -33,9 +34,7 @@ const RAW = { request: BYTES, response: BYTES };
 const etcd = findEtcd();
 
 function range(client: TestClient, revision: number): Promise<etcdserverpb.RangeResponse> {
-  const { RangeRequest, RangeResponse } = etcdserverpb;
-  const codecs = { request: RangeRequest, response: RangeResponse };
-  return client.unary("/etcdserverpb.KV/Range", codecs, new RangeRequest({ ...ALL, revision }));
+  return client.unary(KV.Range, { ...ALL, revision });
 }
 
 function show(record: etcdserverpb.RangeResponse["kvs"][number]): string {
@@ -67,7 +66,7 @@ it.skipIf(etcd === null).each(SEEDS)(
       const path = `/etcdserverpb.${request.method.startsWith("Lease") ? "Lease" : "KV"}/${request.method}`;
       let isAccepted = true;
       for (const client of clients) {
-        await client.unary(path, RAW, encodeKvRequest(request)).catch((error: unknown) => {
+        await client.unary({ path, ...RAW }, encodeKvRequest(request)).catch((error: unknown) => {
           expect(isCallError(error)).toBe(true);
           isAccepted = false;
         });

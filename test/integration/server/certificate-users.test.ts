@@ -1,12 +1,13 @@
 import { join } from "node:path";
 import { credentials } from "@grpc/grpc-js";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { authpb, etcdserverpb as pb } from "../../../src/gen/proto.js";
+import { AUTH } from "../../../src/gen/methods.ts";
+import { authpb } from "../../../src/gen/proto.js";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
 import { createNodeFolder, putKey, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
-import { bytes, type Codec, TestClient } from "./grpc-client.ts";
+import { bytes, TestClient } from "./grpc-client.ts";
 
 let members: TestCa;
 let clients: TestCa;
@@ -36,28 +37,19 @@ afterAll(async () => {
 /** `app` may write its own keys, and both roots everything: one has a password. */
 async function addUsers(): Promise<void> {
   const client = new TestClient(node.addresses.client);
-  const call = async <Request>(
-    method: string,
-    request: Codec<Request, unknown>,
-    message: Request,
-  ): Promise<void> => {
-    // All answers have a header alone.
-    const codecs = { request, response: pb.AuthEnableResponse };
-    await client.unary(`/etcdserverpb.Auth/${method}`, codecs, message);
-  };
   const options = { noPassword: true };
-  await call("RoleAdd", pb.AuthRoleAddRequest, { name: "root" });
-  await call("RoleAdd", pb.AuthRoleAddRequest, { name: "app" });
+  await client.unary(AUTH.RoleAdd, { name: "root" });
+  await client.unary(AUTH.RoleAdd, { name: "app" });
   const permType = authpb.Permission.Type.READWRITE;
   const perm = { permType, key: bytes("app/"), rangeEnd: bytes("app0") };
-  await call("RoleGrantPermission", pb.AuthRoleGrantPermissionRequest, { name: "app", perm });
-  await call("UserAdd", pb.AuthUserAddRequest, { name: "root", password: "secret" });
-  await call("UserAdd", pb.AuthUserAddRequest, { name: "machine", options });
-  await call("UserAdd", pb.AuthUserAddRequest, { name: "app", options });
+  await client.unary(AUTH.RoleGrantPermission, { name: "app", perm });
+  await client.unary(AUTH.UserAdd, { name: "root", password: "secret" });
+  await client.unary(AUTH.UserAdd, { name: "machine", options });
+  await client.unary(AUTH.UserAdd, { name: "app", options });
   for (const [user, role] of Object.entries({ root: "root", machine: "root", app: "app" })) {
-    await call("UserGrantRole", pb.AuthUserGrantRoleRequest, { user, role });
+    await client.unary(AUTH.UserGrantRole, { user, role });
   }
-  await call("AuthEnable", pb.AuthEnableRequest, {});
+  await client.unary(AUTH.AuthEnable, {});
   client.grpc.close();
 }
 

@@ -1,6 +1,7 @@
 import type { ServiceError } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb, raft } from "../../../src/gen/proto.js";
+import { CLIENT, KV } from "../../../src/gen/methods.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
@@ -8,7 +9,6 @@ import { put } from "../../support/kv-driver.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
 
 const pb = etcdserverpb;
-const { v1 } = raft;
 const REQUESTS = 40;
 
 describe("three processes", () => {
@@ -47,13 +47,7 @@ describe("three processes", () => {
   }
 
   async function versionOf(nodeId: number, key: string): Promise<number> {
-    const answer = await answered(nodeId, (client) =>
-      client.unary(
-        "/etcdserverpb.KV/Range",
-        { request: pb.RangeRequest, response: pb.RangeResponse },
-        { key: bytes(key) },
-      ),
-    );
+    const answer = await answered(nodeId, (client) => client.unary(KV.Range, { key: bytes(key) }));
     return answer.kvs[0]?.version ?? 0;
   }
 
@@ -62,16 +56,10 @@ describe("three processes", () => {
     const answer = await answered(await follower(), (client) => {
       // Another each time: one without an answer may have been taken.
       key = `lock-${crypto.randomUUID()}`;
-      return client.unary(
-        "/etcdserverpb.KV/Txn",
-        { request: pb.TxnRequest, response: pb.TxnResponse },
-        {
-          compare: [
-            { key: bytes(key), target: pb.Compare.CompareTarget.CREATE, createRevision: 0 },
-          ],
-          success: [{ requestPut: { key: bytes(key), value: bytes("mine") } }],
-        },
-      );
+      return client.unary(KV.Txn, {
+        compare: [{ key: bytes(key), target: pb.Compare.CompareTarget.CREATE, createRevision: 0 }],
+        success: [{ requestPut: { key: bytes(key), value: bytes("mine") } }],
+      });
     });
 
     expect(answer.succeeded).toBe(true);
@@ -84,11 +72,7 @@ describe("three processes", () => {
     // Again where another leads by the time that it is compared.
     await eventually(async () => {
       const refused = at(await follower(), (client) =>
-        client.unary(
-          "/raft.v1.Client/Propose",
-          { request: v1.ProposeRequest, response: v1.ProposeResponse },
-          { data: encodeKvCommand(put("x", "y")), requireLeader: true },
-        ),
+        client.unary(CLIENT.Propose, { data: encodeKvCommand(put("x", "y")), requireLeader: true }),
       );
       const error: ServiceError = await refused.then(
         () => {
@@ -104,11 +88,7 @@ describe("three processes", () => {
 
   it("apply each request of a session once, though the leader is killed again and again and the client repeats each one at another member", async () => {
     const { clientId } = await answered(await follower(), (client) =>
-      client.unary(
-        "/raft.v1.Client/OpenSession",
-        { request: v1.OpenSessionRequest, response: v1.OpenSessionResponse },
-        {},
-      ),
+      client.unary(CLIENT.OpenSession, {}),
     );
     const restarts: Promise<unknown>[] = [];
     let target = await follower();
@@ -120,8 +100,7 @@ describe("three processes", () => {
         target = running[(running.indexOf(target) + 1) % running.length] ?? target;
         isDone = await at(target, (client) =>
           client.unary(
-            "/raft.v1.Client/Propose",
-            { request: v1.ProposeRequest, response: v1.ProposeResponse },
+            CLIENT.Propose,
             {
               clientId,
               sequence,

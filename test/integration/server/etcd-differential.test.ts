@@ -1,5 +1,6 @@
 import type { Client, ClientReadableStream, ServiceError } from "@grpc/grpc-js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { KV, MAINTENANCE } from "../../../src/gen/methods.ts";
 import { etcdserverpb, v3electionpb } from "../../../src/gen/proto.js";
 import { RpcError } from "../../../src/grpc/rpc-error.ts";
 import { DELETE_KEYS_MAX } from "../../../src/state-machine/kv/writing/deletion-rules.ts";
@@ -301,9 +302,8 @@ async function tell(address: string): Promise<Told> {
   const client = new TestClient(address);
   const { grpc } = client;
   const hash = async (revision: number): Promise<object> => {
-    const codecs = { request: pb.HashKVRequest, response: pb.HashKVResponse };
-    const request = new pb.HashKVRequest({ revision });
-    return await client.unary("/etcdserverpb.Maintenance/HashKV", codecs, request).then(
+    const request = { revision };
+    return await client.unary(MAINTENANCE.HashKV, request).then(
       // The hash of keys is each server's own, but that of nothing.
       ({ header, hash: found, ...rest }) => ({
         revision: header?.revision,
@@ -343,15 +343,13 @@ async function tell(address: string): Promise<Told> {
       await client.put(key ?? "", value);
       await eventually(() => expect(observed.at(-1)).toContain(`=${value}@`));
     }
-    const range = new pb.DeleteRangeRequest({ key: bytes(key ?? "") });
-    const codecs = { request: pb.DeleteRangeRequest, response: pb.DeleteRangeResponse };
-    await client.unary("/etcdserverpb.KV/DeleteRange", codecs, range);
+    const range = { key: bytes(key ?? "") };
+    await client.unary(KV.DeleteRange, range);
   }
   observe.cancel();
   await client.put("k", "1");
-  const codecs = { request: pb.CompactionRequest, response: pb.CompactionResponse };
-  const compaction = new pb.CompactionRequest({ revision: 4, physical: true });
-  await client.unary("/etcdserverpb.KV/Compact", codecs, compaction);
+  const compaction = { revision: 4, physical: true };
+  await client.unary(KV.Compact, compaction);
   for (const revision of [-1, 0, 1, 3, 4, 5, 8, 9, 100]) {
     hashes.push(await hash(revision));
   }

@@ -4,7 +4,8 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { KV } from "../../../src/gen/methods.ts";
+import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { exportToEtcd } from "../../../src/snapshot-files/etcd/etcd-export.ts";
 import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
 import type { AuthChange } from "../../../src/state-machine/kv/commands/auth-change.ts";
@@ -138,11 +139,7 @@ it.skipIf(etcdutl === null).each(["random", "jumped"])(
     await eventually(() => client.get("a"));
 
     for (let revision = 1; revision <= machine.revision() + 1; revision += 1) {
-      const answer = client.unary(
-        "/etcdserverpb.KV/Range",
-        { request: etcdserverpb.RangeRequest, response: etcdserverpb.RangeResponse },
-        { ...ALL, revision },
-      );
+      const answer = client.unary(KV.Range, { ...ALL, revision });
       const records = await answer.then(
         ({ kvs }) => kvs.map(showAnswered),
         (error: unknown) => String(Reflect.get(Object(error), "details")),

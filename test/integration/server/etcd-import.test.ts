@@ -6,7 +6,8 @@ import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Passwords } from "../../../src/api/auth/passwords.ts";
 import { saveFromAnyMember } from "../../../src/backup/adapters/member-snapshot.ts";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { KV } from "../../../src/gen/methods.ts";
+import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { ConfigurationError } from "../../../src/process/process-outcome.ts";
 import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
 import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
@@ -29,7 +30,6 @@ import { ALL, hex } from "../../support/kv-driver.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
 import { NodeFolder } from "./node-child.ts";
 
-const pb = etcdserverpb;
 const etcd = findEtcd();
 const SIGNAL = new AbortController().signal;
 
@@ -83,11 +83,7 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
   /** All records at a revision, or why they cannot be read. */
   async function recordsOf(revision: number): Promise<readonly string[] | string> {
     try {
-      const { kvs } = await client.unary(
-        "/etcdserverpb.KV/Range",
-        { request: pb.RangeRequest, response: pb.RangeResponse },
-        { ...ALL, revision },
-      );
+      const { kvs } = await client.unary(KV.Range, { ...ALL, revision });
       return kvs.map(show);
     } catch (error) {
       return String(Reflect.get(Object(error), "details"));
@@ -121,15 +117,11 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
   it("may have many pages, and values larger than one", async () => {
     await client.put("large", "x".repeat(1_000_000));
     for (let from = 0; from < 5000; from += 100) {
-      await client.unary(
-        "/etcdserverpb.KV/Txn",
-        { request: pb.TxnRequest, response: pb.TxnResponse },
-        {
-          success: Array.from({ length: 100 }, (_, at) => ({
-            requestPut: { key: bytes(`key/${from + at}`), value: bytes("y".repeat(200)) },
-          })),
-        },
-      );
+      await client.unary(KV.Txn, {
+        success: Array.from({ length: 100 }, (_, at) => ({
+          requestPut: { key: bytes(`key/${from + at}`), value: bytes("y".repeat(200)) },
+        })),
+      });
     }
 
     const { machine } = await restored();

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { KV } from "../../../src/gen/methods.ts";
 import { EtcdProcess, findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
@@ -265,9 +265,8 @@ describe("etcd's metrics on the client port", () => {
     const client = new TestClient(cluster.node(last).addresses.client);
     // Again if the deadline passed before the request had arrived.
     await eventually(async () => {
-      const codecs = { request: etcdserverpb.PutRequest, response: etcdserverpb.PutResponse };
       const request = { key: Buffer.from("k") };
-      const put = client.unary("/etcdserverpb.KV/Put", codecs, request, { timeoutMs: 300 });
+      const put = client.unary(KV.Put, request, { timeoutMs: 300 });
       await expect(put).rejects.toThrow();
       const after = await pageOf(last);
       const grown = (name: string, labels = {}): number =>

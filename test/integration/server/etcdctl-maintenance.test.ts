@@ -2,13 +2,13 @@ import { execFile } from "node:child_process";
 import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { CLUSTER } from "../../../src/gen/methods.ts";
+import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { findEtcdctl } from "../../support/etcd-process.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { TestClient } from "./grpc-client.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
-const pb = etcdserverpb;
 const etcdctl = findEtcdctl();
 
 describe("two voters and a learner", () => {
@@ -45,11 +45,7 @@ describe("two voters and a learner", () => {
 
   async function membersAt(nodeId: number): Promise<readonly etcdserverpb.Member.$Properties[]> {
     const client = clientOf(nodeId);
-    const { members } = await client.unary(
-      "/etcdserverpb.Cluster/MemberList",
-      { request: pb.MemberListRequest, response: pb.MemberListResponse },
-      { linearizable: true },
-    );
+    const { members } = await client.unary(CLUSTER.MemberList, { linearizable: true });
     client.close();
     return members;
   }

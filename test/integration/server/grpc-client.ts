@@ -5,18 +5,16 @@ import {
   Metadata,
   type ServiceError,
 } from "@grpc/grpc-js";
-import { etcdserverpb, raft } from "../../../src/gen/proto.js";
+import { ADMIN, KV } from "../../../src/gen/methods.ts";
+import type { etcdserverpb, raft } from "../../../src/gen/proto.js";
+import type { ClientMethod } from "../../../src/grpc/unary-client.ts";
 import { eventually } from "../../support/eventually.ts";
 import { TOKEN } from "./node-child.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 
-export interface Codec<Encoded, Decoded> {
-  encode(message: Encoded): { finish(): Uint8Array };
-  decode(bytes: Uint8Array): Decoded;
-}
+/** A method of the table. It may be a stream, if one request gets one response. */
+export type TestMethod<Request, Response> = Omit<ClientMethod<Request, Response>, "name" | "shape">;
 
-const { v1 } = raft;
-const pb = etcdserverpb;
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const text = (value: Uint8Array | null | undefined): string =>
   new TextDecoder().decode(value ?? new Uint8Array());
@@ -33,11 +31,7 @@ export class TestClient {
   }
 
   async unary<Request, Response>(
-    path: string,
-    codecs: {
-      readonly request: Codec<Request, unknown>;
-      readonly response: Codec<never, Response>;
-    },
+    method: TestMethod<Request, Response>,
     request: Request,
     options: { readonly token?: string; readonly timeoutMs?: number } = {},
   ): Promise<Response> {
@@ -47,9 +41,9 @@ export class TestClient {
     }
     return await new Promise((resolve, reject) => {
       this.grpc.makeUnaryRequest(
-        path,
-        (message: Request) => Buffer.from(codecs.request.encode(message).finish()),
-        (message: Buffer) => codecs.response.decode(message),
+        method.path,
+        (message: Request) => Buffer.from(method.request.encode(message).finish()),
+        (message: Buffer) => method.response.decode(message),
         request,
         metadata,
         { deadline: Date.now() + (options.timeoutMs ?? WAIT_MAX_MS) },
@@ -60,48 +54,28 @@ export class TestClient {
   }
 
   async put(key: string, value: Uint8Array | string): Promise<etcdserverpb.PutResponse> {
-    return await this.unary(
-      "/etcdserverpb.KV/Put",
-      { request: pb.PutRequest, response: pb.PutResponse },
-      { key: bytes(key), value: typeof value === "string" ? bytes(value) : value },
-    );
+    return await this.unary(KV.Put, {
+      key: bytes(key),
+      value: typeof value === "string" ? bytes(value) : value,
+    });
   }
 
   async get(key: string): Promise<string | null> {
-    const response = await this.unary(
-      "/etcdserverpb.KV/Range",
-      { request: pb.RangeRequest, response: pb.RangeResponse },
-      { key: bytes(key) },
-    );
+    const response = await this.unary(KV.Range, { key: bytes(key) });
     const [record] = response.kvs;
     return record === undefined ? null : text(record.value);
   }
 
   async status(token: string = TOKEN): Promise<raft.v1.StatusResponse> {
-    return await this.unary(
-      "/raft.v1.Admin/Status",
-      { request: v1.StatusRequest, response: v1.StatusResponse },
-      {},
-      { token },
-    );
+    return await this.unary(ADMIN.Status, {}, { token });
   }
 
   async bootstrap(request: raft.v1.BootstrapRequest.$Shape): Promise<void> {
-    await this.unary(
-      "/raft.v1.Admin/Bootstrap",
-      { request: v1.BootstrapRequest, response: v1.BootstrapResponse },
-      request,
-      { token: TOKEN },
-    );
+    await this.unary(ADMIN.Bootstrap, request, { token: TOKEN });
   }
 
   async join(request: raft.v1.JoinRequest.$Shape): Promise<void> {
-    await this.unary(
-      "/raft.v1.Admin/Join",
-      { request: v1.JoinRequest, response: v1.JoinResponse },
-      request,
-      { token: TOKEN },
-    );
+    await this.unary(ADMIN.Join, request, { token: TOKEN });
   }
 
   close(): void {

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb } from "../../../src/gen/proto.js";
+import { KV, LEASE } from "../../../src/gen/methods.ts";
+import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { bytes, text, TestClient } from "./grpc-client.ts";
 
-const pb = etcdserverpb;
 const HOUR = 3600;
 /** No safe integer, as some clients choose them. */
 const LARGE = 2n ** 62n + 1n;
@@ -43,44 +43,20 @@ describe("leases of three processes", () => {
   }
 
   async function grant(nodeId: number, request: etcdserverpb.LeaseGrantRequest.$Shape) {
-    return await at(nodeId, (client) =>
-      client.unary(
-        "/etcdserverpb.Lease/LeaseGrant",
-        { request: pb.LeaseGrantRequest, response: pb.LeaseGrantResponse },
-        request,
-      ),
-    );
+    return await at(nodeId, (client) => client.unary(LEASE.LeaseGrant, request));
   }
 
   async function put(nodeId: number, key: string, lease: number | bigint): Promise<void> {
-    await at(nodeId, (client) =>
-      client.unary(
-        "/etcdserverpb.KV/Put",
-        { request: pb.PutRequest, response: pb.PutResponse },
-        { key: bytes(key), lease },
-      ),
-    );
+    await at(nodeId, (client) => client.unary(KV.Put, { key: bytes(key), lease }));
   }
 
   async function keepAlive(nodeId: number, ID: number | bigint): Promise<number> {
-    const { TTL } = await at(nodeId, (client) =>
-      client.unary(
-        "/etcdserverpb.Lease/LeaseKeepAlive",
-        { request: pb.LeaseKeepAliveRequest, response: pb.LeaseKeepAliveResponse },
-        { ID },
-      ),
-    );
+    const { TTL } = await at(nodeId, (client) => client.unary(LEASE.LeaseKeepAlive, { ID }));
     return TTL;
   }
 
   async function timeToLive(nodeId: number, ID: number | bigint) {
-    return await at(nodeId, (client) =>
-      client.unary(
-        "/etcdserverpb.Lease/LeaseTimeToLive",
-        { request: pb.LeaseTimeToLiveRequest, response: pb.LeaseTimeToLiveResponse },
-        { ID, keys: true },
-      ),
-    );
+    return await at(nodeId, (client) => client.unary(LEASE.LeaseTimeToLive, { ID, keys: true }));
   }
 
   it("are granted by any member and known to all at once", async () => {

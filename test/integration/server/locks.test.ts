@@ -1,10 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb, v3lockpb } from "../../../src/gen/proto.js";
+import { KV, LEASE, LOCK } from "../../../src/gen/methods.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { bytes, text, TestClient } from "./grpc-client.ts";
 
-const pb = etcdserverpb;
 const MEMBERS = [1, 2, 3];
 
 describe("a lock of three processes", () => {
@@ -31,25 +30,21 @@ describe("a lock of three processes", () => {
   }
 
   async function grant(client: TestClient): Promise<number | bigint> {
-    const codecs = { request: pb.LeaseGrantRequest, response: pb.LeaseGrantResponse };
-    const { ID } = await eventually(() =>
-      client.unary("/etcdserverpb.Lease/LeaseGrant", codecs, { TTL: 3600 }),
-    );
+    const { ID } = await eventually(() => client.unary(LEASE.LeaseGrant, { TTL: 3600 }));
     return ID;
   }
 
   async function lock(client: TestClient, lease: number | bigint): Promise<Uint8Array> {
-    const codecs = { request: v3lockpb.LockRequest, response: v3lockpb.LockResponse };
-    const { key } = await client.unary("/v3lockpb.Lock/Lock", codecs, { name: bytes("l"), lease });
+    const { key } = await client.unary(LOCK.Lock, { name: bytes("l"), lease });
     return key;
   }
 
   async function waitingCount(client: TestClient): Promise<number> {
-    const { count } = await client.unary(
-      "/etcdserverpb.KV/Range",
-      { request: pb.RangeRequest, response: pb.RangeResponse },
-      { key: bytes("l/"), rangeEnd: bytes("l0"), countOnly: true },
-    );
+    const { count } = await client.unary(KV.Range, {
+      key: bytes("l/"),
+      rangeEnd: bytes("l0"),
+      countOnly: true,
+    });
     return count;
   }
 
@@ -68,13 +63,7 @@ describe("a lock of three processes", () => {
     await cluster.kill(leader);
     await eventually(async () => expect(await waitingCount(holder)).toBe(2));
     expect(isHeld).toBe(false);
-    await eventually(() =>
-      holder.unary(
-        "/v3lockpb.Lock/Unlock",
-        { request: v3lockpb.UnlockRequest, response: v3lockpb.UnlockResponse },
-        { key },
-      ),
-    );
+    await eventually(() => holder.unary(LOCK.Unlock, { key }));
 
     expect(text(await next)).toBe(`l/${lease.toString(16)}`);
   });

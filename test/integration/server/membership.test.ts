@@ -1,8 +1,9 @@
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { afterEach, describe, expect, it } from "vitest";
+import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import { type Codec, leading, TestClient } from "./grpc-client.ts";
+import { type TestMethod, leading, TestClient } from "./grpc-client.ts";
 import { NodeChild, NodeFolder, TOKEN } from "./node-child.ts";
 
 const { v1 } = raft;
@@ -26,14 +27,10 @@ afterEach(async () => {
 /** Calls a method of a member's admin port. */
 async function call<Request, Response>(
   member: Member,
-  method: string,
-  codecs: {
-    readonly request: Codec<Request, unknown>;
-    readonly response: Codec<never, Response>;
-  },
+  method: TestMethod<Request, Response>,
   request: Request,
 ): Promise<Response> {
-  return await member.admin.unary(`/raft.v1.Admin/${method}`, codecs, request, { token: TOKEN });
+  return await member.admin.unary(method, request, { token: TOKEN });
 }
 
 async function configurationOf(member: Member): Promise<number> {
@@ -44,29 +41,21 @@ async function configurationOf(member: Member): Promise<number> {
  * Nobody stands for election because the machine is busy: leadership goes where it is handed to.
  */
 const STEADY = ["--election-ticks=1000", "--heartbeat-ticks=5"];
-const MEMBERSHIP = v1.MembershipResponse;
 
 async function addLearner(leader: Member, member: Member): Promise<void> {
-  await call(
-    leader,
-    "AddLearnerNode",
-    { request: v1.AddLearnerNodeRequest, response: MEMBERSHIP },
-    {
-      configurationIndex: await configurationOf(leader),
-      nodeId: member.nodeId,
-      storeId: member.storeId,
-      peerAddress: member.peerAddress,
-    },
-  );
+  await call(leader, ADMIN.AddLearnerNode, {
+    configurationIndex: await configurationOf(leader),
+    nodeId: member.nodeId,
+    storeId: member.storeId,
+    peerAddress: member.peerAddress,
+  });
 }
 
 async function addNode(leader: Member, request: { nodeId: number; replacesNodeId?: number }) {
-  await call(
-    leader,
-    "AddNode",
-    { request: v1.AddNodeRequest, response: MEMBERSHIP },
-    { configurationIndex: await configurationOf(leader), ...request },
-  );
+  await call(leader, ADMIN.AddNode, {
+    configurationIndex: await configurationOf(leader),
+    ...request,
+  });
 }
 
 async function start(nodeId: number): Promise<Member> {
@@ -143,13 +132,12 @@ describe("three node processes", () => {
       configurationIndex: await configurationOf(leader),
       nodeId: follower.nodeId,
     };
-    const codecs = { request: v1.RemoveNodeRequest, response: MEMBERSHIP };
-    await call(leader, "RemoveNode", codecs, { ...removal, nodeId: 1 });
-    await expect(call(leader, "RemoveNode", codecs, removal)).rejects.toMatchObject({
+    await call(leader, ADMIN.RemoveNode, { ...removal, nodeId: 1 });
+    await expect(call(leader, ADMIN.RemoveNode, removal)).rejects.toMatchObject({
       code: GRPC_STATUS.FAILED_PRECONDITION,
       details: expect.stringContaining("was planned on the configuration"),
     });
-    await call(leader, "RemoveNode", codecs, {
+    await call(leader, ADMIN.RemoveNode, {
       ...removal,
       configurationIndex: await configurationOf(leader),
     });
@@ -185,38 +173,33 @@ describe("three node processes", () => {
 
   it("refuse and answer by the rules of the admin port, and hold the same state", async () => {
     const [first, second, third] = await startVoters(3);
-    const transfer = {
-      request: v1.TransferLeadershipRequest,
-      response: v1.TransferLeadershipResponse,
-    };
     const planned = { configurationIndex: await configurationOf(first!) };
 
     await expect(
-      call(second!, "TransferLeadership", transfer, { ...planned, nodeId: 3 }),
+      call(second!, ADMIN.TransferLeadership, { ...planned, nodeId: 3 }),
     ).rejects.toMatchObject({ code: GRPC_STATUS.FAILED_PRECONDITION });
-    const follower = await call(second!, "TransferLeadership", transfer, {
+    const follower = await call(second!, ADMIN.TransferLeadership, {
       ...planned,
       nodeId: 3,
     }).catch((error: { metadata: { get(name: string): unknown[] } }) =>
       error.metadata.get("raft-leader-id"),
     );
     expect(follower).toEqual(["1"]);
-    const { leaderId } = await call(first!, "TransferLeadership", transfer, planned);
+    const { leaderId } = await call(first!, ADMIN.TransferLeadership, planned);
     expect([2, 3]).toContain(leaderId);
 
     const leader = leaderId === 2 ? second! : third!;
     await leader.client.put("k", "v");
-    await expect(
-      call(leader, "Snapshot", { request: v1.SnapshotRequest, response: v1.SnapshotResponse }, {}),
-    ).resolves.toMatchObject({ index: (await leader.admin.status()).appliedIndex });
+    await expect(call(leader, ADMIN.Snapshot, {})).resolves.toMatchObject({
+      index: (await leader.admin.status()).appliedIndex,
+    });
     expect(await leader.admin.status()).toMatchObject({
       firstIndex: (await leader.admin.status()).appliedIndex + 1,
     });
 
-    const hash = { request: v1.HashStateRequest, response: v1.HashStateResponse };
     const hashes = await eventually(async () => {
       const found = await Promise.all(
-        [first!, second!, third!].map(async (member) => await call(member, "HashState", hash, {})),
+        [first!, second!, third!].map(async (member) => await call(member, ADMIN.HashState, {})),
       );
       expect(new Set(found.map(({ index }) => index)).size).toBe(1);
       return found.map((answer) => Buffer.from(answer.hash).toString("hex"));

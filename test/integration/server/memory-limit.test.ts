@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
+import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import type { RestartHost } from "../../../src/process/memory/heap-restart.ts";
@@ -53,8 +54,7 @@ describe("a node whose memory limit changes", () => {
     cleanups.push(() => admin.close());
     await bootstrap(admin);
     const restart = async (): Promise<void> => {
-      const { RestartRequest: request, RestartResponse: response } = raft.v1;
-      await admin.unary("/raft.v1.Admin/Restart", { request, response }, {}, { token: TOKEN });
+      await admin.unary(ADMIN.Restart, {}, { token: TOKEN });
     };
     expect((await admin.status()).restartReason).toBe("");
     await restart();

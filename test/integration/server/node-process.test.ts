@@ -2,6 +2,7 @@ import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { connect } from "node:net";
 import { renameSync, writeFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
+import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { TestClient, bootstrap, bytes, leading } from "./grpc-client.ts";
@@ -198,14 +199,13 @@ describe("a node process", () => {
 
   it("refuses calls that it does not have as UNIMPLEMENTED", async () => {
     const { client } = await startBootstrapped();
-    const codecs = { request: raft.v1.StatusRequest, response: raft.v1.StatusResponse };
 
     for (const path of [
       "/etcdserverpb.KV/Nothing",
       "/etcdserverpb.Nothing/Watch",
       "/raft.v1.Admin/Status",
     ]) {
-      await expect(client.unary(path, codecs, {})).rejects.toMatchObject({
+      await expect(client.unary({ ...ADMIN.Status, path }, {})).rejects.toMatchObject({
         code: GRPC_STATUS.UNIMPLEMENTED,
       });
     }

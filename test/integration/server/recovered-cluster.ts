@@ -1,31 +1,30 @@
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { expect } from "vitest";
-import { raft } from "../../../src/gen/proto.js";
+import { ADMIN } from "../../../src/gen/methods.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestClient } from "./grpc-client.ts";
 
 /** False if it is refused. */
 export async function recover(node: RaftNodeProcess, change: object = {}): Promise<boolean> {
-  return await isAccepted(node, "Recover", change);
+  return await isAccepted(node, ADMIN.Recover, change);
 }
 
 /** False if it is refused. */
 export async function giveUpRecovery(node: RaftNodeProcess, change: object = {}): Promise<boolean> {
-  return await isAccepted(node, "GiveUpRecovery", change);
+  return await isAccepted(node, ADMIN.GiveUpRecovery, change);
 }
 
-async function isAccepted(node: RaftNodeProcess, method: string, change: object): Promise<boolean> {
+async function isAccepted(
+  node: RaftNodeProcess,
+  method: typeof ADMIN.Recover,
+  change: object,
+): Promise<boolean> {
   const { storeId } = await node.status();
   const request = { clusterId: "new", abandonedClusterId: "test", storeId, ...change };
   const admin = new TestClient(node.addresses.admin);
   try {
-    await admin.unary(
-      `/raft.v1.Admin/${method}`,
-      { request: raft.v1.RecoverRequest, response: raft.v1.RecoverResponse },
-      request,
-      { token: node.token },
-    );
+    await admin.unary(method, request, { token: node.token });
     return true;
   } catch (error) {
     expect(error).toMatchObject({ code: GRPC_STATUS.FAILED_PRECONDITION });

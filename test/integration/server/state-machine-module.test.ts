@@ -1,13 +1,13 @@
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, it } from "vitest";
-import { raft } from "../../../src/gen/proto.js";
+import { CLIENT } from "../../../src/gen/methods.ts";
+import type { raft } from "../../../src/gen/proto.js";
 import { TestClient, bootstrap, bytes, leading, text } from "./grpc-client.ts";
 import { NodeChild, NodeFolder } from "./node-child.ts";
 
 const MODULE = fileURLToPath(new URL("counter-machine.mjs", import.meta.url));
 const ARGS = [`--state-machine=${MODULE}`, "--state-machine-option=step=5"];
-const { v1 } = raft;
 
 const cleanups: (() => void | Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -26,17 +26,9 @@ async function start(folder: NodeFolder) {
     await node.kill("SIGKILL");
   });
   const propose = async (command: string) =>
-    await client.unary(
-      "/raft.v1.Client/Propose",
-      { request: v1.ProposeRequest, response: v1.ProposeResponse },
-      { data: bytes(command) },
-    );
+    await client.unary(CLIENT.Propose, { data: bytes(command) });
   const query = async (request: raft.v1.QueryRequest.$Shape = {}) =>
-    await client.unary(
-      "/raft.v1.Client/Query",
-      { request: v1.QueryRequest, response: v1.QueryResponse },
-      request,
-    );
+    await client.unary(CLIENT.Query, request);
   return { node, admin, client, propose, query };
 }
 

@@ -2,7 +2,8 @@ import { request as httpsRequest } from "node:https";
 import { join } from "node:path";
 import { type ChannelCredentials, credentials } from "@grpc/grpc-js";
 import { expect, it, onTestFinished } from "vitest";
-import { authpb, etcdserverpb, raft } from "../../../src/gen/proto.js";
+import { AUTH, KV } from "../../../src/gen/methods.ts";
+import { authpb, raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
@@ -12,9 +13,8 @@ import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
 import { UserManager } from "../../support/user-client.ts";
 import { WatchClient } from "../../support/watch-client.ts";
-import { bytes, type Codec, TestClient } from "./grpc-client.ts";
+import { bytes, TestClient } from "./grpc-client.ts";
 
-const pb = etcdserverpb;
 const DENIED = { code: RPC_CODE.PERMISSION_DENIED, details: "etcdserver: permission denied" };
 
 /** One member that accepts certificates of a CA for clients, and that CA. */
@@ -63,47 +63,34 @@ it("Kamaji's tenants are users by their certificates, until they are deleted", a
     return client;
   };
   const root = connect(await clients.issue({ commonName: "root", ips: [] }));
-  const auth = async <Request, Response>(
-    name: string,
-    request: Codec<Request, unknown>,
-    response: Codec<never, Response>,
-    message: Request,
-  ): Promise<Response> =>
-    await root.unary(`/etcdserverpb.Auth/${name}`, { request, response }, message);
 
-  await auth("UserAdd", pb.AuthUserAddRequest, pb.AuthUserAddResponse, {
+  await root.unary(AUTH.UserAdd, {
     name: "root",
     options: { noPassword: true },
   });
-  const grantRole = [pb.AuthUserGrantRoleRequest, pb.AuthUserGrantRoleResponse] as const;
-  await auth("UserGrantRole", ...grantRole, { user: "root", role: "root" });
-  await auth("AuthEnable", pb.AuthEnableRequest, pb.AuthEnableResponse, {});
+  await root.unary(AUTH.UserGrantRole, { user: "root", role: "root" });
+  await root.unary(AUTH.AuthEnable, {});
 
-  const status = await auth("AuthStatus", pb.AuthStatusRequest, pb.AuthStatusResponse, {});
+  const status = await root.unary(AUTH.AuthStatus, {});
   expect(status.enabled).toBe(true);
-  const getUser = auth("UserGet", pb.AuthUserGetRequest, pb.AuthUserGetResponse, { name: "t1" });
+  const getUser = root.unary(AUTH.UserGet, { name: "t1" });
   await expect(getUser).rejects.toMatchObject({ details: "etcdserver: user name not found" });
-  await auth("UserAdd", pb.AuthUserAddRequest, pb.AuthUserAddResponse, {
+  await root.unary(AUTH.UserAdd, {
     name: "t1",
     options: { noPassword: true },
   });
-  const getRole = auth("RoleGet", pb.AuthRoleGetRequest, pb.AuthRoleGetResponse, { role: "t1" });
+  const getRole = root.unary(AUTH.RoleGet, { role: "t1" });
   await expect(getRole).rejects.toMatchObject({ details: "etcdserver: role name not found" });
-  await auth("RoleAdd", pb.AuthRoleAddRequest, pb.AuthRoleAddResponse, { name: "t1" });
-  await auth(
-    "RoleGrantPermission",
-    pb.AuthRoleGrantPermissionRequest,
-    pb.AuthRoleGrantPermissionResponse,
-    {
-      name: "t1",
-      perm: {
-        permType: authpb.Permission.Type.READWRITE,
-        key: bytes("/t1/"),
-        rangeEnd: bytes("/t10"),
-      },
+  await root.unary(AUTH.RoleAdd, { name: "t1" });
+  await root.unary(AUTH.RoleGrantPermission, {
+    name: "t1",
+    perm: {
+      permType: authpb.Permission.Type.READWRITE,
+      key: bytes("/t1/"),
+      rangeEnd: bytes("/t10"),
     },
-  );
-  await auth("UserGrantRole", ...grantRole, { user: "t1", role: "t1" });
+  });
+  await root.unary(AUTH.UserGrantRole, { user: "t1", role: "t1" });
 
   const pair = await clients.issue({ commonName: "t1", ips: [] });
   const tenant = connect(pair);
@@ -121,11 +108,10 @@ it("Kamaji's tenants are users by their certificates, until they are deleted", a
   expect(await askByHttp1(server, pair)).toContain("permission denied");
   expect(await askByHttp1(server, null)).toContain("user name is empty");
 
-  await auth("RoleDelete", pb.AuthRoleDeleteRequest, pb.AuthRoleDeleteResponse, { role: "t1" });
-  const remove = { request: pb.DeleteRangeRequest, response: pb.DeleteRangeResponse };
+  await root.unary(AUTH.RoleDelete, { role: "t1" });
   const tenantKeys = { key: bytes("/t1/"), rangeEnd: bytes("/t10") };
-  await root.unary("/etcdserverpb.KV/DeleteRange", remove, tenantKeys);
-  await auth("UserDelete", pb.AuthUserDeleteRequest, pb.AuthUserDeleteResponse, { name: "t1" });
+  await root.unary(KV.DeleteRange, tenantKeys);
+  await root.unary(AUTH.UserDelete, { name: "t1" });
 
   expect(await watch.receive()).toMatchObject({ canceled: true });
   // On the open connection, and on a new one (GHSA-3wh4-j44w-pg92).

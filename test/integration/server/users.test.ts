@@ -1,21 +1,17 @@
 import { type ServiceError, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { authpb, etcdserverpb, raft, v3lockpb } from "../../../src/gen/proto.js";
+import { AUTH, CLUSTER, KV, LOCK, MAINTENANCE } from "../../../src/gen/methods.ts";
+import { authpb, etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { WatchClient } from "../../support/watch-client.ts";
-import { bytes, type Codec, TestClient, text } from "./grpc-client.ts";
+import { bytes, type TestMethod, TestClient, text } from "./grpc-client.ts";
 
 const pb = etcdserverpb;
 const { UNAVAILABLE, UNKNOWN } = status;
 const DENIED = { code: RPC_CODE.PERMISSION_DENIED, details: "etcdserver: permission denied" };
 const NOBODY = { code: RPC_CODE.INVALID_ARGUMENT, details: "etcdserver: user name is empty" };
 const INVALID = { code: RPC_CODE.UNAUTHENTICATED, details: "etcdserver: invalid auth token" };
-
-interface Codecs<Request, Response> {
-  readonly request: Codec<Request, unknown>;
-  readonly response: Codec<never, Response>;
-}
 
 let cluster: RaftCluster;
 let clients: readonly TestClient[];
@@ -24,8 +20,7 @@ const tokens = new Map<string, string>();
 /** A call by a user who has logged in, or by nobody, to one of the members. */
 async function call<Request, Response>(
   user: string | null,
-  path: string,
-  codecs: Codecs<Request, Response>,
+  method: TestMethod<Request, Response>,
   request: Request,
   at = 0,
 ): Promise<Response> {
@@ -33,13 +28,13 @@ async function call<Request, Response>(
   const options = token === undefined ? {} : { token };
   for (;;) {
     try {
-      return await clients[at]!.unary(`/etcdserverpb.${path}`, codecs, request, options);
+      return await clients[at]!.unary(method, request, options);
     } catch (error) {
       const { code, details } = error as ServiceError;
       // As clients of etcd do: a member may learn a little later that users are enabled.
       const isEarly = user !== null && details === NOBODY.details;
       // Reads and puts can be repeated whatever has become of them.
-      const isUnknown = code === UNKNOWN && path.startsWith("KV/");
+      const isUnknown = code === UNKNOWN && method.path.startsWith(`/${KV.name}/`);
       if (code !== UNAVAILABLE && !isUnknown && !isEarly) {
         throw error;
       }
@@ -48,38 +43,27 @@ async function call<Request, Response>(
 }
 
 async function put(user: string | null, key: string, at = 0): Promise<unknown> {
-  const codecs = { request: pb.PutRequest, response: pb.PutResponse };
-  return await call(user, "KV/Put", codecs, { key: bytes(key) }, at);
+  return await call(user, KV.Put, { key: bytes(key) }, at);
 }
 
 async function get(user: string | null, key: string, at = 0): Promise<number> {
-  const codecs = { request: pb.RangeRequest, response: pb.RangeResponse };
-  return (await call(user, "KV/Range", codecs, { key: bytes(key) }, at)).count;
+  return (await call(user, KV.Range, { key: bytes(key) }, at)).count;
 }
 
 async function logIn(name: string, password: string, at = 0): Promise<void> {
-  const codecs = { request: pb.AuthenticateRequest, response: pb.AuthenticateResponse };
-  const { token } = await call(null, "Auth/Authenticate", codecs, { name, password }, at);
+  const { token } = await call(null, AUTH.Authenticate, { name, password }, at);
   tokens.set(name, token);
 }
 
 async function grant(role: string, key: string, rangeEnd: string, at = 0): Promise<void> {
-  const codecs = {
-    request: pb.AuthRoleGrantPermissionRequest,
-    response: pb.AuthRoleGrantPermissionResponse,
-  };
   const permType = authpb.Permission.Type.READWRITE;
   const perm = { permType, key: bytes(key), rangeEnd: bytes(rangeEnd) };
-  await call("root", "Auth/RoleGrantPermission", codecs, { name: role, perm }, at);
+  await call("root", AUTH.RoleGrantPermission, { name: role, perm }, at);
 }
 
 async function revoke(role: string, key: string, rangeEnd: string): Promise<void> {
-  const codecs = {
-    request: pb.AuthRoleRevokePermissionRequest,
-    response: pb.AuthRoleRevokePermissionResponse,
-  };
   const request = { role, key: bytes(key), rangeEnd: bytes(rangeEnd) };
-  await call("root", "Auth/RoleRevokePermission", codecs, request);
+  await call("root", AUTH.RoleRevokePermission, request);
 }
 
 beforeAll(async () => {
@@ -87,24 +71,17 @@ beforeAll(async () => {
   await cluster.add(2);
   await cluster.add(3);
   clients = [1, 2, 3].map((id) => new TestClient(cluster.node(id).addresses.client));
-  const add = { request: pb.AuthUserAddRequest, response: pb.AuthUserAddResponse };
-  const addRole = { request: pb.AuthRoleAddRequest, response: pb.AuthRoleAddResponse };
-  const grantRole = {
-    request: pb.AuthUserGrantRoleRequest,
-    response: pb.AuthUserGrantRoleResponse,
-  };
   for (const name of ["root", "ann"]) {
-    await call(null, "Auth/UserAdd", add, { name, password: `${name}'s` });
+    await call(null, AUTH.UserAdd, { name, password: `${name}'s` });
   }
   for (const [user, role] of [
     ["root", "root"],
     ["ann", "r"],
   ] as const) {
-    await call(null, "Auth/RoleAdd", addRole, { name: role });
-    await call(null, "Auth/UserGrantRole", grantRole, { user, role });
+    await call(null, AUTH.RoleAdd, { name: role });
+    await call(null, AUTH.UserGrantRole, { user, role });
   }
-  const enable = { request: pb.AuthEnableRequest, response: pb.AuthEnableResponse };
-  await call(null, "Auth/AuthEnable", enable, {});
+  await call(null, AUTH.AuthEnable, {});
   await logIn("root", "root's");
   await logIn("ann", "ann's", 1);
   await grant("r", "a", "b");
@@ -188,8 +165,7 @@ describe("the users of a cluster", () => {
       lastAnonymousCall: { method: "etcdserverpb.KV/Put", address: expect.stringContaining(":") },
     });
     await expect(put("ann", "c")).rejects.toMatchObject(DENIED);
-    const disable = { request: pb.AuthDisableRequest, response: pb.AuthDisableResponse };
-    await expect(call("root", "Auth/AuthDisable", disable, {})).rejects.toMatchObject({
+    await expect(call("root", AUTH.AuthDisable, {})).rejects.toMatchObject({
       code: RPC_CODE.FAILED_PRECONDITION,
       details: expect.stringContaining(command),
     });
@@ -204,23 +180,17 @@ describe("the users of a cluster", () => {
   });
 
   it("may ask for members, status and alarms, but not change an alarm (etcd 21549, 21811)", async () => {
-    const members = { request: pb.MemberListRequest, response: pb.MemberListResponse };
-    const status = { request: pb.StatusRequest, response: pb.StatusResponse };
-    const alarm = { request: pb.AlarmRequest, response: pb.AlarmResponse };
-
-    expect((await call("ann", "Cluster/MemberList", members, {})).members).toHaveLength(3);
-    expect((await call("ann", "Maintenance/Status", status, {})).leader).toBeGreaterThan(0);
-    expect((await call("ann", "Maintenance/Alarm", alarm, {})).alarms).toEqual([]);
+    expect((await call("ann", CLUSTER.MemberList, {})).members).toHaveLength(3);
+    expect((await call("ann", MAINTENANCE.Status, {})).leader).toBeGreaterThan(0);
+    expect((await call("ann", MAINTENANCE.Alarm, {})).alarms).toEqual([]);
     const action = pb.AlarmRequest.AlarmAction.DEACTIVATE;
-    await expect(call("ann", "Maintenance/Alarm", alarm, { action })).rejects.toMatchObject(DENIED);
+    await expect(call("ann", MAINTENANCE.Alarm, { action })).rejects.toMatchObject(DENIED);
   });
 
   it("cannot avoid the rules by a path without its slash (CVE-2026-33186)", async () => {
-    const codecs = { request: pb.RangeRequest, response: pb.RangeResponse };
     const token = tokens.get("root") ?? "";
     const range = clients[0]!.unary(
-      "etcdserverpb.KV/Range",
-      codecs,
+      { ...KV.Range, path: "etcdserverpb.KV/Range" },
       { key: bytes("a") },
       { token },
     );
@@ -229,11 +199,9 @@ describe("the users of a cluster", () => {
   });
 
   it("wait for locks with their own permissions only", async () => {
-    const lock = { request: v3lockpb.LockRequest, response: v3lockpb.LockResponse };
     const lockAs = async (user: string, name: string): Promise<string> => {
       const token = tokens.get(user) ?? "";
-      const path = "/v3lockpb.Lock/Lock";
-      return text((await clients[0]!.unary(path, lock, { name: bytes(name) }, { token })).key);
+      return text((await clients[0]!.unary(LOCK.Lock, { name: bytes(name) }, { token })).key);
     };
 
     expect(await lockAs("ann", "a/lock")).toMatch(/^a\/lock\//);
@@ -293,18 +261,13 @@ describe("the users of a cluster", () => {
   });
 
   it("must log in again after a new password, and once users are disabled need not", async () => {
-    const change = {
-      request: pb.AuthUserChangePasswordRequest,
-      response: pb.AuthUserChangePasswordResponse,
-    };
-    await call("root", "Auth/UserChangePassword", change, { name: "ann", password: "new" });
+    await call("root", AUTH.UserChangePassword, { name: "ann", password: "new" });
     await expect(put("ann", "a")).rejects.toMatchObject(INVALID);
     await logIn("ann", "new");
     await put("ann", "a");
 
-    const disable = { request: pb.AuthDisableRequest, response: pb.AuthDisableResponse };
-    await expect(call("ann", "Auth/AuthDisable", disable, {})).rejects.toMatchObject(DENIED);
-    await call("root", "Auth/AuthDisable", disable, {});
+    await expect(call("ann", AUTH.AuthDisable, {})).rejects.toMatchObject(DENIED);
+    await call("root", AUTH.AuthDisable, {});
     await put(null, "c");
     await expect(logIn("ann", "new")).rejects.toMatchObject({
       details: "etcdserver: authentication is not enabled",

@@ -1,36 +1,19 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { status as CODE, type sendUnaryData, type ServiceDefinition } from "@grpc/grpc-js";
+import { status as CODE, type sendUnaryData } from "@grpc/grpc-js";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
 import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
+import { ADMIN, CHECKS } from "../../../../../src/gen/methods.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { listen } from "../../../../support/fake-kv-server.ts";
 import { createTestFolder } from "../../../../support/test-folder.ts";
+import { definitionOf } from "../../../../support/service-definition.ts";
 
 const v1 = raft.v1;
 const { EQUAL, DIFFERENT, INCOMPLETE } = v1.Comparison.Outcome;
 
-const SERVICE: ServiceDefinition = Object.fromEntries(
-  (
-    [
-      ["Admin", "Status", v1.StatusRequest, v1.StatusResponse],
-      ["Checks", "StartScrub", v1.StartCheckRequest, v1.StartCheckResponse],
-      ["Checks", "StartComparison", v1.StartCheckRequest, v1.StartCheckResponse],
-    ] as const
-  ).map(([service, name, Request, Response]) => [
-    name,
-    {
-      path: `/raft.v1.${service}/${name}`,
-      requestStream: false,
-      responseStream: false,
-      requestSerialize: (value: object) => Buffer.from(Request.encode(value).finish()),
-      requestDeserialize: (bytes: Buffer) => Request.decode(bytes),
-      responseSerialize: (value: object) => Buffer.from(Response.encode(value).finish()),
-      responseDeserialize: (bytes: Buffer) => Response.decode(bytes),
-    },
-  ]),
-);
+const SERVICE = definitionOf(ADMIN.Status, CHECKS.StartScrub, CHECKS.StartComparison);
 
 /** One byte stands for each member's hash, and null for a member that gave none. */
 export function comparisonOf(

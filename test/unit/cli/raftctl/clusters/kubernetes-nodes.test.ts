@@ -4,6 +4,7 @@ import { status as GRPC_STATUS, Server, ServerCredentials } from "@grpc/grpc-js"
 import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
+import { ADMIN } from "../../../../../src/gen/methods.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
@@ -12,8 +13,8 @@ import { TestCa } from "../../../../support/test-certificates.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { serve } from "../../../../support/fake-kv-server.ts";
 import { createTempFolder } from "../../../../support/temp-folder.ts";
+import { definitionOf } from "../../../../support/service-definition.ts";
 
-const { StatusRequest, StatusResponse } = raft.v1;
 const TOKEN = "token-of-demo-012345";
 
 interface Ran {
@@ -104,28 +105,15 @@ async function survivor(
     revision: end.index - 2,
     ...rest,
   };
-  server.addService(
-    {
-      Status: {
-        path: "/raft.v1.Admin/Status",
-        requestStream: false,
-        responseStream: false,
-        requestSerialize: (value: object) => Buffer.from(StatusRequest.encode(value).finish()),
-        requestDeserialize: (bytes: Buffer) => StatusRequest.decode(bytes),
-        responseSerialize: (value: object) => Buffer.from(StatusResponse.encode(value).finish()),
-        responseDeserialize: (bytes: Buffer) => StatusResponse.decode(bytes),
-      },
+  server.addService(definitionOf(ADMIN.Status), {
+    Status: (call: ServerUnaryCall<unknown, unknown>, done: sendUnaryData<unknown>) => {
+      const [authorization] = call.metadata.get("authorization");
+      done(
+        authorization === `Bearer ${TOKEN}` ? null : { code: GRPC_STATUS.UNAUTHENTICATED },
+        status,
+      );
     },
-    {
-      Status: (call: ServerUnaryCall<unknown, unknown>, done: sendUnaryData<unknown>) => {
-        const [authorization] = call.metadata.get("authorization");
-        done(
-          authorization === `Bearer ${TOKEN}` ? null : { code: GRPC_STATUS.UNAUTHENTICATED },
-          status,
-        );
-      },
-    },
-  );
+  });
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
       error === null ? resolve(bound) : reject(error),

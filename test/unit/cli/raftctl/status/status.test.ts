@@ -2,13 +2,14 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { Metadata, Server, ServerCredentials, status as grpcStatus } from "@grpc/grpc-js";
-import type { ServiceDefinition, sendUnaryData } from "@grpc/grpc-js";
+import type { sendUnaryData } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { plainDocument } from "../../../../../src/cli/raftctl/local/local-prepare.ts";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
 import { mergeFile } from "../../../../../src/operator/local-host/apply-file.ts";
 import { LocalStore } from "../../../../../src/operator/local-host/local-store.ts";
 import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
+import { ADMIN } from "../../../../../src/gen/methods.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
@@ -16,22 +17,11 @@ import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import type { OwnNode } from "../../../../../src/cli/raftctl/shell/own-node.ts";
 import { FakeScreen } from "../fake-screen.ts";
 import { createTestFolder } from "../../../../support/test-folder.ts";
-
-const { StatusResponse, StatusRequest } = raft.v1;
+import { definitionOf } from "../../../../support/service-definition.ts";
 
 type Answer = (done: sendUnaryData<unknown>) => void;
 
-const SERVICE: ServiceDefinition = {
-  Status: {
-    path: "/raft.v1.Admin/Status",
-    requestStream: false,
-    responseStream: false,
-    requestSerialize: (value: object) => Buffer.from(StatusRequest.encode(value).finish()),
-    requestDeserialize: (bytes: Buffer) => StatusRequest.decode(bytes),
-    responseSerialize: (value: object) => Buffer.from(StatusResponse.encode(value).finish()),
-    responseDeserialize: (bytes: Buffer) => StatusResponse.decode(bytes),
-  },
-};
+const SERVICE = definitionOf(ADMIN.Status);
 
 async function serve(answer: Answer): Promise<string> {
   const server = new Server();
