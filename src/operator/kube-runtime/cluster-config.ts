@@ -73,7 +73,8 @@ function findCluster(choice: ClusterChoice, environment: NodeJS.ProcessEnv): Clu
   if (contextName === null && isPod) {
     return podConfig(choice);
   }
-  const context = contextName === null ? {} : requireEntry(merged, "context", contextName);
+  const context =
+    contextName === null ? {} : requireEntry(merged, "context", { name: contextName });
   const clusterName = textField(context, "cluster");
   const found = clusterName === undefined ? {} : (merged.clusters.get(clusterName) ?? {});
   const cluster =
@@ -89,7 +90,10 @@ function findCluster(choice: ClusterChoice, environment: NodeJS.ProcessEnv): Clu
     );
   }
   const userName = choice.user ?? textField(context, "user");
-  const user = userName === undefined ? {} : requireEntry(merged, "user", userName);
+  // If `--user` was meant as etcdctl's login, a message must not repeat the password.
+  const shown = choice.user?.replace(/:.*/s, ":...");
+  const user =
+    userName === undefined ? {} : requireEntry(merged, "user", { name: userName, shown });
   const namespace = textField(context, "namespace");
   const url = withScheme(server);
   const config = new UserConfig({
@@ -130,14 +134,14 @@ function podConfig({ as, server }: ClusterChoice): ClusterConfig {
 function requireEntry(
   merged: MergedKubeconfig,
   kind: "context" | "user",
-  name: string,
+  { name, shown = name }: { readonly name: string; readonly shown?: string | undefined },
 ): JsonRecord {
   const entries = merged[`${kind}s`];
   const entry = entries.get(name);
   if (entry === undefined) {
     const names = [...entries.keys()].join(", ");
     throw new ClusterConfigError(
-      `the kubeconfig has no ${kind} ${JSON.stringify(name)}${names === "" ? "" : `: choose from ${names}`}`,
+      `the kubeconfig has no ${kind} ${JSON.stringify(shown)}${names === "" ? "" : `: choose from ${names}`}`,
     );
   }
   return entry;

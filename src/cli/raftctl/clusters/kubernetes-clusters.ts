@@ -52,10 +52,7 @@ export class KubernetesClusters {
       });
     } catch (error) {
       if (error instanceof ClusterConfigError) {
-        // If `--user` was meant as etcdctl's login, the message must not repeat the password.
-        const user = JSON.stringify(command.values.get("user") ?? "");
-        const message = error.message.replace(user, () => user.replace(/:.*/, ':..."'));
-        throw new CliError(`${message}${loginHint(command)}`, EXIT_CODE.configuration, {
+        throw new CliError(`${error.message}${loginHint(command)}`, EXIT_CODE.configuration, {
           cause: error,
         });
       }
