@@ -1,4 +1,5 @@
 import type { CallError } from "../grpc/unary-client.ts";
+import { assertNever } from "../utils/assert.ts";
 import type { ConnectionProblem } from "./connection-problem.ts";
 
 /** A call that has ended with a gRPC error. */
@@ -75,5 +76,7 @@ export function isUnavailable(failure: EtcdFailure): boolean {
     case "unusableSnapshot":
     case "closedTenant":
       return false;
+    default:
+      return assertNever(failure);
   }
 }

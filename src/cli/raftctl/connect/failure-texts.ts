@@ -7,6 +7,7 @@ import {
   isUnavailable,
 } from "../../../etcd-client/etcd-error.ts";
 import { closedText } from "../../../model/spaces.ts";
+import { assertNever } from "../../../utils/assert.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -63,6 +64,8 @@ export function failureText(failure: EtcdFailure, advice: CredentialAdvice = OWN
       );
       return `every member failed, so nothing was saved: ${reasons.join(" ")}`;
     }
+    default:
+      return assertNever(failure);
   }
 }
 
@@ -85,6 +88,8 @@ function callText(call: FailedCall, advice: CredentialAdvice): string {
       return said(`no answer within ${Number(problem.seconds.toFixed(1))} s`);
     case "other":
       return said(error.details);
+    default:
+      return assertNever(problem);
   }
 }
 
@@ -106,6 +111,8 @@ export function connectionText(
       return `it refuses your certificate: give one that a CA of the cluster has signed, ${certificate}`;
     case "other":
       return problem.reason;
+    default:
+      return assertNever(problem);
   }
 }
 
@@ -113,17 +120,12 @@ function exitCodeOf(failure: EtcdFailure): ExitCode {
   if (isUnavailable(failure)) {
     return EXIT_CODE.unavailable;
   }
-  switch (failure.kind) {
-    case "call":
-      return failure.outcome === "unknown" ? EXIT_CODE.temporary : EXIT_CODE.failure;
-    case "unusableSnapshot":
-    case "closedTenant":
-      return EXIT_CODE.configuration;
-    case "everyMember": {
-      const first = failure.members[0]?.failure;
-      return first ? exitCodeOf(first) : EXIT_CODE.failure;
-    }
-    default:
-      return EXIT_CODE.failure;
+  if (failure.kind === "everyMember" && failure.members[0]?.failure) {
+    return exitCodeOf(failure.members[0].failure);
   }
+  if (failure.kind === "unusableSnapshot" || failure.kind === "closedTenant") {
+    return EXIT_CODE.configuration;
+  }
+  const isUnknown = failure.kind === "call" && failure.outcome === "unknown";
+  return isUnknown ? EXIT_CODE.temporary : EXIT_CODE.failure;
 }
