@@ -10,6 +10,8 @@ export interface SchemaProblem {
    * A sentence that describes the validation problem. It begins with the path of the invalid field.
    */
   readonly message: string;
+  /** The field's schema and its value, if the problem is that the value does not fit. */
+  readonly mismatch?: { readonly schema: Schema; readonly found: unknown };
 }
 
 const QUANTITY =
@@ -79,8 +81,9 @@ export function whyNotMatchingSchema(
   field: { readonly value: unknown; readonly path: string },
 ): readonly SchemaProblem[] {
   const { value, path } = field;
+  const mismatch = { schema, found: value };
   const must = (what: string): readonly SchemaProblem[] => [
-    { path, message: `${path} must be ${what}, found ${show(value)}` },
+    { path, message: `${path} must be ${what}, found ${show(value)}`, mismatch },
   ];
   switch (schema.type) {
     case "string":

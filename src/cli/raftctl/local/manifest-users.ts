@@ -72,8 +72,8 @@ export function readUsers(
   const users = new Map<string, DeclaredUser>();
   const problems: string[] = [];
   for (const resource of resources.filter(({ kind }) => kind === USER_KIND)) {
-    const explain = ({ path, message }: SchemaProblem): string =>
-      `${file}:${explainProblem(resource, { path, message: `${resource.title}: ${message}` })}`;
+    const explain = (problem: SchemaProblem): string =>
+      `${file}:${explainProblem(resource, { ...problem, message: `${resource.title}: ${problem.message}` })}`;
     const { status: _exported, ...written } = isJsonObject(resource.value) ? resource.value : {};
     const whole = { value: withDefaults(USER_SCHEMA, written), path: "" };
     const shape = whyNotMatchingSchema(USER_SCHEMA, whole);
