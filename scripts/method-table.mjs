@@ -63,6 +63,6 @@ export function methodTable(descriptor) {
   const services = servicesIn(protobuf.Root.fromJSON(descriptor).resolveAll());
   const packages = new Set(services.map((service) => nameOf(service).split(".")[0]));
   const header = `// Generated from src/proto by scripts/gen.mjs: change that and run npm run gen.
-import { ${[...packages].sort().join(", ")} } from "./proto.js";`;
+import { ${[...packages].join(", ")} } from "./proto.js";`;
   return `${[header, DECLARATIONS, ...services.map(constantOf)].join("\n\n")}\n`;
 }

@@ -1,5 +1,5 @@
 // Generated from src/proto by scripts/gen.mjs: change that and run npm run gen.
-import { etcdserverpb, grpc, raft, v3electionpb, v3lockpb } from "./proto.js";
+import { etcdserverpb, v3electionpb, v3lockpb, grpc, raft } from "./proto.js";
 
 /** A gRPC method. `Request` and `Response` are the codecs of its messages. */
 interface Method<Shape, Request, Response> {
