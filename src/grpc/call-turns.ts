@@ -4,8 +4,6 @@ import { yieldToIo } from "../utils/clock.ts";
 import { IterationAllowance } from "../utils/iteration-allowance.ts";
 import { CALLS_PER_ITERATION } from "./limits.ts";
 
-export const CALLS_A_TURN: number = CALLS_PER_ITERATION;
-
 /**
  * Spreads bursts of new calls over iterations of the event loop. One read from a socket can hold a
  * thousand calls, and beginning all of them at once would stall the other users for 100 ms or more.

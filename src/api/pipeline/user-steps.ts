@@ -1,9 +1,9 @@
 /** The steps that charge a call to its user. `context.caller` must be set before they run. */
 import { LEASE } from "../../gen/methods.ts";
 import type { Hold } from "../../fairness/holds.ts";
-import { CALLS_A_TURN } from "../../grpc/call-turns.ts";
+import { CALLS_PER_ITERATION } from "../../grpc/limits.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
-import { yieldToIo } from "../../utils/clock.ts";
+import { IterationAllowance } from "../../utils/iteration-allowance.ts";
 import { StorageLimitError } from "../tenants/storage-limit.ts";
 import type { UserMeter, UserMeters } from "../tenants/user-meters.ts";
 import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
@@ -127,18 +127,17 @@ async function* renew(
 ): Messages {
   const delays: (Promise<void> | null)[] = [];
   async function* charged(): Messages {
-    // The repeats beyond the user's share since this stream last let other clients run.
-    let excess = 0;
+    const excess = new IterationAllowance({ units: CALLS_PER_ITERATION });
     for await (const request of requests) {
       const { calls, work, renewals } = current();
       const isWithinShare = work.chargeRequest(request.byteLength);
       const isWithinRate = calls.chargeRequest(request.byteLength);
       const isRepeated = !renewals.isNeeded(request);
       delays.push(isRepeated && !isWithinRate ? renewals.nextPeriod() : null);
-      excess += isRepeated && !isWithinShare ? 1 : 0;
-      if (excess === CALLS_A_TURN) {
-        excess = 0;
-        await yieldToIo();
+      if (isRepeated && !isWithinShare) {
+        while (!excess.take(1)) {
+          await excess.renewal();
+        }
       }
       yield request;
     }
