@@ -21,7 +21,7 @@ import type { RpcMethod, RpcService, TracedCall } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 import { StreamCall } from "./stream-call.ts";
 import { UnaryCall, type UnaryListener } from "./unary-call.ts";
-import { PAUSED_MS, UNREAD_MS, type UnreadLimit } from "./unread-limit.ts";
+import { disconnectIfUnread, type UnreadLimit } from "./unread-limit.ts";
 
 /**
  * The most bytes of unread responses that one connection may hold. Beyond this limit, new calls on
@@ -97,7 +97,7 @@ interface ServedMethod {
   readonly admit: RpcService["admit"];
   readonly trace: ((call: TracedCall, nowMs?: number) => CallTrace) | undefined;
   /** How long a client may read nothing of a response. */
-  readonly unreadMs: number;
+  readonly unreadRule: "idle" | "paused";
 }
 
 /** The method that a request path leads to. */
@@ -194,7 +194,7 @@ export class CallServer {
           toStatus,
           admit,
           trace: tracerOf?.(method),
-          unreadMs: mayPause === true ? PAUSED_MS : UNREAD_MS,
+          unreadRule: mayPause === true ? "paused" : "idle",
           ...kind,
         };
         this.#routes.set(
@@ -224,7 +224,7 @@ export class CallServer {
     try {
       this.#openCall(stream, request);
     } catch (error) {
-      const { timers, stopping } = this.#dependencies;
+      const { timers, stopping, unread } = this.#dependencies;
       const call = new Http2Call(
         { path: headers.path, deadlineMs: 0, messageBytesMax: 0 },
         {
@@ -236,6 +236,7 @@ export class CallServer {
           traffic: this.#traffic,
           memory: null,
           inflateQueue: this.#inflateQueue,
+          unread,
           identity: null,
         },
       );
@@ -280,7 +281,7 @@ export class CallServer {
       messageBytesMax: this.#options.messageBytesMax,
     };
     const clientDeadlineMs = now + timeoutMs;
-    const { timers, stopping } = this.#dependencies;
+    const { timers, stopping, unread } = this.#dependencies;
     const shared = {
       connection: request.connection,
       stream,
@@ -290,6 +291,7 @@ export class CallServer {
       traffic: this.#traffic,
       memory: isUnary ? this.#requestMemory : this.#streamMemory,
       inflateQueue: this.#inflateQueue,
+      unread,
       identity: request.identity ?? null,
     };
     if (isUnary) {
@@ -404,10 +406,10 @@ export class CallServer {
 
   #end(call: Http2Call, served: ServedMethod): void {
     call.close();
-    if (call.isAnswerHeld) {
-      this.#limitAnswer(call);
-    } else if (call.stream.queuedBytes > 0) {
-      const limit = this.#limitUnread(call, served);
+    if (call.isAnswerHeld || call.stream.queuedBytes > 0) {
+      const limit = call.isAnswerHeld
+        ? disconnectIfUnread(call, "heldResponse", this.#dependencies.timers)
+        : this.#limitUnread(call, served);
       call.onEnd(() => limit[Symbol.dispose]());
     }
     if (served.isCounted) {
@@ -418,17 +420,8 @@ export class CallServer {
     }
   }
 
-  #limitUnread({ stream }: Http2Call, { path, unreadMs }: ServedMethod): Disposable {
-    return this.#dependencies.unread.watch(stream, path, unreadMs);
-  }
-
-  /** Limits the time for a whole response that holds memory for which other calls may wait. */
-  #limitAnswer(call: Http2Call): void {
-    const { timers, unread } = this.#dependencies;
-    const timer = timers.after(UNREAD_MS, () =>
-      unread.disconnect(call.stream, call.path, UNREAD_MS),
-    );
-    call.onEnd(() => timer[Symbol.dispose]());
+  #limitUnread({ stream }: Http2Call, { path, unreadRule }: ServedMethod): Disposable {
+    return this.#dependencies.unread.watch(stream, path, unreadRule);
   }
 
   #failure(error: unknown, call: Http2Call, toStatus: ServedMethod["toStatus"]): RpcError {

@@ -31,7 +31,7 @@ import { expelRetired, type RetiredTokens } from "./retired-credentials.ts";
 import { type Revocations, RevokedConnections } from "./revoked-connections.ts";
 import type { RpcService } from "./rpc.ts";
 import { UnprovenConnections } from "./unproven-connections.ts";
-import { UNREAD_MS, UnreadLimit } from "./unread-limit.ts";
+import { UnreadLimit } from "./unread-limit.ts";
 
 /**
  * How much larger than the configured request size limit a message may be, so that a request that
@@ -466,7 +466,7 @@ export class GrpcFront {
         },
       });
       const [path = ""] = exchange.target.split("?");
-      const limit = this.#unread.watch(exchange, path, UNREAD_MS);
+      const limit = this.#unread.watch(exchange, path, "idle");
       exchange.onClosed(() => limit[Symbol.dispose]());
     } catch (error) {
       const { method, peerName } = exchange;

@@ -22,6 +22,7 @@ import type { InflateQueue } from "./inflate-queue.ts";
 import { type Arriving, CALL_BYTES, type RequestMemory } from "./request-memory.ts";
 import type { RpcContext } from "./rpc.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
+import type { UnreadLimit, UnreadRule } from "./unread-limit.ts";
 
 const HEAD_FIELDS: readonly ResponseField[] = [
   { name: ":status", value: "200" },
@@ -53,6 +54,7 @@ export interface Http2CallDependencies {
    */
   readonly memory: RequestMemory | null;
   readonly inflateQueue: InflateQueue;
+  readonly unread: UnreadLimit;
   readonly identity: Identity | null;
 }
 
@@ -75,6 +77,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   protected readonly timers: DeadlineTimers;
   protected readonly traffic: MessageTraffic;
   readonly #inflateQueue: InflateQueue;
+  readonly #unread: UnreadLimit;
   /**
    * The memory budget that all requests on this listening port share. It becomes null once this
    * call has released its share.
@@ -111,6 +114,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.timers = dependencies.timers;
     this.traffic = dependencies.traffic;
     this.#inflateQueue = dependencies.inflateQueue;
+    this.#unread = dependencies.unread;
     this.#memory = dependencies.memory;
     this.hold(0);
     this.stream.listen(this);
@@ -242,12 +246,8 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.fail(error);
   }
 
-  /**
-   * Closes the whole connection of a client that does not read this call's responses. Ending only
-   * the call would leave the unread responses in memory.
-   */
-  destroyConnection(): void {
-    this.stream.destroyConnection();
+  disconnectUnread(rule: UnreadRule): void {
+    this.#unread.disconnect(this.stream, this.path, rule);
   }
 
   receiveData(bytes: Buffer): void {

@@ -7,13 +7,14 @@ import { limitFields } from "./field-limit.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 import { assert } from "../utils/assert.ts";
 import { errorText } from "../utils/thrown.ts";
+import type { UnreadCall } from "./unread-limit.ts";
 import { UntilStopped } from "./until-stopped.ts";
 
 /**
  * One call, as its service sees it. Services know nothing else of the protocol, so the gRPC server
  * can be replaced without changing them.
  */
-export interface RpcContext {
+export interface RpcContext extends UnreadCall {
   /**
    * The call's deadline as a time of the monotonic Clock. It is the earlier of the client's
    * deadline and the server's own. A stream has only the client's deadline, so the value can be
@@ -73,11 +74,6 @@ export interface RpcContext {
    * called at once.
    */
   onEnd(callback: () => void): void;
-  /**
-   * Closes the client's connection, with all calls on it. Only this frees the memory of an answer
-   * that the client does not receive.
-   */
-  destroyConnection(): void;
   /**
    * Offers a stream's requests to `take` as soon as they arrive, which saves several promises for
    * each. This happens only while the method waits for its next request, so the order is kept. If
@@ -275,7 +271,7 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
     header: (name) => context.header(name),
     setTrailer: (name, value) => context.setTrailer(name, value),
     onEnd: (callback) => context.onEnd(callback),
-    destroyConnection: () => context.destroyConnection(),
+    disconnectUnread: (rule) => context.disconnectUnread(rule),
     takesParts: context.takesParts === true,
     trace: context.trace,
     write: context.write,

@@ -2,6 +2,7 @@ import type { FairBudget } from "../../fairness/fair-budget.ts";
 import type { Hold } from "../../fairness/holds.ts";
 import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
+import { disconnectIfUnread, evictIfUnread } from "../../grpc/unread-limit.ts";
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import { isInKeyOrder, type OpenRange } from "../../state-machine/kv/reading/range.ts";
 import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
@@ -10,7 +11,7 @@ import type { ClientLimit } from "../limits/client-limit.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { recordsBytes } from "./kv-responses.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
-import { evictIfUnread, holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { rejectionError } from "../status.ts";
 import { rowsReadBy, traceRows } from "./traced-keys.ts";
 
@@ -24,11 +25,6 @@ const WHOLE_BYTES_MAX: number = 4 * 1024 * 1024;
  * and its encoded copy.
  */
 const LONG_RANGE_BYTES: number = 1024 * 1024;
-/**
- * How long a client may take to receive one page of a large range response before it is
- * disconnected. Other reads may be waiting for that page's memory.
- */
-const TAKE_TIMEOUT_MS = 30_000;
 
 export interface RangeReaderOptions {
   /** The size of the largest response that holds the value of a single key. */
@@ -213,10 +209,8 @@ export class RangeReader {
     for await (const page of pages) {
       traceRows(context, page.length);
       reservation.resize(Math.max(LONG_RANGE_BYTES, 2 * recordsBytes(page)));
-      using _timer = this.#dependencies.clock.after(TAKE_TIMEOUT_MS, () =>
-        context.destroyConnection(),
-      );
-      using _unread = evictIfUnread(reservation, { context, clock: this.#dependencies.clock });
+      using _timer = disconnectIfUnread(context, "rangePage", this.#dependencies.clock);
+      using _unread = evictIfUnread(context, reservation, this.#dependencies.clock);
       yield page;
     }
   }

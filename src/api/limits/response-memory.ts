@@ -2,10 +2,9 @@ import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
 import type { Hold } from "../../fairness/holds.ts";
 import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
+import { evictIfUnread } from "../../grpc/unread-limit.ts";
 import type { Clock } from "../../utils/clock.ts";
 
-/** A response counts as unread once it has waited this long for its client. */
-export const UNREAD_AFTER_MS = 1000;
 /** Smaller responses are not worth a timer each, and are left to the timeout of the gRPC server. */
 const EVICTED_BYTES_MIN = 16 * 1024;
 
@@ -38,23 +37,7 @@ export function holdUntilRead(
 ): void {
   hold.resize(bytes);
   if (bytes >= EVICTED_BYTES_MIN && isLimited(hold.party)) {
-    const unread = evictIfUnread(hold, { context, clock });
+    const unread = evictIfUnread(context, hold, clock);
     context.onEnd(() => unread[Symbol.dispose]());
   }
-}
-
-/** Makes a reservation evictable after `UNREAD_AFTER_MS`, until the result is disposed of. */
-export function evictIfUnread(
-  hold: Hold,
-  { context, clock }: { readonly context: RpcContext; readonly clock: Pick<Clock, "after"> },
-): Disposable {
-  const timer = clock.after(UNREAD_AFTER_MS, () =>
-    hold.setEvictable(() => context.destroyConnection()),
-  );
-  return {
-    [Symbol.dispose]: () => {
-      timer[Symbol.dispose]();
-      hold.setEvictable(null);
-    },
-  };
 }

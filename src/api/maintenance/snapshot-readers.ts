@@ -1,6 +1,6 @@
 import type { Clock } from "../../utils/clock.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import type { RpcContext } from "../../grpc/rpc.ts";
+import { disconnectIfUnread, UNREAD_MS, type UnreadCall } from "../../grpc/unread-limit.ts";
 
 /**
  * The most snapshots that are sent to clients at once. Each holds a view of the state, whose files
@@ -12,18 +12,14 @@ const READERS_MAX = 2;
  * token, such as the operator's backups.
  */
 const PROVEN_MAX = 1;
-/** How long a client may read nothing of its snapshot before it is disconnected. */
-const TAKE_TIMEOUT_MS: number = 5 * 60_000;
 /**
- * How often the progress of snapshot downloads is measured. Only a few downloads may run at once,
- * so a client that read too little in the last interval is disconnected when another client wants
- * to start one.
+ * Only a few downloads may run at once, so a client that read less than this in the last interval
+ * is disconnected when another client wants to start one.
  */
-const LOOK_INTERVAL_MS = 60_000;
 const PROGRESS_BYTES_MIN: number = 1024 * 1024;
 
 interface Reader {
-  readonly call: Pick<RpcContext, "destroyConnection">;
+  readonly call: UnreadCall;
   readonly isProven: boolean;
   takenBytes: number;
   isSlow: boolean;
@@ -50,7 +46,7 @@ export class SnapshotReaders {
   async *send<Piece>(
     pieces: AsyncIterable<Piece>,
     options: {
-      readonly call: Pick<RpcContext, "destroyConnection">;
+      readonly call: UnreadCall;
       /**
        * True if the client that downloads the snapshot has authenticated with the cluster's admin
        * token, and so may use the download slot that is reserved for backups.
@@ -61,13 +57,13 @@ export class SnapshotReaders {
   ): AsyncIterable<Piece> {
     const { call, isProven, bytesOf } = options;
     const reader = this.#open({ call, isProven, takenBytes: 0, isSlow: false });
-    using _looking = this.#clock.every(LOOK_INTERVAL_MS, () => {
+    using _looking = this.#clock.every(UNREAD_MS.slowSnapshot, () => {
       reader.isSlow = reader.takenBytes < PROGRESS_BYTES_MIN;
       reader.takenBytes = 0;
     });
     try {
       for await (const piece of pieces) {
-        using _limit = this.#clock.after(TAKE_TIMEOUT_MS, () => call.destroyConnection());
+        using _limit = disconnectIfUnread(call, "snapshotChunk", this.#clock);
         yield piece;
         reader.takenBytes += bytesOf(piece);
       }
@@ -91,7 +87,7 @@ export class SnapshotReaders {
         throw new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
       }
       this.#readers.delete(slow);
-      slow.call.destroyConnection();
+      slow.call.disconnectUnread("slowSnapshot");
     }
     this.#readers.add(reader);
     return reader;

@@ -6,6 +6,7 @@ import {
 import { FairQueue, type Place } from "../../fairness/fair-queue.ts";
 import type { Hold } from "../../fairness/holds.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
+import { UNREAD_MS, type UnreadCall } from "../../grpc/unread-limit.ts";
 import { assert } from "../../utils/assert.ts";
 import { IterationAllowance } from "../../utils/iteration-allowance.ts";
 import { NumberMap } from "../../utils/number-map.ts";
@@ -34,11 +35,6 @@ const MESSAGE_BYTES = PARTY_BYTES / 8;
  * fill it.
  */
 const MESSAGE_SHARE = 1 / 16;
-/**
- * How long a client may take to receive a watch message, while other streams wait for that
- * message's memory, before it is disconnected.
- */
-export const TAKE_TIMEOUT_MS = 30_000;
 
 export interface DeliveryGateOptions {
   /**
@@ -75,7 +71,7 @@ interface Line {
 interface Held {
   readonly party: Party;
   readonly sinceMs: number;
-  readonly disconnect: () => void;
+  readonly call: UnreadCall;
 }
 
 /**
@@ -166,16 +162,16 @@ export class DeliveryGate {
   /**
    * Ends the caller's turn, and counts the message that it has built against the memory limit for
    * undelivered messages. Dispose of the result when the client has received the message.
-   * `disconnect` is called if the memory is taken back before that.
+   * The client of `call` is disconnected if the memory is taken back before that.
    */
   leave(message: {
     readonly bytes: number;
     readonly isIncomplete?: boolean;
-    readonly disconnect: () => void;
+    readonly call: UnreadCall;
   }): Disposable {
     assert(this.#current !== null, "a stream left the gate without having a turn");
     const { line, hold } = this.#current;
-    const { bytes, disconnect } = message;
+    const { bytes, call } = message;
     const incompleteBytes = message.isIncomplete === true ? bytes : 0;
     this.#incompleteBytes += incompleteBytes;
     const now = this.#dependencies.fairness.clock.now();
@@ -186,10 +182,10 @@ export class DeliveryGate {
     }
     hold.resize(bytes);
     if (bytes > 0) {
-      hold.setEvictable(disconnect);
+      hold.setEvictable(() => call.disconnectUnread("evictedWatchMessage"));
     }
     const key = this.#held.nextKey();
-    this.#held.set(key, { party: line.party, sinceMs: now, disconnect });
+    this.#held.set(key, { party: line.party, sinceMs: now, call });
     this.#current = null;
     this.#queue(line);
     this.#admit();
@@ -310,7 +306,7 @@ export class DeliveryGate {
   #disconnectLater(): void {
     if (!this.#isDisconnecting) {
       this.#isDisconnecting = true;
-      this.#dependencies.fairness.clock.after(TAKE_TIMEOUT_MS, () => this.#disconnect());
+      this.#dependencies.fairness.clock.after(UNREAD_MS.watchMessage, () => this.#disconnect());
     }
   }
 
@@ -320,10 +316,10 @@ export class DeliveryGate {
     if (this.#memory.waiting === 0) {
       return;
     }
-    const dueMs = this.#dependencies.fairness.clock.now() - TAKE_TIMEOUT_MS;
-    for (const { party, sinceMs, disconnect } of this.#held.values()) {
+    const dueMs = this.#dependencies.fairness.clock.now() - UNREAD_MS.watchMessage;
+    for (const { party, sinceMs, call } of this.#held.values()) {
       if (sinceMs <= dueMs && (this.#isFull || this.#lines.get(party.id)?.state === "starved")) {
-        disconnect();
+        call.disconnectUnread("watchMessage");
       }
     }
     this.#disconnectLater();

@@ -1,17 +1,17 @@
 import { FairQueue } from "../../fairness/fair-queue.ts";
 import type { Party } from "../../fairness/party.ts";
+import { UNREAD_MS, type UnreadCall } from "../../grpc/unread-limit.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { TAKE_TIMEOUT_MS } from "./delivery-gate.ts";
 import type { ResponseEvents } from "./revision-parts.ts";
 
 /** A stream's wait for the slot, and then its use of the slot. Disposing of it ends either. */
 export interface SlotClaim extends Disposable {
   readonly isGranted: boolean;
   /**
-   * Says that the response is complete and waits for the client. `disconnect` is called if the
-   * client is too slow while other streams need the slot.
+   * Says that the response is complete and waits for the client. The client is disconnected if it
+   * is too slow while other streams need the slot.
    */
-  beginSending(disconnect: () => void): void;
+  beginSending(call: UnreadCall): void;
 }
 
 /**
@@ -23,8 +23,8 @@ export class LargeResponseSlot {
   readonly #clock: Pick<Clock, "after">;
   readonly #waiters = new FairQueue<() => void>();
   #isTaken = false;
-  /** Disconnects the client that has the slot. It is null until that client's time is up. */
-  #disconnect: (() => void) | null = null;
+  /** The call that has the slot, once its client's time is up. */
+  #overdue: UnreadCall | null = null;
   #last: { readonly key: string; readonly response: ResponseEvents } | null = null;
 
   constructor(clock: Pick<Clock, "after">) {
@@ -44,9 +44,9 @@ export class LargeResponseSlot {
       get isGranted(): boolean {
         return state === "granted";
       },
-      beginSending: (disconnect) => {
-        timer = this.#clock.after(TAKE_TIMEOUT_MS, () => {
-          this.#disconnect = disconnect;
+      beginSending: (call) => {
+        timer = this.#clock.after(UNREAD_MS.watchMessage, () => {
+          this.#overdue = call;
           this.#advance();
         });
       },
@@ -57,7 +57,7 @@ export class LargeResponseSlot {
           this.#waiters.remove(place);
         } else if (before === "granted") {
           timer?.[Symbol.dispose]();
-          this.#disconnect = null;
+          this.#overdue = null;
           this.#isTaken = false;
           this.#advance();
         }
@@ -91,9 +91,9 @@ export class LargeResponseSlot {
         grant();
       }
     } else if (this.#waiters.size > 0) {
-      const disconnect = this.#disconnect;
-      this.#disconnect = null;
-      disconnect?.();
+      const overdue = this.#overdue;
+      this.#overdue = null;
+      overdue?.disconnectUnread("watchMessage");
     }
   }
 }

@@ -46,7 +46,7 @@ const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 export interface WatchStreamDependencies {
   readonly hub: WatchHub;
   readonly requests: AsyncIterable<etcdserverpb.WatchRequest>;
-  readonly context: Pick<RpcContext, "signal" | "stopping" | "destroyConnection" | "party">;
+  readonly context: Pick<RpcContext, "signal" | "stopping" | "disconnectUnread" | "party">;
   readonly write: WriteResponse;
   readonly encoder: WatchEncoder;
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch" | "historyFrom">;
@@ -419,19 +419,19 @@ export class WatchStream {
    */
   #hold(message: Uint8Array | PiecedResponse | null): void {
     const { gate } = this.#hub;
-    const disconnect = (): void => this.#dependencies.context.destroyConnection();
+    const call = this.#dependencies.context;
     const slot = message === null ? null : this.#collector.takeSlot();
     let bytes = message?.byteLength ?? this.#collector.bytes;
     if (slot !== null && !gate.hasAmpleRoom(bytes)) {
       // The message stays in the slot, where a slow client does not delay small messages.
       this.#slot = slot;
-      slot.beginSending(disconnect);
+      slot.beginSending(call);
       bytes = 0;
     } else {
       slot?.[Symbol.dispose]();
     }
     const before = this.#held;
-    this.#held = gate.leave({ bytes, isIncomplete: message === null, disconnect });
+    this.#held = gate.leave({ bytes, isIncomplete: message === null, call });
     before?.[Symbol.dispose]();
   }
 

@@ -7,7 +7,9 @@ import { MESSAGE_UNITS_PER_ITERATION } from "../../../src/grpc/limits.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { StreamCall } from "../../../src/grpc/stream-call.ts";
+import { UnreadLimit } from "../../../src/grpc/unread-limit.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
+import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { IterationAllowance } from "../../../src/utils/iteration-allowance.ts";
 import { eventually } from "../../support/eventually.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
@@ -39,6 +41,7 @@ async function openStream(
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,
       inflateQueue: new InflateQueue(),
+      unread: new UnreadLimit({ timers: new ManualClock(), logger: SILENT_LOGGER }),
       identity: null,
       limitWait: () => ({ [Symbol.dispose]: () => undefined }),
       messageAllowance,

@@ -7,7 +7,9 @@ import { InflateQueue } from "../../../src/grpc/inflate-queue.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RequestHeaders } from "../../../src/grpc/http2/request-headers.ts";
 import { UnaryCall } from "../../../src/grpc/unary-call.ts";
+import { UnreadLimit } from "../../../src/grpc/unread-limit.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
+import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { eventually } from "../../support/eventually.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { REQUEST_BLOCK, TestConnection, frameBytes, uint32 } from "./http2/connection-harness.ts";
@@ -47,6 +49,7 @@ async function openCall(
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,
       inflateQueue: INFLATE_TURNS,
+      unread: new UnreadLimit({ timers: new ManualClock(), logger: SILENT_LOGGER }),
       identity: null,
     },
     {

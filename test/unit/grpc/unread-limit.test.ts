@@ -1,5 +1,5 @@
-import { expect, it } from "vitest";
-import { UNREAD_MS, UnreadLimit } from "../../../src/grpc/unread-limit.ts";
+import { expect, it, vi } from "vitest";
+import { UnreadLimit } from "../../../src/grpc/unread-limit.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
@@ -11,7 +11,7 @@ it("disconnects only a client that has read nothing for the whole timeout", () =
   const closed: string[] = [];
   const [slow, , done] = ["slow", "stuck", "done"].map((peerName) => {
     const reader = { peerName, progress: 0, destroyConnection: () => void closed.push(peerName) };
-    return { reader, watch: limit.watch(reader, "/s/m", UNREAD_MS) };
+    return { reader, watch: limit.watch(reader, "/s/m", "idle") };
   });
 
   for (let second = 1; second <= 100; second += 1) {
@@ -22,4 +22,23 @@ it("disconnects only a client that has read nothing for the whole timeout", () =
     }
     expect(closed).toEqual(second < 30 ? [] : ["stuck"]);
   }
+});
+
+it("logs a connection once when many of its responses time out together", () => {
+  const clock = new ManualClock();
+  const warn = vi.fn();
+  const limit = new UnreadLimit({ timers: clock, logger: { ...SILENT_LOGGER, warn } });
+  const disconnect = (peerName: string): void =>
+    limit.disconnect({ peerName, progress: 0, destroyConnection: vi.fn() }, "/s/m", "watchMessage");
+
+  ["a", "b", "a"].forEach(disconnect);
+  clock.advance(1);
+  disconnect("a");
+
+  expect(warn.mock.calls).toEqual(
+    ["a", "b", "a"].map((peer) => [
+      "connection closed: its client did not read its answers",
+      { path: "/s/m", peer, timeoutMs: 30_000 },
+    ]),
+  );
 });

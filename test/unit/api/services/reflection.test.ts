@@ -22,7 +22,7 @@ const CONTEXT: RpcContext = {
   header: () => null,
   setTrailer: () => undefined,
   onEnd: () => undefined,
-  destroyConnection: () => undefined,
+  disconnectUnread: () => undefined,
 };
 
 async function ask(

@@ -26,11 +26,11 @@ function setup(bytesMax: number) {
     const stream = async (): Promise<void> => {
       await gate.enter(party)?.isGranted;
       built.push(party.name);
-      const disconnect = (): void => {
+      const disconnectUnread = (): void => {
         disconnected.push(party.name);
         held[Symbol.dispose]();
       };
-      const held = gate.leave({ bytes, disconnect });
+      const held = gate.leave({ bytes, call: { disconnectUnread } });
       unread.push(held);
     };
     for (let at = 0; at < count; at += 1) {

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
-import { TAKE_TIMEOUT_MS } from "../../../../src/api/watch/delivery-gate.ts";
+import { UNREAD_MS } from "../../../../src/grpc/unread-limit.ts";
 import { etcdserverpb, mvccpb } from "../../../../src/gen/proto.js";
 import { LARGE_TXN } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
@@ -185,7 +185,7 @@ describe("a revision that exceeds the memory for undelivered events", () => {
     await letStreamsRun();
     expect(received).toEqual([]);
 
-    watch.clock.advance(TAKE_TIMEOUT_MS - 1);
+    watch.clock.advance(UNREAD_MS.watchMessage - 1);
     expect(slow.context.isDestroyed).toBe(false);
     watch.clock.advance(1);
     expect(slow.context.isDestroyed).toBe(true);
@@ -203,7 +203,7 @@ describe("a revision that exceeds the memory for undelivered events", () => {
     waiting.cancel(0);
     expect(await response).toBe("0 r2 canceled");
 
-    watch.clock.advance(2 * TAKE_TIMEOUT_MS);
+    watch.clock.advance(2 * UNREAD_MS.watchMessage);
     expect(slow.context.isDestroyed).toBe(false);
   });
 
