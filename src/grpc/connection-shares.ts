@@ -1,7 +1,7 @@
 import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { Hold } from "../fairness/holds.ts";
 import { createParty, GUESTS, type Party } from "../fairness/party.ts";
-import { CallTurns } from "./call-turns.ts";
+import { CallTurns } from "./call-pacer.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 
 /**

@@ -9,7 +9,7 @@ import { JSON_FIELDS, answerError, errorLine, httpStatusOf } from "./json-errors
 import { messageFromJson } from "./json-reader.ts";
 import { PIECE_CHARACTERS, jsonFromMessage } from "./json-writer.ts";
 import { type MessageType, MessageTypes, type MethodType } from "./message-types.ts";
-import { ParsingTurns } from "./parsing-turns.ts";
+import { ParsingTurns } from "./parsing-permits.ts";
 import { RequestBody } from "./request-body.ts";
 
 /** How long a request body may take to arrive, for methods that take a single request. */

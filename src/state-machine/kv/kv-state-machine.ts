@@ -50,7 +50,7 @@ import { decodeHead } from "./rows/stored-record.ts";
 import { storedRevision } from "./rows/stored-state.ts";
 import { findValue, type ValueVersion } from "./rows/value-copies.ts";
 import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
-import { snapshotInTurns } from "./snapshots/snapshot-turns.ts";
+import { snapshotInTurns } from "./snapshots/snapshot-slices.ts";
 import { countedBounds, toRefusal } from "./writing/apply-commands.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
 import { whyNotWithLostValues } from "./writing/lost-values.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ParsingTurns } from "../../../../src/api/gateway/parsing-turns.ts";
+import { ParsingTurns } from "../../../../src/api/gateway/parsing-permits.ts";
 import { createParty, type Party } from "../../../../src/fairness/party.ts";
 import { RequestMemory } from "../../../../src/grpc/request-memory.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";

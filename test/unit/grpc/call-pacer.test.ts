@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createParty, type Party } from "../../../src/fairness/party.ts";
-import { CallTurns } from "../../../src/grpc/call-turns.ts";
+import { CallTurns } from "../../../src/grpc/call-pacer.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
 import { CALLS_PER_ITERATION } from "../../../src/grpc/limits.ts";
 import { frameBytes, REQUEST_BLOCK, TestConnection, turn } from "./http2/connection-harness.ts";
