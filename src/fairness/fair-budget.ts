@@ -77,9 +77,9 @@ interface Waiter {
 }
 
 /**
- * Shares a limited resource among parties. Waiting parties are served in turn, a user never gets
- * the last part of the resource, and the party that holds the most gives some back when another
- * cannot get any. README.md has the rules with examples.
+ * Shares a limited resource among parties. Waiting parties are served round-robin, a user never
+ * gets the last part of the resource, and the party that holds the most gives some back when
+ * another cannot get any. README.md has the rules with examples.
  */
 export class FairBudget {
   readonly options: FairBudgetOptions;
@@ -92,7 +92,7 @@ export class FairBudget {
   /** The parties that have waiters. */
   readonly #waitingParties = new NumberMap<Party>();
   /**
-   * The waiter whose turn it is but who does not fit yet. Nobody may pass it, because small amounts
+   * The waiter that is next but does not fit yet. Nobody may pass it, because small amounts
    * could otherwise starve a large one.
    */
   #blocked: { readonly waiter: Waiter; readonly patience: Disposable } | null = null;
@@ -173,7 +173,7 @@ export class FairBudget {
   }
 
   /**
-   * Takes an amount, and waits for the party's turn if necessary. A caller that has a hold of this
+   * Takes an amount, and waits in the queue if necessary. A caller that has a hold of this
    * budget must not wait for a second one before it can release the first.
    *
    * @throws BudgetError, or the signal's abort reason.

@@ -1,6 +1,6 @@
 import { NumberMap } from "../utils/number-map.ts";
 
-/** An item's place in a `FairQueue`, with which it can be removed before its turn. */
+/** An item's place in a `FairQueue`, with which it can be removed before it is served. */
 export interface Place<Item> {
   readonly item: Item;
   readonly lineId: number;
@@ -21,12 +21,12 @@ export interface LineOwner {
 }
 
 /**
- * A queue that serves its owners in turn (round robin), and each owner's items in order of arrival.
+ * A queue that serves its owners round-robin, and each owner's items in order of arrival.
  * An owner with one item therefore waits for at most one item of each other owner, however many
  * those have queued. Every operation takes constant time.
  */
 export class FairQueue<Item> {
-  /** The lines that are not empty, in the order of their turns. */
+  /** The lines that are not empty, in the order in which they are served. */
   readonly #lines = new NumberMap<Line<Item>>();
   #size = 0;
 
@@ -63,7 +63,7 @@ export class FairQueue<Item> {
     return place;
   }
 
-  /** Returns the item whose turn it is, without removing it. */
+  /** Returns the next item, without removing it. */
   peek(): Item | undefined {
     return this.#lines.first()?.first.item;
   }
@@ -76,7 +76,7 @@ export class FairQueue<Item> {
     return this.#lines.get(owner.id)?.last.item;
   }
 
-  /** Removes and returns the item whose turn it is, and gives the turn to the next owner. */
+  /** Removes and returns the next item, and moves on to the next owner. */
   shift(): Item | undefined {
     const place = this.#lines.first()?.first;
     if (place !== undefined) {
@@ -86,7 +86,7 @@ export class FairQueue<Item> {
     return place?.item;
   }
 
-  /** Removes and returns an owner's oldest item, whoever's turn it is. */
+  /** Removes and returns an owner's oldest item, whichever owner is next. */
   shiftOf(owner: LineOwner): Item | undefined {
     const place = this.#lines.get(owner.id)?.first;
     if (place !== undefined) {
@@ -95,7 +95,7 @@ export class FairQueue<Item> {
     return place?.item;
   }
 
-  /** Gives the turn to the next owner without removing anything. */
+  /** Moves on to the next owner without removing anything. */
   skip(): void {
     const line = this.#lines.first();
     if (line !== undefined && this.#lines.size > 1) {

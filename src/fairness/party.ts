@@ -14,8 +14,8 @@ export interface Party {
  * - `user`: a client that is logged in. It is limited to its share, and can be evicted.
  * - `guests`: all clients that are not logged in although the cluster requires it. They share one
  *   small allowance, and can be evicted.
- * - `connection`: a client of a cluster that does not require a login. It takes turns with others,
- *   but has no limit of its own and is never evicted.
+ * - `connection`: a client of a cluster that does not require a login. It is served round-robin
+ *   with others, but has no limit of its own and is never evicted.
  * - `cluster`: the operator, backups and other members. It is treated like a connection.
  */
 export type PartyKind = "user" | "guests" | "connection" | "cluster";

@@ -7,10 +7,10 @@ import { CALLS_PER_ITERATION } from "./limits.ts";
 /**
  * Spreads bursts of new calls over iterations of the event loop. One read from a socket can hold a
  * thousand calls, and beginning all of them at once would stall the other users for 100 ms or more.
- * A party's connections share one allowance, and take turns in using it. A request on a stream
+ * A party's connections share one allowance, and use it round-robin. A request on a stream
  * counts like a call.
  */
-export class CallTurns {
+export class CallPacer {
   readonly #calls: IterationAllowance;
   readonly #waiters = new FairQueue<() => void>();
 

@@ -1,7 +1,7 @@
 import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { Hold } from "../fairness/holds.ts";
 import { createParty, GUESTS, type Party } from "../fairness/party.ts";
-import { CallTurns } from "./call-pacer.ts";
+import { CallPacer } from "./call-pacer.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 
 /**
@@ -96,7 +96,7 @@ export class ConnectionShares implements Disposable {
   /** The connections that belong to no user and are not counted as guests, oldest first. */
   readonly #unknown = new Set<Seat>();
   readonly #checks: Disposable;
-  readonly #turns = new CallTurns();
+  readonly #pacer = new CallPacer();
 
   constructor(options: ConnectionSharesOptions, dependencies: ConnectionSharesDependencies) {
     const { connectionsMax, tlsConnectionsMax } = options;
@@ -143,10 +143,10 @@ export class ConnectionShares implements Disposable {
       },
       mayContinue: (resume) => {
         const party = seat.owner ?? GUESTS;
-        const takesTurns =
+        const isPaced =
           party.kind === "guests" ||
           (party.kind === "user" && this.#dependencies.hasSeveralUsers());
-        return !takesTurns || this.#turns.mayContinue(party, resume);
+        return !isPaced || this.#pacer.mayContinue(party, resume);
       },
       closed: () => this.#end(seat),
     };

@@ -328,7 +328,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   ): Promise<Uint8Array> {
     const { messageBytesMax } = this;
     const encoding = this.header("grpc-encoding");
-    using _turn = await this.#inflateQueue.begin();
+    using _permit = await this.#inflateQueue.begin();
     if (this.#isClosed) {
       throw new RpcError(RPC_CODE.CANCELLED, "the client ended the call");
     }

@@ -87,9 +87,9 @@ export class StreamCall extends Http2Call {
             while (!this.#messageAllowance.take(messageUnits(request.length))) {
               await this.#messageAllowance.renewal();
             }
-            // Only streams that count against a share take turns, which spares lease renewals.
+            // Only streams that count against a share are paced, which spares lease renewals.
             if (isInBurst && this.share !== null) {
-              await this.#takeTurn();
+              await this.#waitForPermit();
             }
             isInBurst = true;
             this.traffic.receivedBytes += request.byteLength;
@@ -217,7 +217,7 @@ export class StreamCall extends Http2Call {
     }
   }
 
-  #takeTurn(): Promise<void> {
+  #waitForPermit(): Promise<void> {
     return new Promise((resolve) => {
       if (this.#mayContinue?.(resolve) !== false) {
         resolve();

@@ -159,8 +159,8 @@ export function createNodeParts(
       peerRefusal: () => peers.refusal,
       onRefusing: () => {
         const refusal = serving.createRefusal();
-        proposals.turnAway(refusal);
-        reads.turnAway(refusal);
+        proposals.failFast(refusal);
+        reads.failFast(refusal);
       },
       logger,
     },

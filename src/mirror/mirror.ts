@@ -110,7 +110,7 @@ export class Mirror {
     this.#runs += 1;
     const target = connectTarget(signal);
     const facts = await (this.#promoted === null
-      ? this.#awaitTurn(target, signal)
+      ? this.#awaitOtherProcess(target, signal)
       : target.describe());
     const plan = lastMirrorPlanOf(facts.gate);
     const stage = plan?.stage.kind === "promoted" ? plan.stage : null;
@@ -132,7 +132,7 @@ export class Mirror {
   }
 
   /** Waits while another process of this mirror is at work, and shows its progress meanwhile. */
-  async #awaitTurn(target: Target, signal: AbortSignal): Promise<SpaceFacts> {
+  async #awaitOtherProcess(target: Target, signal: AbortSignal): Promise<SpaceFacts> {
     let [step, missed, isSameMirror] = [-1, 0, false];
     for (;;) {
       const facts = await target.describe();

@@ -301,11 +301,11 @@ export class NodeProcess implements ProcessControl {
   }
 
   async recover(request: RecoveryRequest): Promise<void> {
-    await this.#inTurn(async () => await this.#recoverNow(request));
+    await this.#serially(async () => await this.#recoverNow(request));
   }
 
   async giveUpRecovery(request: RecoveryRequest): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#serially(async () => {
       checkGivingUp(request, this.#storage.identity());
       // A request to cancel a disaster recovery is refused while the process is stopping. The
       // process may be stopping because that recovery failed halfway, after it had already changed
@@ -489,14 +489,14 @@ export class NodeProcess implements ProcessControl {
     request: IdentityRequest,
     step: { readonly name: IdentityStep; readonly initial: IdentityAssignment["initial"] },
   ): Promise<void> {
-    await this.#inTurn(async () => await this.#assignNow(request, step));
+    await this.#serially(async () => await this.#assignNow(request, step));
   }
 
-  async #inTurn(change: () => Promise<void>): Promise<void> {
-    const turn = this.#identityChanges.then(change);
+  async #serially(change: () => Promise<void>): Promise<void> {
+    const queued = this.#identityChanges.then(change);
     // A failed Bootstrap, Join or Recover call must not fail the next one in the queue.
-    this.#identityChanges = turn.catch(() => undefined);
-    await turn;
+    this.#identityChanges = queued.catch(() => undefined);
+    await queued;
   }
 
   async #assignNow(
@@ -662,7 +662,7 @@ export class NodeProcess implements ProcessControl {
           ? "the client port opens: this node is a member of its cluster"
           : "the client port closes: this node is no longer a member that can serve",
       );
-      this.#admission = isMember ? this.#ports.admitClients() : this.#ports.turnClientsAway();
+      this.#admission = isMember ? this.#ports.admitClients() : this.#ports.refuseClients();
       this.#admission.catch((error: unknown) => this.#fail(error));
     }
     return this.#admission;

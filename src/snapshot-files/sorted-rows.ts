@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import { closeSync, mkdirSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { scanPages } from "../state-machine/kv/rows/pages.ts";
 import type { StateStage } from "../state-machine/types.ts";
 import { assert } from "../utils/assert.ts";
@@ -21,10 +21,10 @@ const BLOCK_BYTES = 16 * 1024;
 /** Each row begins with the lengths of its key and its value. A deletion has the length -1. */
 const ROW_HEADER_BYTES = 8;
 /**
- * While sorted rows are merged, the event loop gets a turn after this many blocks of rows, so that
- * signals and timers can run.
+ * While sorted rows are merged, the event loop gets an iteration after this many blocks of rows, so
+ * that signals and timers can run.
  */
-const BLOCKS_PER_TURN = 256;
+const BLOCKS_PER_SLICE = 256;
 
 interface Row {
   readonly key: Buffer;
@@ -120,8 +120,8 @@ class BlockFile implements Disposable {
       writeFileSync(this.#open(), bytes);
       blocks.push({ firstKey, position: this.#size, length: bytes.length });
       this.#size += bytes.length;
-      if (blocks.length % BLOCKS_PER_TURN === 0) {
-        await nextTurn();
+      if (blocks.length % BLOCKS_PER_SLICE === 0) {
+        await nextIteration();
         signal.throwIfAborted();
       }
     }

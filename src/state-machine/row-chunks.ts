@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { ByteReader, ByteWriter } from "../utils/bytes.ts";
 import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 import { isSealIntact, sealChunk } from "../utils/sealed-chunks.ts";
@@ -65,7 +65,7 @@ export async function* rowChunks(
       yield chunkOf(rest.subarray(0, payloadMax), { format, number, isLast: false });
       rest = rest.subarray(payloadMax);
       number += 1;
-      await nextTurn();
+      await nextIteration();
       signal.throwIfAborted();
     }
   }

@@ -25,7 +25,7 @@ import { createTrustingServer } from "./trusting-context.ts";
  * millisecond of CPU, so without a limit, a thousand reconnecting clients would delay heartbeats
  * until an election begins.
  */
-const HANDSHAKES_A_TURN = 4;
+const HANDSHAKES_PER_ITERATION = 4;
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /**
  * The allowed curves. P-521 and the like are left out, because their handshakes cost several times
@@ -157,7 +157,7 @@ export class Entrance {
       this.#isScheduled = true;
       setImmediate(() => {
         this.#isScheduled = false;
-        for (const handshake of this.#waiting.splice(0, HANDSHAKES_A_TURN)) {
+        for (const handshake of this.#waiting.splice(0, HANDSHAKES_PER_ITERATION)) {
           this.#begin(handshake);
         }
         if (this.#waiting.length > 0) {

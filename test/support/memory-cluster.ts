@@ -19,7 +19,7 @@ import { SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { NodeMetrics } from "../../src/core/node-metrics.ts";
 import { CheckedStateMachine } from "./checked-state-machine.ts";
 import { ManualClock } from "./manual-clock.ts";
-import { NEVER_MS, text, TICK_MS, turn } from "./node-harness.ts";
+import { NEVER_MS, text, TICK_MS, nextIteration } from "./node-harness.ts";
 
 export const FOREVER: { readonly deadlineMs: number } = { deadlineMs: NEVER_MS };
 
@@ -178,8 +178,8 @@ export class MemoryCluster {
   /** Advances the time by one tick and lets its immediate effects happen. */
   async tick(): Promise<void> {
     this.clock.advance(TICK_MS);
-    for (let turns = 0; turns < 10; turns++) {
-      await turn();
+    for (let iterations = 0; iterations < 10; iterations++) {
+      await nextIteration();
     }
   }
 

@@ -113,8 +113,8 @@ export async function createNode(options: NodeHarnessOptions = {}): Promise<Node
   return { node, storage, machine, clock, disk, registry, crashPoints };
 }
 
-/** One round of the event loop. */
-export function turn(): Promise<void> {
+/** One iteration of the event loop. */
+export function nextIteration(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });
@@ -124,19 +124,19 @@ export function turn(): Promise<void> {
  * Runs the event loop until `condition` is true. It gives up early, because a test that hangs would
  * say less.
  */
-export async function until(condition: () => boolean, turnsMax = 10_000): Promise<void> {
-  for (let turns = 0; !condition(); turns++) {
-    if (turns >= turnsMax) {
-      throw new Error(`still not so after ${turnsMax} turns: ${condition.toString()}`);
+export async function until(condition: () => boolean, iterationsMax = 10_000): Promise<void> {
+  for (let iterations = 0; !condition(); iterations++) {
+    if (iterations >= iterationsMax) {
+      throw new Error(`still not so after ${iterationsMax} iterations: ${condition.toString()}`);
     }
-    await turn();
+    await nextIteration();
   }
 }
 
 /** Lets everything happen that does not need time to pass. */
 export async function settle(): Promise<void> {
-  for (let turns = 0; turns < 20; turns++) {
-    await turn();
+  for (let iterations = 0; iterations < 20; iterations++) {
+    await nextIteration();
   }
 }
 

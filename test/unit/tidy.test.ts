@@ -157,7 +157,7 @@ const allowedInOperator: Readonly<Record<string, readonly string[]>> = {
 const LINES_MAX = 700;
 const COMMENT_LINE = /^\s*(\/\/|\/\*\*?( |$)|\*( |\/|$))/;
 const COLUMNS_MAX = 100;
-/** Time, randomness, I/O, other turns of the event loop, and what only Node.js has. */
+/** Time, randomness, I/O, other iterations of the event loop, and what only Node.js has. */
 const builtinInRaft =
   /\b(Date|Intl|setTimeout|setInterval|setImmediate|queueMicrotask|Promise|process|performance|console|crypto|fetch|globalThis|Buffer|WeakRef|FinalizationRegistry|Atomics|require)\b|Math\.random|import\.meta|\.then\(|\basync\b|\bawait\b/;
 

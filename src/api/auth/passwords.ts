@@ -34,14 +34,14 @@ export type PasswordCall = Pick<RpcContext, "signal" | "deadlineMs" | "peer">;
 
 /**
  * Hashes and checks passwords one at a time, because after a restart all clients log in at once,
- * and the threads that run bcrypt also do disk I/O. Each pair of client address and user name has
- * its own turn. Results are cached as keyed hashes that are useless outside this process, so a
+ * and the threads that run bcrypt also do disk I/O. Each pair of client address and user name is a
+ * party of its own. Results are cached as keyed hashes that are useless outside this process, so a
  * thousand clients with the same password cost as much as one, whether it is right or wrong.
  */
 export class Passwords {
   readonly #load: () => Promise<Bcrypt>;
   readonly #clock: FairBudgetDependencies["clock"];
-  readonly #turns: FairBudget;
+  readonly #permits: FairBudget;
   readonly #key: Buffer = randomBytes(32);
   /** The two results are kept apart, so that wrong passwords cannot displace the right ones. */
   readonly #right = new Set<string>();
@@ -52,7 +52,7 @@ export class Passwords {
   constructor(fairness: FairBudgetDependencies, load: () => Promise<Bcrypt> = loadBcrypt) {
     this.#load = load;
     this.#clock = fairness.clock;
-    this.#turns = new FairBudget(
+    this.#permits = new FairBudget(
       { name: "password checks", unit: "checks", capacity: 1, waitersMax: WAITING_MAX },
       fairness,
     );
@@ -70,7 +70,7 @@ export class Passwords {
         `a password may have ${PASSWORD_BYTES_MAX} bytes, found ${Buffer.byteLength(password)}`,
       );
     }
-    return await this.#inTurn("", call, async (bcrypt) => await bcrypt.hash(password, COST));
+    return await this.#withPermit("", call, async (bcrypt) => await bcrypt.hash(password, COST));
   }
 
   /**
@@ -89,7 +89,7 @@ export class Passwords {
     const proof = this.#digest([name, hash, password]);
     const isKnown = (): boolean => this.#right.has(proof) || this.#wrong.has(proof);
     if (!isKnown()) {
-      const checked = await this.#inTurn(name, call, async (bcrypt) => {
+      const checked = await this.#withPermit(name, call, async (bcrypt) => {
         // Another client may have had the same password checked while this one waited.
         if (isKnown()) {
           return this.#right.has(proof) ? true : null;
@@ -112,7 +112,7 @@ export class Passwords {
     return createHmac("sha256", this.#key).update(JSON.stringify(parts)).digest("base64");
   }
 
-  async #inTurn<Answer>(
+  async #withPermit<Answer>(
     name: string,
     call: PasswordCall,
     work: (bcrypt: Bcrypt) => Promise<Answer>,
@@ -126,12 +126,12 @@ export class Passwords {
     this.#parties.set(key, entry);
     entry.calls += 1;
     try {
-      const turn = await this.#turns.take(entry.party, 1, call);
+      const permit = await this.#permits.take(entry.party, 1, call);
       try {
         call.signal.throwIfAborted();
         return await work(await this.#load());
       } finally {
-        turn.release();
+        permit.release();
       }
     } finally {
       entry.calls -= 1;

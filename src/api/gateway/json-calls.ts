@@ -9,7 +9,7 @@ import { JSON_FIELDS, answerError, errorLine, httpStatusOf } from "./json-errors
 import { messageFromJson } from "./json-reader.ts";
 import { PIECE_CHARACTERS, jsonFromMessage } from "./json-writer.ts";
 import { type MessageType, MessageTypes, type MethodType } from "./message-types.ts";
-import { ParsingTurns } from "./parsing-permits.ts";
+import { ParsingPermits } from "./parsing-permits.ts";
 import { RequestBody } from "./request-body.ts";
 
 /** How long a request body may take to arrive, for methods that take a single request. */
@@ -42,14 +42,14 @@ export interface JsonCallsDependencies {
 /** Calls gRPC methods for requests in JSON, as etcd's gateway does. */
 export class JsonCalls {
   readonly #clock: Clock;
-  readonly #turns: ParsingTurns;
+  readonly #permits: ParsingPermits;
   readonly #partyOf: JsonCallsDependencies["partyOf"];
   readonly #types = new MessageTypes();
   readonly #methods = new Map<string, MethodType | null>();
 
   constructor({ fairness, partyOf }: JsonCallsDependencies) {
     this.#clock = fairness.clock;
-    this.#turns = new ParsingTurns(fairness);
+    this.#permits = new ParsingPermits(fairness);
     this.#partyOf = partyOf;
   }
 
@@ -76,7 +76,7 @@ export class JsonCalls {
       using body = new RequestBody(requested);
       const text = await this.#readBody(body);
       const party = (): Party | null => this.#partyOf(metadataOf(exchange), calls.identity);
-      const request = await this.#turns.run(
+      const request = await this.#permits.run(
         { characters: text.length, party, memory: calls.requestMemory },
         () => messageFromJson(method.request, text),
       );

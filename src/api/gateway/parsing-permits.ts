@@ -15,23 +15,23 @@ export interface ParsedRequest {
 }
 
 /**
- * Lets users take turns in converting large JSON requests to protobuf. The conversion comes before
+ * Converts large JSON requests to protobuf, round-robin by user. The conversion comes before
  * the limits of a call, and sixty large requests at once would stall the member for seconds.
  */
-export class ParsingTurns {
+export class ParsingPermits {
   readonly #clock: Clock;
-  readonly #turns: FairBudget;
+  readonly #permits: FairBudget;
 
   constructor(fairness: FairBudgetDependencies) {
     this.#clock = fairness.clock;
-    this.#turns = new FairBudget(
+    this.#permits = new FairBudget(
       { name: "turns for JSON requests", unit: "turns", capacity: 1 },
       fairness,
     );
   }
 
   /**
-   * Runs `parse` in the sender's turn. The next turn begins after a rest of the same length.
+   * Runs `parse` once the sender has the permit. The next permit follows a rest of the same length.
    *
    * @throws RpcError RESOURCE_EXHAUSTED if the sender has used up its share of memory.
    */
@@ -43,7 +43,7 @@ export class ParsingTurns {
     // The buffer of a body can be twice as large as its contents.
     const share = request.memory.share(party, 2 * request.characters);
     const limit = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
-    using _permit = restingPermit(await this.#turns.take(party, 1, limit), this.#clock);
+    using _permit = restingPermit(await this.#permits.take(party, 1, limit), this.#clock);
     try {
       return parse();
     } finally {

@@ -177,7 +177,7 @@ export class QueueReader implements Disposable {
 
   /** Resolves when the call should `check` and look at the queue again. */
   async wait(): Promise<void> {
-    // If the others go on without this member, the call would miss its turn and block the queue.
+    // If the others go on without this member, the call would miss the lock and block the queue.
     // Without a leader, the whole queue may be standing still, so the call keeps waiting.
     const { leader, serving } = runningKv(this.#dependencies.access).node.status();
     if (serving.kind === "refusing" && leader !== null) {

@@ -186,7 +186,7 @@ export class SharedQueue {
     this.#order = new CreationOrder();
     const limit: WaitLimit = { signal, deadlineMs: Number.POSITIVE_INFINITY };
     const work = this.#arrivals.firstOf(ARRIVALS)?.work;
-    using _turn = await work?.affordList(machine.countedKeys(this.#request), limit);
+    using _permit = await work?.affordList(machine.countedKeys(this.#request), limit);
     const range = await machine.openRange(this.#request, { signal });
     try {
       for await (const heads of range.heads(0)) {

@@ -22,15 +22,15 @@ export class SerialReads {
       throw new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
     }
     this.#callers += 1;
-    const turn = this.#last.then(async () => {
+    const queued = this.#last.then(async () => {
       signal.throwIfAborted();
       return await task();
     });
     // The next queued task starts when this promise settles. The error is swallowed here, so that a
     // failed task does not fail the next one.
-    this.#last = turn.catch(() => undefined);
+    this.#last = queued.catch(() => undefined);
     try {
-      return await turn;
+      return await queued;
     } finally {
       this.#callers -= 1;
     }

@@ -189,7 +189,7 @@ class KvService {
     }
     // With `ignore_value` the request is small, but the put writes the key's whole value again.
     const { header, result } = await (command.ignoreValue
-      ? this.#proposeInTurn(command, context)
+      ? this.#proposeWithPermit(command, context)
       : this.#propose(command, context));
     assert(result.type === "put", "a put is answered as one");
     return toPutResponse(header, space.shownPut(result));
@@ -205,8 +205,8 @@ class KvService {
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
     }
-    const turn = this.#afford(command, context, context);
-    using _turn = turn === null ? null : await turn;
+    const permit = this.#afford(command, context, context);
+    using _permit = permit === null ? null : await permit;
     context.trace?.enter("reading");
     const { header, result } = await proposeDeletion(command, this.#stepsOf(command, context));
     assert(result.type === "deleteRange", "a deletion is answered as one");
@@ -223,11 +223,11 @@ class KvService {
     traceKeys(context, query);
     await this.#catchUp([query], { isSerializable: request.serializable, context });
     const limit = new ClientLimit(context, this.#dependencies);
-    const turn = isList(query)
+    const permit = isList(query)
       ? this.#afford({ type: "range", request: query }, context, limit)
       : null;
     const canDivide = context.takesParts === true;
-    const taken = turn === null ? null : await turn;
+    const taken = permit === null ? null : await permit;
     try {
       for (let repairs: RepairWait | null = null; ; ) {
         let range: KvRange | LongRange | null = null;
@@ -268,7 +268,7 @@ class KvService {
     await this.#catchUp([query], { isSerializable: request.serializable, context: catchingUp });
     const limit = { deadlineMs: context.deadlineMs, signal };
     const read = async (): Promise<KvRange | LongRange> => {
-      using _turn = await this.#afford({ type: "range", request: query }, context, limit);
+      using _permit = await this.#afford({ type: "range", request: query }, context, limit);
       return await this.#ranges.read(query, { context, limit, canDivide: true });
     };
     const range = shown(await read(), space);
@@ -416,7 +416,7 @@ class KvService {
     const { node, machine } = runningKv(this.#dependencies.access);
     await this.#catchUp(rangesOf(command), call);
     const limit = new ClientLimit(context, this.#dependencies);
-    using _turn = await this.#afford(command, context, limit);
+    using _permit = await this.#afford(command, context, limit);
     const reservation = await this.#ranges.reserve(rangesOf(command), { context, limit });
     const repairs = new RepairWait(context, this.#dependencies);
     const read = (): ReturnType<typeof machine.readTxnInTurns> => {
@@ -452,8 +452,8 @@ class KvService {
     command: KvTxnCommand,
     context: RpcContext,
   ): Promise<etcdserverpb.TxnResponse.$Properties> {
-    const turn = this.#afford(command, context, context);
-    using _turn = turn === null ? null : await turn;
+    const permit = this.#afford(command, context, context);
+    using _permit = permit === null ? null : await permit;
     const lists = rangesOf(command).filter(isList);
     const reservation =
       lists.length === 0 ? null : await this.#ranges.reserve(lists, { context, limit: context });
@@ -476,7 +476,7 @@ class KvService {
 
   /**
    * Charges a user for the rows of an operation. Returns null if the operation may run at once, and
-   * otherwise a promise for its turn, to be disposed of when it has run.
+   * otherwise a promise for its permit, to be disposed of when it has run.
    */
   #afford(
     operation: KvTxnOperation,
@@ -489,18 +489,18 @@ class KvService {
       return null;
     }
     const rows = expectedRows(operation, runningKv(access).machine);
-    const turn = onlyLists(operation) ? work.affordList(rows, limit) : work.afford(rows, limit);
-    if (turn !== null) {
+    const permit = onlyLists(operation) ? work.affordList(rows, limit) : work.afford(rows, limit);
+    if (permit !== null) {
       trace?.enter("queue");
     }
-    return turn;
+    return permit;
   }
 
-  async #proposeInTurn(
+  async #proposeWithPermit(
     command: Extract<KvTxnOperation, { type: "put" }>,
     context: RpcContext,
   ): Promise<ProposedCommand> {
-    using _turn = await this.#afford(command, context, context);
+    using _permit = await this.#afford(command, context, context);
     return await this.#propose(command, context);
   }
 

@@ -121,7 +121,7 @@ class LeaseService {
     }
     const { meters, access } = this.#dependencies;
     const work = meters.of(context.caller)?.work;
-    using _turn = await work?.afford(rowsOfRevocation(id, runningKv(access).machine), context);
+    using _permit = await work?.afford(rowsOfRevocation(id, runningKv(access).machine), context);
     return { header: await this.#propose(command, context) };
   }
 
@@ -207,7 +207,7 @@ class LeaseService {
     const space = keySpaceOf(context);
     const work = this.#dependencies.meters.of(context.caller)?.work;
     const rows = space.kind === "tenant" ? table.owned.get(space.tenant.secret)?.size : table.size;
-    using _turn = await work?.affordList(rows ?? 0, context);
+    using _permit = await work?.affordList(rows ?? 0, context);
     await this.#reserve((rows ?? 0) * LISTED_LEASE_BYTES, context);
     if (space.kind === "tenant") {
       const ids = [...(table.owned.get(space.tenant.secret) ?? [])];
@@ -259,7 +259,7 @@ class LeaseService {
     const { machine } = runningKv(this.#dependencies.access);
     const { rangeReadBytesMax } = this.#options;
     const work = this.#dependencies.meters.of(context.caller)?.work;
-    using _turn = await work?.affordList(0, context);
+    using _permit = await work?.affordList(0, context);
     const hold = await this.#reserve(rangeReadBytesMax, context);
     checkLeases([id], { caller: context.caller, use: "read" }, machine);
     const space = keySpaceOf(context);

@@ -43,7 +43,7 @@ const BATCHED_ROWS_MAX = 5000;
 const FEW_ROWS = 50;
 /**
  * The lists that one user may read at once. A few rows can hold megabytes, which is not known
- * before they are read, so even a list that seems cheap needs a turn.
+ * before they are read, so even a list that seems cheap needs a permit.
  */
 const LISTS_AT_ONCE = 3;
 /** The shortest and the longest rest after a list or an expensive call. */
@@ -96,7 +96,7 @@ export class WorkShares {
       { name: "rows of running transactions", unit: "rows", capacity: BATCHED_ROWS_MAX },
       fairness,
     );
-    // Each user gets one turn, whatever the others hold, because a list keeps its turn while it
+    // Each user gets one permit, whatever the others hold, because a list keeps its permit while it
     // waits for the memory of its user's unread responses.
     this.expensive = new FairBudget(
       { name: "turns for expensive calls", unit: "turns", capacity: 1, floor: 1 },
@@ -177,13 +177,13 @@ export class UserWork {
 
   /**
    * Charges the rows that a call is expected to read or write. Returns null if the call may run at
-   * once, and otherwise a promise for its turn, to be disposed of when the work is done.
+   * once, and otherwise a promise for its permit, to be disposed of when the work is done.
    */
   afford(rows: number, call: WaitingCall): Promise<Disposable> | null {
-    const turn = this.#affordExpensive(rows, call);
+    const permit = this.#affordExpensive(rows, call);
     return rows > FEW_ROWS && this.#shares.hasNeighbours(this.#party)
-      ? this.#takeRows(Math.min(rows, EXPENSIVE_ROWS), turn, call)
-      : turn;
+      ? this.#takeRows(Math.min(rows, EXPENSIVE_ROWS), permit, call)
+      : permit;
   }
 
   async #takeRows(
@@ -191,25 +191,25 @@ export class UserWork {
     before: Promise<Disposable> | null,
     call: WaitingCall,
   ): Promise<Disposable> {
-    const turn = await before;
+    const permit = await before;
     try {
       const hold = await this.#wait(this.#shares.rows, rows, call);
       return {
         [Symbol.dispose]: () => {
           hold.release();
-          turn?.[Symbol.dispose]();
+          permit?.[Symbol.dispose]();
         },
       };
     } catch (error) {
-      turn?.[Symbol.dispose]();
+      permit?.[Symbol.dispose]();
       throw error;
     }
   }
 
   /**
-   * Charges the rows, and returns a promise for a turn if the call is expensive and the user cannot
-   * afford it. The user's next such call then waits for as long as this one took, so that the user
-   * gets at most half of the time.
+   * Charges the rows, and returns a promise for a permit if the call is expensive and the user
+   * cannot afford it. The user's next such call then waits for as long as this one took, so that
+   * the user gets at most half of the time.
    */
   #affordExpensive(rows: number, call: WaitingCall): Promise<Disposable> | null {
     const calls = rows / ROWS_A_CALL;

@@ -49,9 +49,9 @@ export interface DeliveryGateDependencies {
   readonly yieldToIo: () => Promise<void>;
 }
 
-/** A stream's wait for its turn to build a message. */
-export interface TurnWait {
-  /** Resolves to true when the turn has begun, or to false if the wait was withdrawn before. */
+/** A stream's wait for its permit to build a message. */
+export interface PermitWait {
+  /** Resolves to true when the permit is granted, or to false if the wait was withdrawn before. */
   readonly isGranted: Promise<boolean>;
   withdraw(): void;
 }
@@ -64,7 +64,7 @@ interface Waiter {
 /** The state of a party that is waiting, or has built a message in the current batch. */
 interface Line {
   readonly party: Party;
-  /** A `queued` line waits for its turn, and a `starved` one for memory. */
+  /** A `queued` line waits for its permit, and a `starved` one for memory. */
   state: "idle" | "queued" | "starved";
 }
 
@@ -75,9 +75,9 @@ interface Held {
 }
 
 /**
- * Lets watch streams build their messages one at a time. Parties take turns, however many streams
- * each has. The gate limits how long they occupy the event loop, and how much memory their
- * undelivered messages take.
+ * Lets watch streams build their messages one at a time. Parties are served round-robin, however
+ * many streams each has. The gate limits how long they occupy the event loop, and how much memory
+ * their undelivered messages take.
  */
 export class DeliveryGate {
   readonly #dependencies: DeliveryGateDependencies;
@@ -85,7 +85,7 @@ export class DeliveryGate {
   readonly #lines = new NumberMap<Line>();
   readonly #waiters = new FairQueue<Waiter>();
   /** The lines that are `queued`. */
-  readonly #turns = new FairQueue<Line>();
+  readonly #roundRobin = new FairQueue<Line>();
   /** The watch messages that clients have not received yet, oldest first. */
   readonly #held = new NumberMap<Held>();
   /** The party that is building a message, and the memory that will count the message. */
@@ -95,7 +95,7 @@ export class DeliveryGate {
   #batchMessages = 0;
   /** When the current batch has had its time, or null if no batch has begun. */
   #batchEndMs: number | null = null;
-  /** True while the memory is used up altogether, so that no party can have a turn. */
+  /** True while the memory is used up altogether, so that no party can have a permit. */
   #isFull = false;
   #isDisconnecting = false;
   /** The part of the memory in use that holds incomplete messages. */
@@ -137,16 +137,16 @@ export class DeliveryGate {
 
   /**
    * Returns null if the caller may build a watch message at once, and otherwise its wait for a
-   * turn. Once it has the turn, the caller must build the message and call `leave` without awaiting
-   * anything.
+   * permit. Once it has the permit, the caller must build the message and call `leave` without
+   * awaiting anything.
    */
-  enter(party: Party): TurnWait | null {
+  enter(party: Party): PermitWait | null {
     let line = this.#lines.get(party.id);
     if (line === undefined) {
       line = { party, state: "idle" };
       this.#lines.set(party.id, line);
     }
-    if (this.#turns.size === 0 && this.#isReady(line) && this.#isOpen && this.#begin(line)) {
+    if (this.#roundRobin.size === 0 && this.#isReady(line) && this.#isOpen && this.#begin(line)) {
       return null;
     }
     let waiter: Waiter;
@@ -160,8 +160,8 @@ export class DeliveryGate {
   }
 
   /**
-   * Ends the caller's turn, and counts the message that it has built against the memory limit for
-   * undelivered messages. Dispose of the result when the client has received the message.
+   * Takes back the caller's permit, and counts the message that it has built against the memory
+   * limit for undelivered messages. Dispose of the result when the client has received the message.
    * The client of `call` is disconnected if the memory is taken back before that.
    */
   leave(message: {
@@ -213,17 +213,17 @@ export class DeliveryGate {
     waiter.resolve(isGranted);
   }
 
-  /** Lets a line wait for a turn, if it has a waiting stream and may build more in this batch. */
+  /** Lets a line wait for a permit, if it has a waiting stream and may build more in this batch. */
   #queue(line: Line): void {
     if (this.#isReady(line) && this.#waiters.sizeOf(line.party) > 0) {
       line.state = "queued";
-      this.#turns.push(line.party, line);
+      this.#roundRobin.push(line.party, line);
     }
   }
 
-  /** Begins a party's turn. Returns false if it has no memory for another message. */
+  /** Grants a party the permit. Returns false if it has no memory for another message. */
   #begin(line: Line): boolean {
-    // The size of a message is not known until it is built, so the turn needs only one free byte.
+    // The size of a message is not known until it is built, so the permit needs only one free byte.
     const hold = this.#memory.takeNow(line.party, 1);
     if (hold === null) {
       return false;
@@ -252,7 +252,7 @@ export class DeliveryGate {
 
   #admit(): void {
     while (this.#isOpen) {
-      const line = this.#turns.shift();
+      const line = this.#roundRobin.shift();
       if (line === undefined) {
         return;
       }
@@ -298,7 +298,7 @@ export class DeliveryGate {
       this.#serve(line);
     } else {
       line.state = "queued";
-      this.#turns.push(party, line);
+      this.#roundRobin.push(party, line);
     }
     this.#admit();
   }

@@ -31,7 +31,7 @@ export class LargeResponseSlot {
     this.#clock = clock;
   }
 
-  /** Claims the slot. Parties take turns, and `onGranted` is called when the wait is over. */
+  /** Claims the slot. Parties wait round-robin, and `onGranted` is called when the wait ends. */
   claim(party: Party, onGranted: () => void): SlotClaim {
     let state: "waiting" | "granted" | "ended" = "waiting";
     let timer: Disposable | null = null;

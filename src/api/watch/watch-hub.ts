@@ -115,8 +115,8 @@ export class WatchHub implements ChangeListener {
   /** New events that have not yet been matched to the watches that they affect. */
   #arrived: Arrival[] = [];
   #isSettling = false;
-  #lastTurn: Promise<void> = Promise.resolve();
-  readonly #turns = new FairQueue<() => void>();
+  #lastPermit: Promise<void> = Promise.resolve();
+  readonly #roundRobin = new FairQueue<() => void>();
   #gaps: Gap[] = [];
   #isClosingGaps = false;
 
@@ -156,13 +156,13 @@ export class WatchHub implements ChangeListener {
    * Yields to the event loop, for one caller at a time. Await this before creating a watch that
    * starts at a compacted revision. Checking whether such a watch has missed any event may take
    * milliseconds, and after a restart very many clients resume their watches at once, so other work
-   * must run in between. Parties take turns.
+   * must run in between. Parties are served round-robin.
    */
-  async takeTurn(party: Party): Promise<void> {
-    this.#lastTurn = this.#lastTurn
+  async waitForPermit(party: Party): Promise<void> {
+    this.#lastPermit = this.#lastPermit
       .then(this.#dependencies.yieldToIo)
-      .then(() => this.#turns.shift()?.());
-    await new Promise<void>((resolve) => void this.#turns.push(party, resolve));
+      .then(() => this.#roundRobin.shift()?.());
+    await new Promise<void>((resolve) => void this.#roundRobin.push(party, resolve));
   }
 
   /**

@@ -7,7 +7,7 @@ import { WakeUp } from "../../utils/wake-up.ts";
 import type { KeySpace } from "../tenants/key-space.ts";
 import type { UserMeter } from "../tenants/user-meters.ts";
 import type { WatchRights } from "./watch-rights.ts";
-import type { TurnWait } from "./delivery-gate.ts";
+import type { PermitWait } from "./delivery-gate.ts";
 import type { SlotClaim } from "./large-response-slot.ts";
 import { ResponseCollector } from "./response-collector.ts";
 import type { ResponseEvents } from "./revision-parts.ts";
@@ -30,7 +30,7 @@ const ANSWERS_MAX = 128;
 const COMPACTED_MAX = 1000;
 /**
  * A progress request visits every watch of its stream. If the stream has more watches than this, a
- * user's request waits for a turn.
+ * user's request waits for a permit.
  */
 const CHEAP_WATCHES_MAX = 100;
 /**
@@ -109,7 +109,7 @@ export class WatchStream {
   #slot: SlotClaim | null = null;
   /** The memory of the stream and its watches. It is null until the stream runs. */
   #account: WatchAccount | null = null;
-  #turn: TurnWait | null = null;
+  #permitWait: PermitWait | null = null;
   readonly #woken = new WakeUp();
   readonly #answered = new WakeUp();
 
@@ -143,15 +143,15 @@ export class WatchStream {
     this.#readRequests().catch((error: unknown) => this.fail(error));
     try {
       while (!this.#isOver) {
-        // Each write is awaited even if it is complete, so that other streams get their turns.
+        // Each write is awaited even if it is complete, so that other streams can run in between.
         if (this.#divided === null && this.#answers.length > 0) {
           await this.#writeAnswer();
           this.#answered.ring();
         } else if (this.#collector.isWaiting) {
           await this.#woken.wait();
         } else if (this.#pending.size > 0) {
-          this.#turn = this.#hub.gate.enter(party);
-          if (this.#turn !== null && !(await this.#turn.isGranted)) {
+          this.#permitWait = this.#hub.gate.enter(party);
+          if (this.#permitWait !== null && !(await this.#permitWait.isGranted)) {
             continue;
           }
           await this.#writeEvents();
@@ -197,7 +197,7 @@ export class WatchStream {
   /** Ends the stream with an error, before anything else is sent. */
   fail(error: unknown): void {
     this.#failure ??= { error };
-    this.#turn?.withdraw();
+    this.#permitWait?.withdraw();
     this.#woken.ring();
     this.#answered.ring();
   }
@@ -239,7 +239,7 @@ export class WatchStream {
       const visited = request.progressRequest && meter !== null ? this.#watches.size : 0;
       meter?.work.chargeRows(visited);
       if ((start > 0 && start <= this.#hub.compactedRevision) || visited > CHEAP_WATCHES_MAX) {
-        await this.#hub.takeTurn(this.#dependencies.context.party);
+        await this.#hub.waitForPermit(this.#dependencies.context.party);
       }
       if (this.#failure !== null) {
         return;
@@ -389,8 +389,8 @@ export class WatchStream {
   }
 
   /**
-   * Builds one watch message once it is this stream's turn, and then passes the turn to the next
-   * stream. Returns null if there is nothing to send yet.
+   * Builds one watch message once this stream has the permit, and then passes the permit to the
+   * next stream. Returns null if there is nothing to send yet.
    */
   #build(): Uint8Array | PiecedResponse | null {
     let message: Uint8Array | PiecedResponse | null = null;
@@ -406,16 +406,16 @@ export class WatchStream {
 
   /**
    * False if the watch stream has failed, or if a response to a client request was queued while the
-   * stream waited for its turn to build a message. Such responses are sent before events.
+   * stream waited for its permit to build a message. Such responses are sent before events.
    */
   get #mayReadEvents(): boolean {
     return this.#failure === null && (this.#divided !== null || this.#answers.length === 0);
   }
 
   /**
-   * Ends this stream's turn to build a message. The message, or else the events collected for it,
-   * count against the memory limit for undelivered watch messages until `#release` or the next call
-   * of this method.
+   * Gives back this stream's permit to build a message. The message, or else the events collected
+   * for it, count against the memory limit for undelivered watch messages until `#release` or the
+   * next call of this method.
    */
   #hold(message: Uint8Array | PiecedResponse | null): void {
     const { gate } = this.#hub;

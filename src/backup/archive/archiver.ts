@@ -30,7 +30,7 @@ const UPKEEP_RETRY = { baseMs: 1000, maxMs: 300_000 };
  */
 const LIST_INTERVAL = { minMs: 30_000, perFileMs: 30, maxMs: 3_600_000 };
 const DELETIONS_AT_ONCE = 16;
-const DELETIONS_IN_A_TURN = 1024;
+const DELETIONS_PER_BATCH = 1024;
 /**
  * An upload that takes longer than this is reported as a problem, long before the S3 client times
  * out.
@@ -425,7 +425,7 @@ export class Archiver {
    */
   async #deleteSome(signal: AbortSignal): Promise<void> {
     const { destination, key } = this.#dependencies.folder;
-    const names = this.#outdated.slice(0, DELETIONS_IN_A_TURN);
+    const names = this.#outdated.slice(0, DELETIONS_PER_BATCH);
     if (names.length === 0) {
       return;
     }

@@ -347,7 +347,7 @@ export class Proposals {
    * Fails the proposals whose callers can turn to another member: those that were appended or
    * forwarded with OUTCOME_UNKNOWN, and the queued ones with `refusal`.
    */
-  turnAway(refusal: RaftError): void {
+  failFast(refusal: RaftError): void {
     for (const waiter of this.#waiters.values()) {
       if (waiter.caller.failsFast) {
         this.#abandon(waiter, refusal, { why: "this member cannot serve", cause: refusal });

@@ -180,7 +180,7 @@ export class Reads {
   }
 
   /** Fails the reads whose callers can turn to another member. */
-  turnAway(refusal: RaftError): void {
+  failFast(refusal: RaftError): void {
     for (const waiter of this.#waiters.values()) {
       if (waiter.caller.failsFast) {
         this.#fail(waiter, refusal, "timedOut");

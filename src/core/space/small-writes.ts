@@ -63,12 +63,12 @@ export class SmallWrites {
   #leftBytes = Infinity;
   #readyBytes = Infinity;
   #countedAtMs = -Infinity;
-  #turn = 0;
+  #sequence = 0;
   /**
    * For each client, the sequence number of its last small write that was accepted on a nearly full
    * volume, with the oldest first. It is used to serve the clients round-robin.
    */
-  readonly #turns = new Map<string, number>();
+  readonly #lastSequences = new Map<string, number>();
   readonly #waiting = new Set<SmallWrite>();
 
   /**
@@ -90,7 +90,7 @@ export class SmallWrites {
 
   /**
    * Decides whether a queued small write may be proposed now on a nearly full volume. Returns true
-   * if it is the turn of the write's client and the rate limit allows it. The write is then
+   * if the write's client is next and the rate limit allows it. The write is then
    * deducted from the byte budget for small writes, and the caller must propose it.
    */
   take(write: SmallWrite, volume: TightestVolume, { nowMs }: { readonly nowMs: number }): boolean {
@@ -100,12 +100,12 @@ export class SmallWrites {
     }
     this.#readyBytes -= COUNTED_BYTES;
     this.#leftBytes -= COUNTED_BYTES;
-    this.#turn += 1;
-    this.#turns.delete(write.client);
-    this.#turns.set(write.client, this.#turn);
-    const [oldest] = this.#turns.keys();
-    if (this.#turns.size > CLIENTS_MAX && oldest !== undefined) {
-      this.#turns.delete(oldest);
+    this.#sequence += 1;
+    this.#lastSequences.delete(write.client);
+    this.#lastSequences.set(write.client, this.#sequence);
+    const [oldest] = this.#lastSequences.keys();
+    if (this.#lastSequences.size > CLIENTS_MAX && oldest !== undefined) {
+      this.#lastSequences.delete(oldest);
     }
     return true;
   }
@@ -130,10 +130,10 @@ export class SmallWrites {
    * tie, the write that entered the queue first wins.
    */
   #isNext(write: SmallWrite): boolean {
-    const turnOf = ({ client }: SmallWrite): number => this.#turns.get(client) ?? 0;
+    const sequenceOf = ({ client }: SmallWrite): number => this.#lastSequences.get(client) ?? 0;
     let next: SmallWrite | null = null;
     for (const other of this.#waiting) {
-      next = next === null || turnOf(other) < turnOf(next) ? other : next;
+      next = next === null || sequenceOf(other) < sequenceOf(next) ? other : next;
     }
     return next === write;
   }

@@ -65,14 +65,15 @@ export class SpaceGate {
     try {
       for (let idle = 0; ; ) {
         const refusal = this.#whyNotPass(data, use);
-        const isOthersTurn = refusal === null && use === "growSlightly" && !this.#take(small, data);
-        if (refusal === null && !isOthersTurn) {
+        const isOtherClientNext =
+          refusal === null && use === "growSlightly" && !this.#take(small, data);
+        if (refusal === null && !isOtherClientNext) {
           return;
         }
         // The proposal is waiting for disk space. Count the consecutive checks at which no space
         // was about to be freed. A few of them are tolerated before the proposal fails, because
         // there can be a short gap between two merges of RocksDB's files.
-        idle = isOthersTurn || refusal?.isSettling === true ? 0 : idle + 1;
+        idle = isOtherClientNext || refusal?.isSettling === true ? 0 : idle + 1;
         if (
           !hasPlace ||
           idle > IDLE_CHECKS_MAX ||

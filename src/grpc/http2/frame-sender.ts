@@ -45,7 +45,7 @@ export interface FrameSenderDependencies {
 
 /**
  * The sending side of a connection. It keeps header blocks in order, sends data as far as the
- * client's windows and the socket allow, and lets streams take turns.
+ * client's windows and the socket allow, and serves streams round-robin.
  */
 export class FrameSender {
   readonly #output: FrameOutput;

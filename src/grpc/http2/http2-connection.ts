@@ -86,7 +86,7 @@ export class Http2Connection implements StreamOwner, Arriving {
   /** The size of the latest chunk from the socket, which stays in memory until it is processed. */
   #chunkBytes = 0;
   #chunkRequests = 0;
-  #isWaitingForTurn = false;
+  #isWaitingForPermit = false;
   #lingerBytes = 0;
   #isWaitingTimed = false;
   /**
@@ -213,10 +213,10 @@ export class Http2Connection implements StreamOwner, Arriving {
       if (chunk !== null) {
         this.#receiver.push(chunk);
       }
-      while (!this.#isWaitingForTurn && this.#receiveNext()) {
-        // Loops until the chunk is used up, the connection has ended, or its turn is over.
+      while (!this.#isWaitingForPermit && this.#receiveNext()) {
+        // Loops until the chunk is used up, the connection has ended, or it must wait for a permit.
       }
-      const unreadBytes = this.#isWaitingForTurn ? this.#chunkBytes : 0;
+      const unreadBytes = this.#isWaitingForPermit ? this.#chunkBytes : 0;
       this.#hold(this.#isEnded ? 0 : this.#receiver.heldBytes + unreadBytes);
     });
     if (this.#output.isWaiting) {
@@ -229,11 +229,11 @@ export class Http2Connection implements StreamOwner, Arriving {
     const { onRequest, mayContinue } = this.#dependencies;
     onRequest(stream, headers);
     this.#chunkRequests += 1;
-    this.#isWaitingForTurn = this.#chunkRequests > 1 && mayContinue?.(this.#resume) === false;
+    this.#isWaitingForPermit = this.#chunkRequests > 1 && mayContinue?.(this.#resume) === false;
   }
 
   readonly #resume = (): void => {
-    this.#isWaitingForTurn = false;
+    this.#isWaitingForPermit = false;
     if (!this.#isEnded) {
       this.#process(null);
     }
@@ -241,7 +241,8 @@ export class Http2Connection implements StreamOwner, Arriving {
 
   #updatePause(): void {
     const mustPause =
-      (this.#isWaitingForTurn && !this.#isEnded) || this.#output.pendingBytes > OUTPUT_PAUSE_BYTES;
+      (this.#isWaitingForPermit && !this.#isEnded) ||
+      this.#output.pendingBytes > OUTPUT_PAUSE_BYTES;
     if (mustPause !== this.#isPaused) {
       this.#isPaused = mustPause;
       if (mustPause) {

@@ -164,7 +164,7 @@ export class Http2Stream implements ResponseStream {
   }
 
   /**
-   * A stream whose own window is open only waits for its turn on the connection, so it makes
+   * A stream whose own window is open only waits behind the connection's other streams, so it makes
    * progress as long as the connection does.
    */
   get progress(): number {

@@ -20,19 +20,20 @@ interface WaitingLane extends Lane {
 }
 
 /**
- * Decides which of the keys that are ready a worker gets next. Namespaces take turns, and so do the
- * clusters within a namespace.
+ * Decides which of the keys that are ready a worker gets next. Namespaces are served round-robin,
+ * and so are the clusters within a namespace.
  *
- * Turns do not help if all workers are waiting for a cluster that does not respond. So a key with a
- * cluster is only given out while its cluster and its namespace each occupy fewer workers than are
- * free. Of four workers, the first such cluster can occupy two, and the second can occupy one.
+ * Round-robin does not help if all workers are waiting for a cluster that does not respond. So a
+ * key with a cluster is only given out while its cluster and its namespace each occupy fewer
+ * workers than are free. Of four workers, the first such cluster can occupy two, and the second can
+ * occupy one.
  */
 export class ReadyKeys {
   readonly #workers: number;
   readonly #owners = new Map<string, Owner>();
   #nextId = 0;
-  #turns = new FairQueue<WaitingLane>();
-  /** The lanes that had to skip their turn. They get another one when a worker becomes free. */
+  #roundRobin = new FairQueue<WaitingLane>();
+  /** The lanes that had to be skipped. They are queued again when a worker becomes free. */
   readonly #skipped: WaitingLane[] = [];
   readonly #running = new Map<string, Lane>();
 
@@ -47,7 +48,7 @@ export class ReadyKeys {
     if (known === undefined) {
       const lane = { owner, namespace, cluster, keys: new Set([key]) };
       owner.lanes.set(cluster, lane);
-      this.#turns.push(owner, lane);
+      this.#roundRobin.push(owner, lane);
     } else {
       known.keys.add(key);
     }
@@ -55,7 +56,7 @@ export class ReadyKeys {
 
   /** Returns the next key, which occupies a worker until `finish`, or null if none may start. */
   start(): string | null {
-    for (let lane = this.#turns.shift(); lane !== undefined; lane = this.#turns.shift()) {
+    for (let lane = this.#roundRobin.shift(); lane !== undefined; lane = this.#roundRobin.shift()) {
       const [key] = lane.keys;
       if (key === undefined || !this.#mayStart(lane)) {
         this.#skipped.push(lane);
@@ -65,7 +66,7 @@ export class ReadyKeys {
       if (lane.keys.size === 0) {
         this.#drop(lane);
       } else {
-        this.#turns.push(lane.owner, lane);
+        this.#roundRobin.push(lane.owner, lane);
       }
       this.#running.set(key, lane);
       return key;
@@ -76,14 +77,14 @@ export class ReadyKeys {
   finish(key: string): void {
     this.#running.delete(key);
     for (const lane of this.#skipped.splice(0)) {
-      this.#turns.push(lane.owner, lane);
+      this.#roundRobin.push(lane.owner, lane);
     }
   }
 
   /** Drops all keys that have not been started. */
   clear(): void {
     this.#owners.clear();
-    this.#turns = new FairQueue();
+    this.#roundRobin = new FairQueue();
     this.#skipped.length = 0;
   }
 

@@ -20,8 +20,8 @@ export interface WorkQueueOptions {
 
 /**
  * Keys to work on, each at most once. Adding a key that is already waiting has no effect; one that
- * is in progress waits until its worker is done. A key is `NAMESPACE/NAME`, and namespaces take
- * turns (see `ReadyKeys`).
+ * is in progress waits until its worker is done. A key is `NAMESPACE/NAME`, and namespaces are
+ * served round-robin (see `ReadyKeys`).
  *
  *     absent -- add --> waiting -- take --> taken -- done --> absent
  *     taken -- add --> taken and dirty -- done --> waiting
@@ -140,7 +140,7 @@ export class WorkQueue {
   }
 
   /**
-   * Returns the key whose turn it is, which belongs to the caller until `done`. Null when the
+   * Returns the next key, which belongs to the caller until `done`. Null when the
    * signal aborts or the queue is closed.
    */
   take(signal: AbortSignal): Promise<string | null> {

@@ -239,7 +239,7 @@ export class Ports {
   /**
    * Closes the client port, which may be opened again later. Resolves when all clients are gone.
    */
-  async turnClientsAway(): Promise<void> {
+  async refuseClients(): Promise<void> {
     await this.#client.close();
   }
 

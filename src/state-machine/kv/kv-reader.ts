@@ -38,12 +38,12 @@ export class KvReader {
     return this.views.read((view) => read(this.sourceOf(view)));
   }
 
-  /** Runs a long read, and pauses between its steps. It throws like `StoreViews.readInTurns`. */
-  readInTurns<Result>(
+  /** Runs a long read, and pauses between its steps. It throws like `StoreViews.readInSlices`. */
+  readInSlices<Result>(
     signal: AbortSignal,
     read: (source: RangeSource, view: StoreView) => ReadSteps<Result>,
   ): Promise<Result> {
-    return this.views.readInTurns(signal, (view) => read(this.sourceOf(view), view));
+    return this.views.readInSlices(signal, (view) => read(this.sourceOf(view), view));
   }
 
   isCurrent(view: StoreView): boolean {

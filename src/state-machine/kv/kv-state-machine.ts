@@ -50,7 +50,7 @@ import { decodeHead } from "./rows/stored-record.ts";
 import { storedRevision } from "./rows/stored-state.ts";
 import { findValue, type ValueVersion } from "./rows/value-copies.ts";
 import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
-import { snapshotInTurns } from "./snapshots/snapshot-slices.ts";
+import { snapshotInSlices } from "./snapshots/snapshot-slices.ts";
 import { countedBounds, toRefusal } from "./writing/apply-commands.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
 import { whyNotWithLostValues } from "./writing/lost-values.ts";
@@ -378,7 +378,7 @@ export class KvStateMachine implements StateMachine {
   ): Promise<KvRangeResult> {
     const { resultBytesMax: bytesMax } = this.#reader;
     const resultBytesMax = Math.min(options.bytesMax ?? bytesMax, bytesMax);
-    return await this.#reader.readInTurns(options.signal, (source, view) =>
+    return await this.#reader.readInSlices(options.signal, (source, view) =>
       withTailsLater(rangeSteps(request, { ...source, resultBytesMax }), { request, view }),
     );
   }
@@ -450,7 +450,7 @@ export class KvStateMachine implements StateMachine {
     txn: KvTxnCommand,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<Preparation> {
-    return await this.#reader.readInTurns(signal, (source) => prepareSteps(txn, source));
+    return await this.#reader.readInSlices(signal, (source) => prepareSteps(txn, source));
   }
 
   /**
@@ -461,22 +461,24 @@ export class KvStateMachine implements StateMachine {
     txn: KvTxnCommand,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<ProposalRefusal | null> {
-    return await this.#reader.readInTurns(signal, (source) => whyNotReadAtOnce(txn, source));
+    return await this.#reader.readInSlices(signal, (source) => whyNotReadAtOnce(txn, source));
   }
 
   async #readTxn(
     txn: KvTxnCommand,
     { signal, ...rules }: { readonly signal: AbortSignal } & Pick<TxnState, "limits" | "isFree">,
   ): Promise<KvTxnResult | KvRefusal> {
-    return await this.#reader.readInTurns(signal, ({ latest, past, revision, compactedRevision }) =>
-      txnSteps(txn, {
-        latest,
-        past,
-        revision: () => revision,
-        compactedRevision,
-        ...rules,
-        writes: null,
-      }),
+    return await this.#reader.readInSlices(
+      signal,
+      ({ latest, past, revision, compactedRevision }) =>
+        txnSteps(txn, {
+          latest,
+          past,
+          revision: () => revision,
+          compactedRevision,
+          ...rules,
+          writes: null,
+        }),
     );
   }
 
@@ -493,7 +495,7 @@ export class KvStateMachine implements StateMachine {
   ): Promise<KvHash | KvRefusal> {
     const last = this.#memory.lastCompaction;
     // The hash is meant to check the rows on disk, so it does not use the records in the cache.
-    const answer = await this.#reader.readInTurns(options.signal, (source) =>
+    const answer = await this.#reader.readInSlices(options.signal, (source) =>
       hashSteps(revision, { ...source, latest: storedRecords(source.past()) }),
     );
     return answer.type === "hash" && revision === last?.revision
@@ -518,7 +520,7 @@ export class KvStateMachine implements StateMachine {
       readonly take: (keys: readonly Uint8Array[]) => void;
     },
   ): Promise<void> {
-    await this.#reader.readInTurns(options.signal, ({ past }) =>
+    await this.#reader.readInSlices(options.signal, ({ past }) =>
       leaseKeySteps(past(), { id, ...options }),
     );
   }
@@ -554,7 +556,7 @@ export class KvStateMachine implements StateMachine {
     options.signal.throwIfAborted();
     const { view, release } = this.#views.keep();
     const chunks = new HeldChunks({
-      chunks: snapshotInTurns(view, options, this.#views),
+      chunks: snapshotInSlices(view, options, this.#views),
       release,
     });
     return { chunks, revision: storedRevision(view), appliedIndex: view.appliedIndex };

@@ -32,7 +32,7 @@ export function readSyncMark(operations: Uint8Array): number | null {
 /**
  * The RocksDB sequence number of the last synced write, in memory that is shared by the threads
  * that have the same database open. It needs no atomic operations, because the threads write to the
- * database in turns and exchange a message at each handover, which makes the change visible.
+ * database alternately and exchange a message at each handover, which makes the change visible.
  */
 export class SyncedSequence {
   readonly shared: SharedArrayBuffer;

@@ -4,7 +4,7 @@ export interface Work {
   readonly calls: readonly ("put" | "get" | "renew" | "grant")[];
   /**
    * How many keys, or leases to renew, exist before the measurement. A prime number, so that each
-   * has its turn, whichever of the calls take them.
+   * is used, whichever of the calls take them.
    */
   readonly known: number;
   /** Above 1, a put is a transaction of so many puts, and a get lists so many keys. */
@@ -155,8 +155,8 @@ export function callAt(
 ): Call {
   const { run, number } = at;
   const kind = calls[number % calls.length] ?? "get";
-  const turn = Math.floor(number / calls.length);
-  return kind === "put" && hasNewKeys && turn % 2 === 0
+  const round = Math.floor(number / calls.length);
+  return kind === "put" && hasNewKeys && round % 2 === 0
     ? { kind, number, run, first: number * keysPerCall }
     : { kind, number, run: 0, first: (number * STRIDE) % (known - keysPerCall + 1) };
 }

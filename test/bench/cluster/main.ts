@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- [options]`: members of ours, as in the pods that the operator makes by default,
- * beside etcd's, as its documentation runs them, in turns, by the same clients. Everything takes an
- * hour.
+ * beside etcd's, as its documentation runs them, alternately, by the same clients. Everything takes
+ * an hour.
  *
  *     --only put,get,...   what is measured; all of them:
  *                            put, get, mixed  256 B; half of the puts to new keys

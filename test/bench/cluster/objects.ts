@@ -76,7 +76,7 @@ export async function timeRestart(subject: Subject, member: SubjectMember): Prom
   return (performance.now() - killedAtMs) / 1000;
 }
 
-/** Writes, updates, gets and lists objects as large as pods. Then the subjects read in turns. */
+/** Writes, updates, gets and lists objects as large as pods. Then the subjects read alternately. */
 export async function measureObjects(
   subjects: readonly Subject[],
   objects: number,

@@ -111,7 +111,7 @@ async function measure(
   };
 }
 
-/** Every load on every subject, in turns: a noisy minute of the machine hits all of them. */
+/** Every load on every subject, alternately: a noisy minute of the machine hits all of them. */
 export async function runRounds(
   options: RoundsOptions,
   dependencies: {

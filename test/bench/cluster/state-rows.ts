@@ -1,8 +1,8 @@
 /**
  * What the rows of the key-value state cost: in the layout of the first release, and where each
- * value is stored once (docs/decisions/keys-and-values.md), in turns. Each round overwrites 20,000
- * keys in batches of 60 puts, without a log or a network, and then reads them. Half of each value
- * is random.
+ * value is stored once (docs/decisions/keys-and-values.md), alternately. Each round overwrites
+ * 20,000 keys in batches of 60 puts, without a log or a network, and then reads them. Half of each
+ * value is random.
  *
  * Run: npx tsx test/bench/cluster/state-rows.ts [rounds]
  */

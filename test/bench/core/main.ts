@@ -38,7 +38,7 @@ if (!Number.isSafeInteger(rounds) || rounds < 1) {
   process.exit(64);
 }
 
-/** In turns, so that a noisy minute of the machine hits both. The first round only warms up. */
+/** They alternate, so that a noisy minute hits both. The first round only warms up. */
 async function runRounds(steps: readonly Step[], sides: readonly Side[]): Promise<void> {
   for (let round = 0; round <= rounds; round += 1) {
     process.stderr.write(round === 0 ? "bench:core: warming up" : `, round ${round} of ${rounds}`);

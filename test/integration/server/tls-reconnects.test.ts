@@ -20,7 +20,7 @@ beforeAll(async () => {
   authority = await TestCa.create("cluster");
   const tlsDir = join(folder, "tls");
   await writeCertificates(tlsDir, { pair: await authority.issue(), trusted: [authority] });
-  // An election after two seconds, which a thousand handshakes in one turn would take together.
+  // An election after two seconds, which a thousand handshakes at once would take together.
   cluster = await RaftCluster.bootstrap({
     tickMs: 40,
     args: [`--tls-dir=${tlsDir}`],

@@ -4,7 +4,7 @@ import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
 const VOLUME_MIB = 1024;
-/** One after the other would wait a thousand times for its turn on a busy machine. */
+/** One after the other would wait a thousand times for the CPU on a busy machine. */
 const WRITERS = 8;
 
 it("most of a volume of a gibibyte holds values when writes are refused", async () => {

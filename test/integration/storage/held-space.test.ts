@@ -31,14 +31,14 @@ import { createTempFolder } from "../../support/temp-folder.ts";
 // Flushing memtables takes up to 7 MiB for a while, so the tests free that much more than needed.
 const VOLUME_BYTES = 256 * MIB;
 const VALUE = randomBytes(VALUE_BYTES);
-const TURN_MS = 500;
+const ROUND_MS = 500;
 
 let folder: string;
 let storage: RocksDbStorage;
 let nowMs: number;
 
 beforeEach(async () => {
-  // Time passes only in turns, so that a busy machine changes no decision of the store.
+  // Time passes only in rounds, so that a busy machine changes no decision of the store.
   nowMs = performance.now();
   vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   folder = await createTempFolder("raft-held-space-");
@@ -51,21 +51,21 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-async function turns(count: number, each: () => void = () => {}): Promise<void> {
-  for (let turn = 0; turn < count; turn += 1) {
-    nowMs += TURN_MS;
+async function rounds(count: number, each: () => void = () => {}): Promise<void> {
+  for (let round = 0; round < count; round += 1) {
+    nowMs += ROUND_MS;
     each();
     await storage.reclaim();
     await sleep(2);
   }
 }
 
-async function turnUntil(
+async function roundsUntil(
   isDone: () => boolean | Promise<boolean>,
   each?: () => void,
 ): Promise<void> {
   while (!(await isDone())) {
-    await turns(1, each);
+    await rounds(1, each);
   }
 }
 
@@ -105,7 +105,7 @@ async function leaveFree(mebibytes: number): Promise<void> {
   writeFileSync(ballast, "");
   truncateSync(ballast, VOLUME_BYTES - bytesOf(/./) - mebibytes * MIB);
   while (!storage.space().isShort) {
-    nowMs += TURN_MS;
+    nowMs += ROUND_MS;
     await sleep(2);
   }
 }
@@ -138,7 +138,7 @@ describe("a reader", () => {
     await write(keys);
     await write(keys);
     const removals = vi.spyOn(ValueFiles.prototype, "remove");
-    await turnUntil(() => removals.mock.calls.length === 6);
+    await roundsUntil(() => removals.mock.calls.length === 6);
 
     expect((await filesIn(folder)).map((name) => Number.parseInt(name, 10))).toEqual([3, 4, 7, 8]);
     expect(hasValues(view, keys)).toBe(true);
@@ -155,11 +155,11 @@ describe("a reader", () => {
     const failed = vi.fn<(error: unknown) => void>();
     const large = guardStateStore({ storage, failed }).view();
     await remove(many);
-    await turns(30);
+    await rounds(30);
     expect(hasValues(large, many)).toBe(true);
 
     await leaveFree(30);
-    await turnUntil(() => !storage.space().isShort);
+    await roundsUntil(() => !storage.space().isShort);
 
     expect(await filesIn(folder)).toHaveLength(1);
     expect(hasValues(small, few)).toBe(true);
@@ -186,7 +186,7 @@ describe("a reader", () => {
     const view = storage.stateView();
     await remove(keys);
     await leaveFree(28);
-    await turns(60);
+    await rounds(60);
 
     expect(hasValues(view, keys)).toBe(true);
     view.close();
@@ -197,7 +197,7 @@ describe("a reader", () => {
     await write(keys);
     await leaveFree(30);
     // The time during which the volume was full of live data does not count.
-    await turns(1);
+    await rounds(1);
     nowMs += 600_000;
     const view = storage.stateView();
     await remove(keys);
@@ -210,7 +210,7 @@ describe("a reader", () => {
         readBytes += view.get(Buffer.from(key))?.length ?? 0;
       }
     };
-    await turnUntil(() => isEnded(view), read);
+    await roundsUntil(() => isEnded(view), read);
 
     expect(nowMs - blockedAtMs).toBeGreaterThanOrEqual(120_000);
     expect(nowMs - blockedAtMs).toBeLessThan(140_000);
@@ -232,9 +232,9 @@ describe("a reader", () => {
     const view = storage.stateView();
     await remove(keys);
     // The deletion makes the store flush and merge its tables, but the view keeps the old ones.
-    await turnUntil(() => isEnded(view), keepShort);
+    await roundsUntil(() => isEnded(view), keepShort);
 
-    await turnUntil(() => bytesOf(/\.sst$/) < 12 * MIB);
+    await roundsUntil(() => bytesOf(/\.sst$/) < 12 * MIB);
     view.close();
   });
 
@@ -244,7 +244,7 @@ describe("a reader", () => {
     await remove(threeQuartersOf(keys));
     const view = storage.stateView();
     await leaveFree(31);
-    await turnUntil(() => !storage.space().isShort);
+    await roundsUntil(() => !storage.space().isShort);
 
     expect(hasValues(view, quarterOf(keys))).toBe(true);
     view.close();
@@ -265,12 +265,12 @@ describe("the collector", () => {
     const before = await filesIn(folder);
     const view = storage.stateView();
     await remove(threeQuartersOf(keys));
-    await turns(30);
+    await rounds(30);
     expect(await filesIn(folder)).toEqual(before);
 
     const wrote = vi.spyOn(SpaceWatch.prototype, "wrote");
     view.close();
-    await turnUntil(async () => !(await filesIn(folder)).some((name) => before.includes(name)));
+    await roundsUntil(async () => !(await filesIn(folder)).some((name) => before.includes(name)));
 
     const counted = wrote.mock.calls.reduce(
       (sum, [bytes, copies]) => sum + (copies === 1 ? bytes : 0),
@@ -289,7 +289,7 @@ describe("the collector", () => {
       const next = storage.stateView();
       await apply([]);
       nowMs += 60_000;
-      await turns(3);
+      await rounds(3);
       view.close();
       view = next;
     }
@@ -306,7 +306,7 @@ describe("the collector", () => {
     await leaveFree(31);
     const valueBytes = bytesOf(/\.values$/);
     let valueBytesMax = 0;
-    await turnUntil(
+    await roundsUntil(
       () => !storage.space().isShort,
       () => (valueBytesMax = Math.max(valueBytesMax, bytesOf(/\.values$/))),
     );
@@ -321,8 +321,8 @@ describe("the collector", () => {
     await write([...partly, ...unused]);
     await remove([...threeQuartersOf(partly), ...unused]);
     await leaveFree(2);
-    await turnUntil(async () => !(await filesIn(folder)).includes("000003.values"));
-    await turns(30);
+    await roundsUntil(async () => !(await filesIn(folder)).includes("000003.values"));
+    await rounds(30);
 
     expect(await filesIn(folder)).toEqual(["000001.values", "000002.values"]);
   });

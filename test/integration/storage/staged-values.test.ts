@@ -129,7 +129,7 @@ describe("the large values of a staged snapshot", () => {
   it("are kept when the collector runs and when the old state is given up", async () => {
     const storage = await openMember(folder);
     const staged = await stageValues(storage);
-    for (let turn = 0; turn < 20; turn += 1) {
+    for (let iteration = 0; iteration < 20; iteration += 1) {
       await storage.reclaim();
     }
     await storage.giveUpState();

@@ -298,7 +298,7 @@ describe("large values", () => {
       await storage.reclaim();
     }
     await storage.giveUpState();
-    for (let turn = 0; turn < 20; turn += 1) {
+    for (let iteration = 0; iteration < 20; iteration += 1) {
       await storage.reclaim();
     }
 

@@ -576,20 +576,20 @@ describe("key-value machine", () => {
   );
 
   it("gives the same rows on every member, however their batches, starts, snapshots and layouts differ", async () => {
-    const turns = fc.record({
+    const rounds = fc.record({
       length: fc.integer({ min: 1, max: 4 }),
       end: fc.constantFrom("restart", "change layout", "move", "count", "go on"),
     });
     await fc.assert(
       fc.asyncProperty(
         fc.array(commands, { maxLength: 60, size: "max" }),
-        fc.array(turns, { minLength: 1, maxLength: 20, size: "max" }),
+        fc.array(rounds, { minLength: 1, maxLength: 20, size: "max" }),
         async (batch, schedule) => {
           const first = new Subject({ cacheBytesMax: 1 << 20 });
           await first.apply([GRANT, ...batch]);
           const other = new Subject({ cacheBytesMax: 600 });
-          for (let [at, turn] = [0, 0]; at < first.log.length; turn += 1) {
-            const { length, end } = schedule[turn % schedule.length]!;
+          for (let [at, round] = [0, 0]; at < first.log.length; round += 1) {
+            const { length, end } = schedule[round % schedule.length]!;
             await other.applyAll(first.log.slice(at, at + length));
             at += length;
             if (end === "restart") {

@@ -1,7 +1,7 @@
 /**
  * `npx tsx test/suites/http2/cpu.ts`: CPU time by our HTTP/2 and by the libraries, of a unary call
- * in the process that serves it, and of a message to a peer in the process that sends it. They take
- * turns. Other work on the machine changes the times, so compare the ratios.
+ * in the process that serves it, and of a message to a peer in the process that sends it. They
+ * alternate. Other work on the machine changes the times, so compare the ratios.
  */
 import { Buffer } from "node:buffer";
 import { fork, type ChildProcess } from "node:child_process";
@@ -147,13 +147,13 @@ async function measureServer(
 ): Promise<number> {
   const before = await cpuUs(server);
   let left = calls;
-  const callInTurn = async (): Promise<void> => {
+  const callSerially = async (): Promise<void> => {
     while (left > 0) {
       left -= 1;
       await call(session);
     }
   };
-  await Promise.all(Array.from({ length: atOnce }, callInTurn));
+  await Promise.all(Array.from({ length: atOnce }, callSerially));
   return ((await cpuUs(server)) - before) / calls;
 }
 

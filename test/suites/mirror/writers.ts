@@ -16,15 +16,15 @@ export function startWriter(
   prefix: string,
   write: Write = (client, key) => client.put(key, "written"),
 ): WriteLoop {
-  let turn = 0;
-  const connect = (): UserClient => new UserClient(addresses[turn % addresses.length]!, login);
+  let attempt = 0;
+  const connect = (): UserClient => new UserClient(addresses[attempt % addresses.length]!, login);
   let client = connect();
   scene.defer(() => client.close());
   return new WriteLoop(scene, prefix, async (key) => {
     const outcome = await outcomeOf(write(client, key));
     if (outcome instanceof RpcError && outcome.code === RPC_CODE.UNAVAILABLE) {
       client.close();
-      turn += 1;
+      attempt += 1;
       client = connect();
     }
     return !(outcome instanceof RpcError);

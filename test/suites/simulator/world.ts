@@ -43,7 +43,7 @@ function drainPromises(): void {
 
 /**
  * Node.js's own end of a callback: what it does between two timers. Without it each step would cost
- * a turn of the event loop, 30 times as much.
+ * an iteration of the event loop, 30 times as much.
  */
 const TICK_CALLBACK: () => void = (() => {
   const found: unknown = Reflect.get(process, "_tickCallback");

@@ -62,7 +62,7 @@ function elapse(ms: number): Promise<"elapsed"> {
   });
 }
 
-function turn(): Promise<void> {
+function nextIteration(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });
@@ -192,7 +192,7 @@ export class SoakLane {
         const answer = await putKey(connection, { key, value }).catch(() => null);
         if (answer === null) {
           // A dead connection answers at once: the news of the exit must come in between.
-          await turn();
+          await nextIteration();
         } else {
           this.#ledger.acknowledge(key);
         }

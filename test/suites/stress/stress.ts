@@ -42,7 +42,7 @@ export class Stress {
     // Threads of this process: however it ends, they end with it.
     const loops = Array.from({ length: busy }, () => new Worker("for (;;) {}", { eval: true }));
     const report = setInterval(() => this.#say(this.#progress()), REPORT_EVERY_MS);
-    await Promise.all(Array.from({ length: Math.min(atOnce, times) }, () => this.#runInTurn()));
+    await Promise.all(Array.from({ length: Math.min(atOnce, times) }, () => this.#runSerially()));
     clearInterval(report);
     await Promise.all(loops.map((loop) => loop.terminate()));
 
@@ -59,7 +59,7 @@ export class Stress {
     this.#running.forEach((run) => run.stop());
   }
 
-  async #runInTurn(): Promise<void> {
+  async #runSerially(): Promise<void> {
     while (this.#started < this.#options.times && !this.#isStopped) {
       this.#started += 1;
       await this.#runAllFiles(this.#started);

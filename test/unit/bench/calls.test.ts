@@ -9,7 +9,7 @@ import {
   type Work,
 } from "../../bench/cluster/calls.ts";
 
-/** Unless told how many: so many that each known key has had its turn in every kind of call. */
+/** Unless told how many: so many that each known key has been used in every kind of call. */
 function callsOf(work: Work, { run = 1, count = 0 } = {}) {
   const enough = work.known * work.calls.length * (work.hasNewKeys ? 2 : 1);
   return Array.from({ length: count || enough }, (_, number) => {

@@ -148,7 +148,7 @@ describe("propose", () => {
     });
   });
 
-  it("waits for its turn, and is refused when too much is pending", async () => {
+  it("waits in the queue, and is refused when too much is pending", async () => {
     const gate = createDeferred<void>();
     let [running, most] = [0, 0];
     const client = await openAt(

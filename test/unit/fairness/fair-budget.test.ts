@@ -32,7 +32,7 @@ function setup(options: { readonly waitersMax?: number; readonly floor?: number 
     metrics,
     granted,
     evicted,
-    /** Asks the budget, and notes the name when its turn comes. */
+    /** Asks the budget, and notes the name when it is served. */
     ask: async (
       name: string,
       bytes: number,
@@ -234,7 +234,7 @@ describe("a fair budget with one party", () => {
 });
 
 describe("a fair budget with several parties", () => {
-  it("serves parties in turn, however many calls one of them has queued", async () => {
+  it("serves parties round-robin, however many calls one of them has queued", async () => {
     const { ask, of, granted } = setup();
     await ask("first", 100);
     const other = createParty("connection", "another connection");
@@ -245,8 +245,8 @@ describe("a fair budget with several parties", () => {
       ask("b", 100, { party: other }),
     ];
 
-    for (let turn = 0; turn < 4; turn += 1) {
-      of(granted[turn]!).release();
+    for (let round = 0; round < 4; round += 1) {
+      of(granted[round]!).release();
       await settled();
     }
 

@@ -1,9 +1,14 @@
 import { expect, it } from "vitest";
 import { createParty, type Party } from "../../../src/fairness/party.ts";
-import { CallTurns } from "../../../src/grpc/call-pacer.ts";
+import { CallPacer } from "../../../src/grpc/call-pacer.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
 import { CALLS_PER_ITERATION } from "../../../src/grpc/limits.ts";
-import { frameBytes, REQUEST_BLOCK, TestConnection, turn } from "./http2/connection-harness.ts";
+import {
+  frameBytes,
+  REQUEST_BLOCK,
+  TestConnection,
+  nextIteration,
+} from "./http2/connection-harness.ts";
 
 const ANN = createParty("user", "ann");
 const BOB = createParty("user", "bob");
@@ -20,28 +25,28 @@ function burst(count: number, first = 0): Buffer {
 }
 
 function setup() {
-  let endTurn = (): void => undefined;
-  const turns = new CallTurns({
+  let endIteration = (): void => undefined;
+  const pacer = new CallPacer({
     yieldToIo: () =>
       new Promise((resolve) => {
-        endTurn = resolve;
+        endIteration = resolve;
       }),
   });
   const connect = (party: Party): Promise<TestConnection> =>
     TestConnection.open({
       streamsMax: 1000,
-      mayContinue: (resume) => turns.mayContinue(party, resume),
+      mayContinue: (resume) => pacer.mayContinue(party, resume),
     });
   const pass = async (count: number): Promise<void> => {
     for (let at = 0; at < count; at += 1) {
-      endTurn();
-      await turn();
+      endIteration();
+      await nextIteration();
     }
   };
   return { connect, pass };
 }
 
-it("spreads a burst over several turns, and keeps the order and the bodies of its calls", async () => {
+it("spreads a burst over several iterations, and keeps the order and the bodies of its calls", async () => {
   const { connect, pass } = setup();
   const ann = await connect(ANN);
 

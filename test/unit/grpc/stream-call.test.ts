@@ -14,7 +14,12 @@ import { IterationAllowance } from "../../../src/utils/iteration-allowance.ts";
 import { eventually } from "../../support/eventually.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { fakeFairness } from "../../support/service-fakes.ts";
-import { REQUEST_BLOCK, TestConnection, frameBytes, turn } from "./http2/connection-harness.ts";
+import {
+  REQUEST_BLOCK,
+  TestConnection,
+  frameBytes,
+  nextIteration,
+} from "./http2/connection-harness.ts";
 
 const HEADER_BYTES = 28;
 const OPEN_BYTES = CALL_BYTES + HEADER_BYTES;
@@ -81,7 +86,7 @@ describe("the requests of a stream", () => {
     // The body of the fourth request looks like a whole request itself.
     const bursts = [[1, 2, 3].map(request), [Buffer.of(0, 0, 0, 0, 6)], [request(4)], [request(5)]];
     for (const burst of bursts) {
-      await turn();
+      await nextIteration();
       burst.forEach((bytes) => call.receiveData(bytes));
     }
     call.receiveEnd();
@@ -117,8 +122,8 @@ describe("the requests of a stream", () => {
     expect(idle.isClosed).toBe(false);
   });
 
-  it("are divided among turns of the event loop, however many arrive at once", async () => {
-    let turns = 0;
+  it("are divided among iterations of the event loop, however many arrive at once", async () => {
+    let iterations = 0;
     let next: () => void = () => undefined;
     const messageAllowance = new IterationAllowance(
       { units: MESSAGE_UNITS_PER_ITERATION },
@@ -127,7 +132,7 @@ describe("the requests of a stream", () => {
           await new Promise<void>((resolve) => {
             next = resolve;
           });
-          turns += 1;
+          iterations += 1;
         },
       },
     );
@@ -137,12 +142,12 @@ describe("the requests of a stream", () => {
     const readIn = [0, 0, 0];
     const reading = (async () => {
       for await (const _request of call.readRequests()) {
-        readIn[turns]! += 1;
+        readIn[iterations]! += 1;
       }
     })();
 
-    for (const turn of readIn.keys()) {
-      await eventually(() => expect(readIn[turn]).toBe(MESSAGE_UNITS_PER_ITERATION));
+    for (const iteration of readIn.keys()) {
+      await eventually(() => expect(readIn[iteration]).toBe(MESSAGE_UNITS_PER_ITERATION));
       next();
     }
     await reading;
@@ -173,7 +178,7 @@ it.each([
       }
     })();
 
-    await turn();
+    await nextIteration();
     expect(requests).toHaveLength(atOnce);
     waiting[0]?.();
     await reading;

@@ -19,7 +19,7 @@ const MESSAGE_BYTES_MAX = 1000;
 const HEADER_BYTES = 28;
 const OPEN_BYTES = CALL_BYTES + HEADER_BYTES;
 /** Of all calls. */
-const INFLATE_TURNS = new InflateQueue();
+const INFLATE_QUEUE = new InflateQueue();
 
 /** A call on a request of a client that is the test, and what its listener heard. */
 async function openCall(
@@ -48,7 +48,7 @@ async function openCall(
       stopping: new AbortController().signal,
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,
-      inflateQueue: INFLATE_TURNS,
+      inflateQueue: INFLATE_QUEUE,
       unread: new UnreadLimit({ timers: new ManualClock(), logger: SILENT_LOGGER }),
       identity: null,
     },

@@ -24,7 +24,7 @@ import { NodeMetrics } from "../../../src/core/node-metrics.ts";
 import { EchoStateMachine } from "../../support/echo-state-machine.ts";
 import { FakeTransport } from "../../support/fake-transport.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
-import { bytes, NEVER_MS, settle, TICK_MS, turn } from "../../support/node-harness.ts";
+import { bytes, NEVER_MS, settle, TICK_MS, nextIteration } from "../../support/node-harness.ts";
 import { RecordingStorage } from "../../support/recording-storage.ts";
 
 /** Tells when the algorithm is told what. */
@@ -74,7 +74,7 @@ const running: (() => Promise<void>)[] = [];
 
 /** A single voter's router, and everything under it, in the order in which it happens. */
 async function setUp(
-  turns: { count: number; readonly serve?: () => void } = { count: 0 },
+  yields: { count: number; readonly serve?: () => void } = { count: 0 },
 ): Promise<Setup> {
   const storage = new RecordingStorage(new MemoryStorage({ storeId: "store-1" }));
   await storage.assign({
@@ -171,9 +171,9 @@ async function setUp(
       storage,
       clock,
       yieldToIo: async () => {
-        turns.count += 1;
-        turns.serve?.();
-        await turn();
+        yields.count += 1;
+        yields.serve?.();
+        await nextIteration();
       },
       logger: SILENT_LOGGER,
       metrics,
@@ -246,19 +246,19 @@ describe("the run loop", () => {
     expect(events.filter((event) => event === "heartbeatResponse")).toHaveLength(10);
   });
 
-  it("lets the event loop turn between two turns of its own, and sleeps when nothing waits", async () => {
-    const turns = { count: 0 };
-    const setup = await setUp(turns);
+  it("lets the event loop run between two turns of its own, and sleeps when nothing waits", async () => {
+    const yields = { count: 0 };
+    const setup = await setUp(yields);
     await lead(setup);
-    const before = turns.count;
+    const before = yields.count;
 
     await settle();
-    expect(turns.count).toBe(before);
+    expect(yields.count).toBe(before);
     setup.clock.advance(TICK_MS);
     await settle();
 
-    expect(turns.count).toBeGreaterThan(before);
-    expect(turns.count - before).toBeLessThan(5);
+    expect(yields.count).toBeGreaterThan(before);
+    expect(yields.count - before).toBeLessThan(5);
   });
 
   it("appends together what many clients send one after another", async () => {
@@ -283,8 +283,8 @@ describe("the run loop", () => {
   });
 
   it("does not spin while proposals wait for a leader", async () => {
-    const turns = { count: 0 };
-    const { router, proposals } = await setUp(turns);
+    const yields = { count: 0 };
+    const { router, proposals } = await setUp(yields);
     const proposal = proposals.open({
       kind: "command",
       data: bytes("a"),
@@ -295,7 +295,7 @@ describe("the run loop", () => {
     router.wake();
     await settle();
 
-    expect(turns.count).toBeLessThan(5);
+    expect(yields.count).toBeLessThan(5);
     proposals.answer(proposal, { index: 1, term: 1, result: null });
   });
 

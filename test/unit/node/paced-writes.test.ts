@@ -16,7 +16,7 @@ function propose(client: number): Promise<unknown> {
   return harness.node.propose(bytes("a"), { deadlineMs: NEVER_MS, client: `${client}` });
 }
 
-/** The clients take turns in writing once for each tick, and each tick is `delayMs` late. */
+/** The clients write round-robin, once for each tick, and each tick is `delayMs` late. */
 async function run({ clients, delayMs }: { clients: number; delayMs: number }): Promise<void> {
   for (let tick = 0; tick < 60; tick += 1) {
     await propose(tick % clients);

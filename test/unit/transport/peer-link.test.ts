@@ -258,7 +258,7 @@ describe("the link to a peer", () => {
     link.close();
   });
 
-  it("puts all that is sent in one turn into one frame, and numbers frames without a gap", async () => {
+  it("puts all that is sent in one iteration into one frame, and numbers frames without a gap", async () => {
     const { link, dialer } = createLink();
     dialer.last.accept();
 
@@ -413,7 +413,7 @@ describe("the link to a peer", () => {
     link.close();
   });
 
-  it("looks for the peer where it was said to be and at its address, in turns", () => {
+  it("looks for the peer where it was said to be and at its address, alternately", () => {
     const { link, clock, dialer } = createLink({ foundAt: () => "10.0.0.7:2380" });
     for (let attempt = 0; attempt < 3; attempt++) {
       dialer.last.fail();

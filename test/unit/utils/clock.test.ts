@@ -28,7 +28,7 @@ describe("the system clock", () => {
     clock.after(0, () => (calls += 1))[Symbol.dispose]();
     clock.every(1, () => (calls += 1))[Symbol.dispose]();
 
-    for (let turns = 0; turns < 50; turns++) {
+    for (let iterations = 0; iterations < 50; iterations++) {
       await yieldToIo();
     }
 

@@ -102,13 +102,13 @@ export class DemoWriters {
   async #write(writer: number): Promise<void> {
     const { signal } = this.#stop;
     const { clock, endpoints } = this.#dependencies;
-    let turn = writer;
+    let attempt = writer;
     let endpoint = "";
     let connection: KvConnection | null = null;
     let timeoutMs = PUT_TIMEOUT_MS;
     while (!signal.aborted) {
       const known = endpoints();
-      const wanted = known[turn % Math.max(1, known.length)] ?? "";
+      const wanted = known[attempt % Math.max(1, known.length)] ?? "";
       if (connection === null || wanted !== endpoint) {
         connection?.[Symbol.dispose]();
         endpoint = wanted;
@@ -130,7 +130,7 @@ export class DemoWriters {
         }
         if (!signal.aborted) {
           this.#repeated += 1;
-          turn += 1;
+          attempt += 1;
           timeoutMs = Math.min(PUT_TIMEOUT_MS_MAX, 2 * timeoutMs);
           await sleep(RETRY_MS);
         }

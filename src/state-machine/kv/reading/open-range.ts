@@ -42,12 +42,12 @@ export async function openRange(
     // the start key, which is enough for validation.
     const asked = isWhole ? { ...request, rangeEnd: new Uint8Array(0) } : request;
     const steps = rangeSteps({ ...asked, countOnly: true }, source);
-    const counted = await views.finishInTurns(steps, signal);
+    const counted = await views.finishInSlices(steps, signal);
     if (counted.kind === "rejected") {
       const { code, message } = counted;
       throw new StateMachineError(message, { code: "REJECTED", rejection: code });
     }
-    await views.finishInTurns(renewListed(request, source), signal);
+    await views.finishInSlices(renewListed(request, source), signal);
     return {
       revision: counted.revision,
       count: isWhole ? null : counted.count,

@@ -25,8 +25,8 @@ export class StoreViews {
   #listed: ListedRows | null = null;
   #isClosed = false;
   /**
-   * Streamed range reads take turns in one queue, a page at a time. This promise is the end of that
-   * queue, and resolves when the last queued read may continue.
+   * Streamed range reads are served round-robin from one queue, a page at a time. This promise is
+   * the end of that queue, and resolves when the last queued read may continue.
    */
   #line: Promise<void> = Promise.resolve();
 
@@ -79,21 +79,21 @@ export class StoreViews {
    *
    * @throws the reason of the signal's abort; StateMachineError CLOSED.
    */
-  async readInTurns<Answer>(
+  async readInSlices<Answer>(
     signal: AbortSignal,
     read: (view: StoreView) => ReadSteps<Answer>,
   ): Promise<Answer> {
     signal.throwIfAborted();
     const { view, release } = this.keep();
     try {
-      return await this.finishInTurns(read(view), signal);
+      return await this.finishInSlices(read(view), signal);
     } finally {
       release();
     }
   }
 
-  /** Like `readInTurns`, for steps that read from a view that the caller got from `keep`. */
-  async finishInTurns<Answer>(steps: ReadSteps<Answer>, signal: AbortSignal): Promise<Answer> {
+  /** Like `readInSlices`, for steps that read from a view that the caller got from `keep`. */
+  async finishInSlices<Answer>(steps: ReadSteps<Answer>, signal: AbortSignal): Promise<Answer> {
     return await this.#pacer.finish(steps, () => {
       signal.throwIfAborted();
       this.assertOpen();

@@ -4,7 +4,7 @@ import { storedRevision } from "../rows/stored-state.ts";
 import { snapshotChunks } from "./snapshot-writer.ts";
 
 /** Yields the chunks of a snapshot of `view`, and lets other requests run between them. */
-export async function* snapshotInTurns(
+export async function* snapshotInSlices(
   view: StoreView,
   options: SnapshotOptions,
   views: StoreViews,

@@ -61,8 +61,8 @@ func key(run uint32, number uint64) string {
 // callAt says of which kind the call is, and which key is its first one.
 func (w *work) callAt(run uint32, number uint64) (string, uint32, uint64) {
 	calls := uint64(len(w.Calls))
-	kind, turn := w.Calls[number%calls], number/calls
-	if kind == "put" && w.HasNewKeys && turn%2 == 0 {
+	kind, round := w.Calls[number%calls], number/calls
+	if kind == "put" && w.HasNewKeys && round%2 == 0 {
 		return kind, run, number * w.KeysPerCall
 	}
 	return kind, 0, number * stride % (w.Known - w.KeysPerCall + 1)

@@ -3,9 +3,9 @@ import { hasPermanentDamage, untilScrubPasses } from "./integrity.ts";
 import type { Stage } from "./stage.ts";
 
 /**
- * Waits until every place has a ready voter. The caller must have the turn, because this may
- * replace a member: one that lags can need a damaged value that all others have compacted, and it
- * then reports permanent damage.
+ * Waits until every place has a ready voter. The caller must be within `Stage.serially`, because
+ * this may replace a member: one that lags can need a damaged value that all others have compacted,
+ * and it then reports permanent damage.
  */
 export async function untilWhole(stage: Stage): Promise<void> {
   await stage.until("all members are ready voters", async () => {

@@ -41,7 +41,7 @@ export class Stage {
   readonly #keeper: MembershipKeeper;
   readonly #dependencies: StageDependencies;
   readonly #startedMs = performance.now();
-  #lastTurn: Promise<unknown> = Promise.resolve();
+  #lastQueued: Promise<unknown> = Promise.resolve();
   #lastStep: Promise<unknown> = Promise.resolve();
 
   constructor(options: StageOptions, dependencies: StageDependencies) {
@@ -110,18 +110,18 @@ export class Stage {
   }
 
   /**
-   * Whoever stops a node or takes its volume waits for a turn, so that two faults together never
-   * destroy a majority. Turns are given in the order of the calls. The fault is skipped if the
+   * Whoever stops a node or takes its volume waits for a permit, so that two faults together never
+   * destroy a majority. Permits are given in the order of the calls. The fault is skipped if the
    * signal is aborted by then.
    */
-  async inTurn(signal: AbortSignal, fault: () => Promise<void>): Promise<void> {
-    const turn = this.#lastTurn.then(async () => {
+  async serially(signal: AbortSignal, fault: () => Promise<void>): Promise<void> {
+    const queued = this.#lastQueued.then(async () => {
       if (!signal.aborted) {
         await fault();
       }
     });
-    this.#lastTurn = turn;
-    await turn;
+    this.#lastQueued = queued;
+    await queued;
   }
 
   /** Takes the operator's next step. Returns true if each place is a voter, and no other node. */

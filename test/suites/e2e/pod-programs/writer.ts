@@ -264,7 +264,7 @@ async function sample(ordinal: number): Promise<void> {
       conflicts.push(`${JSON.stringify(before)} and ${JSON.stringify(seen)}`);
     }
   } catch {
-    // A member that is not there, or not yet, is sampled at its next turn.
+    // A member that is not there, or not yet, is sampled in the next round.
   } finally {
     client.close();
   }

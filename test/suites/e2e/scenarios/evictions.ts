@@ -52,7 +52,11 @@ export const EVICTIONS: Scenario = {
     );
     await step("two rolls while machines are drained again and again", async () => {
       const stop = new AbortController();
-      const drains = drainInTurn(context, cluster, { machines, testCluster, signal: stop.signal });
+      const drains = drainRoundRobin(context, cluster, {
+        machines,
+        testCluster,
+        signal: stop.signal,
+      });
       try {
         for (const logLevel of ["info", "debug"]) {
           await untilAllPodsAreNew(context, cluster, () =>
@@ -87,7 +91,7 @@ async function withoutControllers(
 }
 
 /** Every third drain finds a budget that no controller works out. Returns how many succeeded. */
-async function drainInTurn(
+async function drainRoundRobin(
   context: ScenarioContext,
   cluster: ClusterRef,
   options: {
@@ -98,12 +102,12 @@ async function drainInTurn(
 ): Promise<number> {
   const { machines, testCluster, signal } = options;
   let drained = 0;
-  for (let turn = 0; !signal.aborted; turn += 1) {
+  for (let round = 0; !signal.aborted; round += 1) {
     const take = async (): Promise<void> => {
-      const machine = machines[turn % machines.length] ?? "";
+      const machine = machines[round % machines.length] ?? "";
       drained += (await drain(context, cluster, machine)) ? 1 : 0;
     };
-    if (turn % 3 !== 2) {
+    if (round % 3 !== 2) {
       await take();
       continue;
     }

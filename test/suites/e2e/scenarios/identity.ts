@@ -100,7 +100,7 @@ async function twoOperators(context: ScenarioContext, cluster: ClusterRef): Prom
   for (const size of [4, 3]) {
     await step(`to ${size}, while the Lease is taken away every two seconds`, async () => {
       await scale(context, cluster, size);
-      for (let turn = 0; turn < 8; turn += 1) {
+      for (let round = 0; round < 8; round += 1) {
         await operator.deleteLease();
         await new Promise((resolve) => setTimeout(resolve, 2000));
       }

@@ -206,13 +206,13 @@ func main() {
 		client := connect(endpoint)
 		member := must(client.Status(client.Ctx(), endpoint)).Header.MemberId
 		client.Close()
-		for turn := range clientsOfMember {
-			at := index*clientsOfMember + turn
+		for offset := range clientsOfMember {
+			at := index*clientsOfMember + offset
 			seen.Watches[at] = []sighting{}
 			attaching.Go(func() {
 				// A lease is renewed after a third of its TTL. Spreading the clients over that
 				// time makes the fault hit some of them just before a renewal.
-				time.Sleep(leaseSeconds * time.Second / 3 * time.Duration(turn) / clientsOfMember)
+				time.Sleep(leaseSeconds * time.Second / 3 * time.Duration(offset) / clientsOfMember)
 				leases[at] = keepLease(member)
 				watch(member, &seen.Watches[at])
 			})

@@ -43,13 +43,13 @@ export class SimCluster {
   }
 
   /** Runs work while nobody else uses the state machine. */
-  async inTurn<Result>(work: () => Result | Promise<Result>): Promise<Result> {
+  async serially<Result>(work: () => Result | Promise<Result>): Promise<Result> {
     const result = this.#queue.then(work);
     this.#queue = Promise.allSettled([result]);
     return await result;
   }
 
-  /** Applies a command. The caller must be within `inTurn`. */
+  /** Applies a command. The caller must be within `serially`. */
   async apply(command: KvCommand): Promise<CommandResult> {
     // An etcd has no sweeps, so its alarms must not hold up the events of a deletion.
     if (this.alarms.size > 0 && command.type !== "sweep") {
@@ -60,9 +60,9 @@ export class SimCluster {
     return result;
   }
 
-  /** Applies a command in its turn, and returns true unless it is refused. */
+  /** Applies a command after the earlier ones, and returns true unless it is refused. */
   async write(command: KvCommand): Promise<boolean> {
-    return (await this.inTurn(() => this.apply(command))).kind === "applied";
+    return (await this.serially(() => this.apply(command))).kind === "applied";
   }
 
   changeAlarm(change: "add" | "delete", memberId: number): void {

@@ -75,7 +75,7 @@ export class SimProcess implements MirrorClock {
       // The request is held up for as long as the partition lasts, so no retry can overtake it.
       this.#cutOffUntilMs[side] = this.now() + requestMs;
     }
-    const arrival = isSent ? time.sleep(requestMs).then(() => cluster.inTurn(work)) : null;
+    const arrival = isSent ? time.sleep(requestMs).then(() => cluster.serially(work)) : null;
     arrival?.catch((error: unknown) => {
       if (!(error instanceof MirrorProblem)) {
         this.world.spawn(arrival);

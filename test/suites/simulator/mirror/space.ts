@@ -141,7 +141,7 @@ export class SimSpace {
   /** Empties the space and opens it, like `raftctl reopen --discard`. */
   async discard(): Promise<void> {
     const { cluster, next } = this;
-    await cluster.inTurn(async () => {
+    await cluster.serially(async () => {
       await cluster.apply(next.close());
       for (const { key } of this.records()) {
         await cluster.apply(next.copy({ changes: [{ revision: 0, key, record: null }] }));

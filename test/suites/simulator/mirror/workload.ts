@@ -28,12 +28,12 @@ export class Workload {
     const world = this.#world;
     const { cluster } = this.#space;
     world.repeat(world.random.pick([150, 600]), () => this.write());
-    world.repeat(400, () => cluster.inTurn(() => this.#doChores()));
+    world.repeat(400, () => cluster.serially(() => this.#doChores()));
   }
 
   async write(): Promise<void> {
     const space = this.#space;
-    await space.cluster.inTurn(async () => {
+    await space.cluster.serially(async () => {
       const { isWritable } = space;
       if (this.isWriting || !isWritable) {
         const command = this.#clientCommand();

@@ -1131,7 +1131,7 @@ mutants:
           if (epoch <= seen) {
         after: |-
           if (epoch < 0) {
-  - name: frame-out-of-turn-accepted
+  - name: frame-out-of-order-accepted
     group: transport
     rule: "frames are taken in their numbers order"
     source: "a rule of this project"

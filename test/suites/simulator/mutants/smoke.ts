@@ -14,7 +14,7 @@ const TICK_MS = 100;
 const MEMBERS = 3;
 const PUTS = 40;
 const TICKS_MAX = 400;
-const TURNS_A_TICK = 12;
+const ITERATIONS_PER_TICK = 12;
 const KEY = new TextEncoder().encode("key");
 
 interface Member {
@@ -149,7 +149,7 @@ async function during<T>(clock: ManualClock, promise: Promise<T>): Promise<T> {
 /** Time goes on, and whatever comes of it at once is done. */
 async function tick(clock: ManualClock): Promise<void> {
   clock.advance(TICK_MS);
-  for (let turns = 0; turns < TURNS_A_TICK; turns += 1) {
+  for (let iterations = 0; iterations < ITERATIONS_PER_TICK; iterations += 1) {
     await new Promise<void>((resolve) => {
       setImmediate(resolve);
     });

@@ -116,11 +116,11 @@ export class NodeControl implements ProcessControl {
   }
 
   async recover(request: RecoveryRequest): Promise<void> {
-    await this.#inTurn(async () => await this.#recoverNow(request));
+    await this.#serially(async () => await this.#recoverNow(request));
   }
 
   async giveUpRecovery(request: RecoveryRequest): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#serially(async () => {
       checkGivingUp(request, this.#life.storage.identity());
       this.#simulation.abandonment.giveUp(this.#life, request.clusterId);
     });
@@ -197,14 +197,14 @@ export class NodeControl implements ProcessControl {
   }
 
   async #assign(request: IdentityRequest, initial: IdentityAssignment["initial"]): Promise<void> {
-    await this.#inTurn(async () => await this.#assignNow(request, initial));
+    await this.#serially(async () => await this.#assignNow(request, initial));
   }
 
   /** One after another, as in a node process. */
-  async #inTurn(change: () => Promise<void>): Promise<void> {
-    const turn = this.#assignments.then(change);
-    this.#assignments = turn.catch(() => undefined);
-    await turn;
+  async #serially(change: () => Promise<void>): Promise<void> {
+    const queued = this.#assignments.then(change);
+    this.#assignments = queued.catch(() => undefined);
+    await queued;
   }
 
   /** The process starts again with its new identity. */

@@ -1,20 +1,20 @@
 import { expect, it } from "vitest";
-import { ParsingTurns } from "../../../../src/api/gateway/parsing-permits.ts";
+import { ParsingPermits } from "../../../../src/api/gateway/parsing-permits.ts";
 import { createParty, type Party } from "../../../../src/fairness/party.ts";
 import { RequestMemory } from "../../../../src/grpc/request-memory.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { fakeFairness } from "../../../support/service-fakes.ts";
 
-it("converts large requests in turn by user, within each user's share of memory", async () => {
+it("converts large requests round-robin by user, within each user's share of memory", async () => {
   const clock = new ManualClock();
   const fairness = fakeFairness(clock);
-  const turns = new ParsingTurns(fairness);
+  const permits = new ParsingPermits(fairness);
   const memory = new RequestMemory({ bytesMax: 100_000 }, { name: "memory", fairness });
   const [busy, quiet] = [createParty("user", "busy"), createParty("user", "quiet")];
   const parsed: string[] = [];
   const send = (party: Party | null, name = party?.name ?? "", characters = 10_000) =>
-    turns.run({ characters, party: () => party, memory }, () => parsed.push(name));
+    permits.run({ characters, party: () => party, memory }, () => parsed.push(name));
 
   const sent = [busy, busy, busy, busy].map((party) => send(party));
   await expect(send(busy)).rejects.toThrow("make fewer calls at once");

@@ -13,9 +13,9 @@ it.each([
   const { machine, node } = await createKvServiceHarness({ keyBytesMax: 1, rangeBytesMax: 1 });
   let last: Promise<unknown> = Promise.resolve();
   const propose: typeof node.propose = (...proposal) => {
-    const turn = last.then(async () => await node.propose(...proposal));
-    last = turn;
-    return turn;
+    const queued = last.then(async () => await node.propose(...proposal));
+    last = queued;
+    return queued;
   };
   const dependencies = {
     machine,

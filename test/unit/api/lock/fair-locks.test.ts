@@ -72,11 +72,11 @@ describe("the waiters of a lock", () => {
     expect(many.burst).toBeLessThan(1.5 * few.burst);
   });
 
-  it("need a turn for lists to read a long queue, but none to take a free lock", async () => {
+  it("need a permit for lists to read a long queue, but none to take a free lock", async () => {
     const driver = await LockDriver.create();
     const [ann = assert.fail(), bob] = await driver.addUsers("ann", "bob");
     const list = async () => await driver.meters.of(ann)?.work.affordList(0, fakeContext({}));
-    const turns = [await list(), await list(), await list()];
+    const permits = [await list(), await list(), await list()];
     await driver.lock(1, "free", ann).answer;
     const ahead = [...(await driver.enqueue("a", 20)), ...(await driver.enqueue("b", 20))];
 
@@ -87,7 +87,7 @@ describe("the waiters of a lock", () => {
     await other.answer;
     expect(waiting.state.answer).toBeNull();
 
-    turns[0]?.[Symbol.dispose]();
+    permits[0]?.[Symbol.dispose]();
     await waiting.answer;
   });
 

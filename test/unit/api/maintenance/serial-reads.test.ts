@@ -4,9 +4,9 @@ import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 
 const SIGNAL = new AbortController().signal;
 
-describe("turns", () => {
+describe("serial reads", () => {
   it("run one task after another, also after one that fails", async () => {
-    const turns = new SerialReads({ callersMax: 3 });
+    const reads = new SerialReads({ callersMax: 3 });
     const log: string[] = [];
     const task = (name: string) => async (): Promise<string> => {
       log.push(`${name} begins`);
@@ -18,29 +18,29 @@ describe("turns", () => {
       return name;
     };
 
-    const all = await Promise.allSettled(["a", "b"].map((name) => turns.run(SIGNAL, task(name))));
+    const all = await Promise.allSettled(["a", "b"].map((name) => reads.run(SIGNAL, task(name))));
 
     expect(log).toEqual(["a begins", "a ends", "b begins", "b ends"]);
     expect(all).toMatchObject([{ status: "rejected" }, { status: "fulfilled", value: "b" }]);
   });
 
   it("refuse a caller at once where too many wait, and take the next one afterwards", async () => {
-    const turns = new SerialReads({ callersMax: 1 });
-    const first = turns.run(SIGNAL, async () => "first");
+    const reads = new SerialReads({ callersMax: 1 });
+    const first = reads.run(SIGNAL, async () => "first");
 
-    await expect(turns.run(SIGNAL, async () => "second")).rejects.toMatchObject({
+    await expect(reads.run(SIGNAL, async () => "second")).rejects.toMatchObject({
       code: RPC_CODE.RESOURCE_EXHAUSTED,
       message: "etcdserver: too many requests",
     });
     expect(await first).toBe("first");
-    expect(await turns.run(SIGNAL, async () => "third")).toBe("third");
+    expect(await reads.run(SIGNAL, async () => "third")).toBe("third");
   });
 
   it("begin nothing for a caller that has left", async () => {
-    const turns = new SerialReads({ callersMax: 2 });
+    const reads = new SerialReads({ callersMax: 2 });
     const left = new AbortController();
-    const before = turns.run(SIGNAL, async () => left.abort(new Error("left")));
-    const task = turns.run(left.signal, async () => "begun");
+    const before = reads.run(SIGNAL, async () => left.abort(new Error("left")));
+    const task = reads.run(left.signal, async () => "begun");
 
     await expect(task).rejects.toThrow("left");
     await before;

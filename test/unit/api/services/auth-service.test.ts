@@ -156,7 +156,7 @@ describe("the auth service", () => {
     expect(bcrypt.compared).toBe(1);
   });
 
-  it("works for one of a thousand users at a time, so that threads and turns are left for others", async () => {
+  it("works for one of a thousand users at a time, so that threads and permits are left for others", async () => {
     const names = Array.from({ length: 1000 }, (_, at) => `user-${at}`);
     for (const name of names) {
       await addUser(name, `of ${name}`);

@@ -431,7 +431,7 @@ describe("client Query within a budget", () => {
     expect(queries).toBe(0);
   });
 
-  it("waits for its turn until its client's deadline", async () => {
+  it("waits in the queue until its client's deadline", async () => {
     const clock = new ManualClock();
     const budget = new FairBudget(
       { name: "memory for lists", unit: "bytes", capacity: 150, waitersMax: 1 },

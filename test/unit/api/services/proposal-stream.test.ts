@@ -37,7 +37,8 @@ class Requests implements AsyncIterable<number> {
   }
 }
 
-const turn = async (): Promise<void> => await new Promise((resolve) => setImmediate(resolve));
+const nextIteration = async (): Promise<void> =>
+  await new Promise((resolve) => setImmediate(resolve));
 
 function setup(options: {
   readonly requests: AsyncIterable<number>;
@@ -81,7 +82,7 @@ describe("proposal stream", () => {
     });
 
     const first = answers.next();
-    await turn();
+    await nextIteration();
     slow.resolve("answer 1");
 
     expect(await first).toEqual({ done: false, value: "answer 1" });
@@ -116,16 +117,16 @@ describe("proposal stream", () => {
     });
 
     const first = answers.next();
-    await turn();
+    await nextIteration();
     expect(requests.taken).toBe(3);
     gates[0]?.();
     expect((await first).value).toBe("done 1");
-    await turn();
+    await nextIteration();
 
     // The answer is out, but only pulling the next one says that it was taken.
     expect(requests.taken).toBe(3);
     void answers.next();
-    await turn();
+    await nextIteration();
     expect(requests.taken).toBe(4);
   });
 
@@ -138,10 +139,10 @@ describe("proposal stream", () => {
       stopping: stopping.signal,
     });
     const first = answers.next();
-    await turn();
+    await nextIteration();
 
     stopping.abort();
-    await turn();
+    await nextIteration();
     gate.resolve("done");
 
     expect((await first).value).toBe("done");
@@ -168,7 +169,7 @@ describe("proposal stream", () => {
     await answers.next();
 
     await answers.return?.();
-    await turn();
+    await nextIteration();
 
     expect(requests.taken).toBeLessThan(10);
   });

@@ -3,7 +3,7 @@ import { BYTES_A_CALL, CallLimit } from "../../../../src/api/tenants/call-limit.
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { DeadlineTimers } from "../../../../src/utils/deadline.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
-import { turn } from "../../../support/node-harness.ts";
+import { nextIteration } from "../../../support/node-harness.ts";
 
 const TOO_MANY = { code: RPC_CODE.RESOURCE_EXHAUSTED, message: "etcdserver: too many requests" };
 
@@ -31,7 +31,7 @@ function call(count: number, { bytes = 0, timeoutMs = 60_000 } = {}): (number | 
 async function pass(ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 10) {
     clock.advance(10);
-    await turn();
+    await nextIteration();
   }
 }
 
@@ -104,7 +104,7 @@ describe("the limit of calls", () => {
   it("lets all waiting calls begin when it is lifted", async () => {
     const begun = call(100);
     limit.setRate(0);
-    await turn();
+    await nextIteration();
     expect(begun).toHaveLength(100);
   });
 });

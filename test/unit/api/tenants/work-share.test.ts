@@ -64,18 +64,18 @@ describe("the running calls of users", () => {
 });
 
 describe("expensive calls", () => {
-  it("need no turn while their user can afford them, and again after its debt is paid", async () => {
+  it("need no permit while their user can afford them, and again after its debt is paid", async () => {
     const { busy, clock, shares } = setup();
-    const turnsOf = async (rows: number): Promise<number> => {
+    const permitsOf = async (rows: number): Promise<number> => {
       using _admitted = await busy.afford(rows, CALL);
       return shares.expensive.used;
     };
 
-    expect([await turnsOf(12_000), await turnsOf(12_000)]).toEqual([0, 0]);
-    expect(await turnsOf(12_000)).toBe(1);
-    expect(await turnsOf(1999)).toBe(0);
+    expect([await permitsOf(12_000), await permitsOf(12_000)]).toEqual([0, 0]);
+    expect(await permitsOf(12_000)).toBe(1);
+    expect(await permitsOf(1999)).toBe(0);
     clock.advance(1000);
-    expect(await turnsOf(12_000)).toBe(0);
+    expect(await permitsOf(12_000)).toBe(0);
     expect(busy.afford(50, CALL)).toBeNull();
   });
 
@@ -116,7 +116,7 @@ describe("lists", () => {
     await expect(Promise.all(later)).resolves.not.toContain(null);
   });
 
-  it("need no turn if their user has no neighbours", () => {
+  it("need no permit if their user has no neighbours", () => {
     expect(setup({ hasSeveralUsers: false }).busy.affordList(1, CALL)).toBeNull();
   });
 });
@@ -152,7 +152,7 @@ it("limits the rows of a user's running transactions, and leaves room for its ne
   expect(shares.rows.used).toBe(2450);
 });
 
-it("gives a user its turn for an expensive list while other users are stuck in theirs", async () => {
+it("gives a user its permit for an expensive list while other users are stuck with theirs", async () => {
   const { shares, busy, quiet } = setup();
   const third = new UserWork(createParty("user", "third"), shares);
   for (const work of [busy, third, quiet]) {

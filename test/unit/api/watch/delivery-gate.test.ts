@@ -54,7 +54,7 @@ function connections(count: number): readonly Party[] {
   return Array.from({ length: count }, (_, at) => createParty("connection", `c${at}`));
 }
 
-it.each(["user", "connection"] as const)("gives turns by %s, not by stream", async (kind) => {
+it.each(["user", "connection"] as const)("gives permits by %s, not by stream", async (kind) => {
   const { send, run } = setup(MIB);
   send(createParty(kind, "busy"), 10, 900);
   send(createParty(kind, "quiet"), 10);
@@ -72,7 +72,7 @@ it("lets small messages use as many bytes of a batch as large ones", async () =>
   expect(await run()).toEqual(["busy"]);
 });
 
-it("limits the bytes of a batch, and begins the next with those who had no turn", async () => {
+it("limits the bytes of a batch, and begins the next with those who had no permit", async () => {
   const { send, run } = setup(1024 * MIB);
   for (const party of connections(3)) {
     send(party, BATCH_BYTES / 2, 5);
@@ -133,7 +133,7 @@ it("wakes one connection for each message that is read, in order", async () => {
   expect(fairness.events).toHaveLength(49);
 });
 
-it("gives no turn to a stream that has stopped waiting", async () => {
+it("gives no permit to a stream that has stopped waiting", async () => {
   const { gate, send, run, unread } = setup(1000);
   send(BUSY, 1000);
   await run();

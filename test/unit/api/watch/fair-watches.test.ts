@@ -60,12 +60,12 @@ it("never takes memory back from the cluster", async () => {
   expect(watch.hubs.counts?.all).toBe(count);
 });
 
-it("lets parties take turns to resume compacted watches", async () => {
+it("resumes compacted watches round-robin by party", async () => {
   const { hubs, kv } = await WatchDriver.create();
   const order: string[] = [];
   await Promise.all(
     [BUSY, BUSY, BUSY, QUIET].map(async (party) => {
-      await hubs.of(kv.machine).takeTurn(party);
+      await hubs.of(kv.machine).waitForPermit(party);
       order.push(party.name);
     }),
   );
@@ -73,7 +73,7 @@ it("lets parties take turns to resume compacted watches", async () => {
   expect(order).toEqual(["busy", "quiet", "busy", "busy"]);
 });
 
-it("charges a progress request for its watches and its response, and makes it take a turn", async () => {
+it("charges a progress request for its watches and its response, and makes it take a permit", async () => {
   const watch = await WatchDriver.create();
   await watch.kv.done({ type: "auth", change: { type: "userAdd", name: "ann", hash: null } });
   const caller = { kind: "user", name: "ann", revision: 9 } as const;
@@ -82,7 +82,7 @@ it("charges a progress request for its watches and its response, and makes it ta
     client.create({ key: "a" });
     await client.next();
   }
-  const takeTurn = vi.spyOn(watch.hubs.of(watch.kv.machine), "takeTurn");
+  const waitForPermit = vi.spyOn(watch.hubs.of(watch.kv.machine), "waitForPermit");
   const { work } = watch.meters.of(caller)!;
   const before = work.total;
 
@@ -90,5 +90,5 @@ it("charges a progress request for its watches and its response, and makes it ta
   const response = etcdserverpb.WatchResponse.encode((await client.receive())!).finish();
 
   expect(work.total - before).toBe(5 + response.length / (4 * KIB));
-  expect(takeTurn).toHaveBeenCalledExactlyOnceWith(BUSY);
+  expect(waitForPermit).toHaveBeenCalledExactlyOnceWith(BUSY);
 });

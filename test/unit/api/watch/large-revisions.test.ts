@@ -168,7 +168,7 @@ describe("a revision that exceeds the memory for undelivered events", () => {
   }
 
   async function letStreamsRun(): Promise<void> {
-    for (let turn = 0; turn < 20; turn += 1) {
+    for (let iteration = 0; iteration < 20; iteration += 1) {
       await yieldToIo();
     }
   }

@@ -59,7 +59,7 @@ describe("small writes on a full volume", () => {
     expect(member.flood(5)).toBeCloseTo(ALLOWANCE, -2);
   });
 
-  it("never use more than the allowance until space is freed, and leave some for every later turn", () => {
+  it("never use more than the allowance until space is freed, and leave some for every later write", () => {
     const member = new Member();
     member.freeShare = 0.7;
 
@@ -73,7 +73,7 @@ describe("small writes on a full volume", () => {
     expect(member.flood(5)).toBeCloseTo(ALLOWANCE, -2);
   });
 
-  it("take turns: a client that wrote long ago comes before one that writes all the time", () => {
+  it("are served round-robin: a client that wrote long ago comes before one that writes all the time", () => {
     const member = new Member();
     member.flood(1);
     const waiting = Array.from({ length: 8 }, () => member.ask("flood"));

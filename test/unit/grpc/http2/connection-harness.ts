@@ -200,7 +200,7 @@ export class TestConnection {
   /** What the connection does with it is done when this resolves. */
   async feed(...parts: readonly Uint8Array[]): Promise<void> {
     this.socket.push(Buffer.concat(parts));
-    await turn();
+    await nextIteration();
   }
 
   async request(streamId: number, options: { readonly body?: Uint8Array } = {}): Promise<void> {
@@ -253,8 +253,8 @@ export function splitFrames(bytes: Buffer): readonly Frame[] {
   return frames;
 }
 
-/** Until the events of this turn and what they asked for are over. */
-export async function turn(): Promise<void> {
+/** Until the events of this iteration and what they asked for are over. */
+export async function nextIteration(): Promise<void> {
   for (let count = 0; count < 3; count += 1) {
     await new Promise((resolve) => {
       setImmediate(resolve);

@@ -7,7 +7,7 @@ import {
   TestConnection,
   frameBytes,
   settingsFrame,
-  turn,
+  nextIteration,
   uint32,
 } from "./connection-harness.ts";
 
@@ -28,7 +28,7 @@ const WHOLE = FLAG.END_HEADERS | FLAG.END_STREAM;
 describe("an HTTP/2 connection", () => {
   it("tells its settings and its window at once", async () => {
     const opened = new TestConnection({ streamsMax: 7 });
-    await turn();
+    await nextIteration();
 
     const [settings, window] = opened.frames();
 
@@ -95,7 +95,7 @@ describe("an HTTP/2 connection", () => {
     opened.socket.writeCount = 0;
 
     opened.requests[0]?.answer(Buffer.from("answer"));
-    await turn();
+    await nextIteration();
 
     expect(opened.frames().map(({ type }) => type)).toEqual([
       FRAME.PING,
@@ -113,7 +113,7 @@ describe("an HTTP/2 connection", () => {
     for (let time = 0; time < 2; time += 1) {
       expect(opened.frames()).toEqual([]);
       opened.clock.advance(50);
-      await turn();
+      await nextIteration();
 
       expect(opened.frames()).toMatchObject([{ type: FRAME.PING, flags: FLAG.ACK }]);
       await opened.feed(ping);
@@ -127,7 +127,7 @@ describe("an HTTP/2 connection", () => {
     const repliesAfter = async (bytes: number) => {
       opened.requests.at(-1)?.answer(Buffer.alloc(bytes));
       opened.clock.advance(50);
-      await turn();
+      await nextIteration();
       return opened.frames().filter(({ type }) => type === FRAME.PING);
     };
 
@@ -212,7 +212,7 @@ describe("an HTTP/2 connection", () => {
     await opened.feed(headers(3, WHOLE));
     const frames = opened.frames();
     opened.requests[0]?.answer(Buffer.from("late"));
-    await turn();
+    await nextIteration();
 
     expect(frames[0]).toMatchObject({ type: FRAME.GOAWAY });
     expect(frames[0]?.payload.readUInt32BE(0)).toBe(1);
@@ -226,10 +226,10 @@ describe("an HTTP/2 connection", () => {
     const opened = await TestConnection.open();
     await opened.request(1);
     opened.socket.destroy();
-    await turn();
+    await nextIteration();
 
     opened.requests[0]?.answer(Buffer.from("to nobody"));
-    await turn();
+    await nextIteration();
 
     expect(opened.requests[0]?.events).toEqual(["end", "closed", "left"]);
     expect(opened.frames()).toEqual([]);
@@ -242,7 +242,7 @@ describe("the sending side", () => {
     await opened.request(1);
     const answer = Buffer.from("a longer answer than ten octets");
     opened.requests[0]?.answer(answer);
-    await turn();
+    await nextIteration();
     const first = opened.frames();
 
     await opened.feed(settingsFrame({ [SETTING.INITIAL_WINDOW_SIZE]: 15 }));
@@ -257,7 +257,7 @@ describe("the sending side", () => {
     expect(opened.requests[0]?.events).toEqual(["end", "closed", "left"]);
   });
 
-  it("waits for the connection's window, and gives streams their turns", async () => {
+  it("waits for the connection's window, and serves streams round-robin", async () => {
     const opened = await TestConnection.open({
       settings: { [SETTING.INITIAL_WINDOW_SIZE]: 1_000_000 },
     });
@@ -265,14 +265,16 @@ describe("the sending side", () => {
     await opened.request(3);
     opened.requests[0]?.answer(Buffer.alloc(100_000, 1));
     opened.requests[1]?.answer(Buffer.alloc(100_000, 3));
-    await turn();
+    await nextIteration();
     expect(bodyOf(opened.frames())).toHaveLength(65_535);
 
     await opened.feed(frameBytes({ type: FRAME.WINDOW_UPDATE }, uint32(1_000_000)));
 
     const frames = opened.frames();
-    const turns = frames.filter(({ type }) => type === FRAME.DATA).map(({ streamId }) => streamId);
-    expect(turns.slice(0, 4)).toEqual([1, 3, 1, 3]);
+    const streamIds = frames
+      .filter(({ type }) => type === FRAME.DATA)
+      .map(({ streamId }) => streamId);
+    expect(streamIds.slice(0, 4)).toEqual([1, 3, 1, 3]);
     expect(bodyOf(frames)).toHaveLength(200_000 - 65_535);
   });
 
@@ -298,12 +300,12 @@ describe("the sending side", () => {
     await opened.request(1);
     opened.socket.isStuck = true;
     opened.requests[0]?.answer(Buffer.alloc(3_000_000, 7));
-    await turn();
+    await nextIteration();
     const inOutput = 3_000_000 - (opened.requests[0]?.stream.queuedBytes ?? 0);
     expect(inOutput).toBeLessThan(512 * 1024);
 
     opened.socket.unstick();
-    await turn();
+    await nextIteration();
 
     expect(bodyOf(opened.frames())).toHaveLength(3_000_000);
     expect(opened.requests[0]?.events).toEqual(["end", "closed", "left"]);
@@ -314,11 +316,11 @@ describe("the sending side", () => {
     await opened.request(1);
     opened.socket.isStuck = true;
     opened.requests[0]?.answer(Buffer.alloc(10_000));
-    await turn();
+    await nextIteration();
     expect(opened.requests[0]?.events).toEqual(["end", "closed"]);
 
     opened.socket.unstick();
-    await turn();
+    await nextIteration();
 
     expect(opened.requests[0]?.events).toEqual(["end", "closed", "left"]);
   });
@@ -327,7 +329,7 @@ describe("the sending side", () => {
     const opened = await TestConnection.open({ settings: { [SETTING.INITIAL_WINDOW_SIZE]: 10 } });
     await opened.request(1);
     opened.requests[0]?.answer(Buffer.alloc(1000));
-    await turn();
+    await nextIteration();
     opened.frames();
 
     await opened.feed(
@@ -347,7 +349,7 @@ describe("the sending side", () => {
     const { HeaderBlock } = await import("../../../../src/grpc/http2/hpack-encoder.ts");
     const fields = [{ name: "grpc-message", value: "x".repeat(40_000) }];
     opened.requests[0]?.stream.end(new HeaderBlock({ fields, isShared: false }));
-    await turn();
+    await nextIteration();
 
     const frames = opened.frames().slice(1);
 

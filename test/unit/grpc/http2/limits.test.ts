@@ -7,7 +7,7 @@ import {
   TestConnection,
   frameBytes,
   settingsFrame,
-  turn,
+  nextIteration,
   uint32,
 } from "./connection-harness.ts";
 
@@ -262,7 +262,7 @@ describe("what a client does to one stream ends that stream", () => {
     expect(resets).toEqual(expected);
     // While a call is open, it may wait for an answer.
     opened.clock.advance(50);
-    await turn();
+    await nextIteration();
     expect(opened.frames()).toMatchObject([{ type: FRAME.PING, flags: FLAG.ACK }]);
   });
 
@@ -343,7 +343,7 @@ describe("a client that takes no answers", () => {
     expect(opened.socket.isPaused()).toBe(true);
     expect(opened.socket.readableLength).toBeGreaterThan(0);
     opened.socket.unstick();
-    await turn();
+    await nextIteration();
 
     expect(opened.socket.isPaused()).toBe(false);
     expect(opened.frames()).toHaveLength(44_000);
@@ -412,12 +412,12 @@ describe("whatever a client sends", () => {
           for (const length of cuts) {
             opened.socket.push(bytes.subarray(from, from + length));
             from += length;
-            await turn();
+            await nextIteration();
           }
           opened.socket.push(bytes.subarray(from));
           opened.socket.push(null);
-          await turn();
-          await turn();
+          await nextIteration();
+          await nextIteration();
 
           opened.frames();
           for (const { events } of opened.requests) {

@@ -123,7 +123,7 @@ it("keeps neither the socket's chunk nor Buffer's pool for an idle connection", 
   };
 
   const memory = readFromChunk();
-  // A WeakRef keeps its target until the end of the turn.
+  // A WeakRef keeps its target until the end of the iteration.
   await setImmediate();
   collect();
 

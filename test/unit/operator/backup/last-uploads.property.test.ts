@@ -17,7 +17,7 @@ const BACKUP = {
 };
 
 /** What works during ten seconds, and how much clients write. */
-const TURN = fc.record({
+const ROUND = fc.record({
   writes: fc.nat(3),
   canRead: fc.nat(3).map((value) => value > 0),
   canUpload: fc.nat(3).map((value) => value > 0),
@@ -39,17 +39,17 @@ class Suspension {
     world.setField({ suspend: true });
   }
 
-  async take(turn: typeof HEALTHY): Promise<void> {
+  async take(round: typeof HEALTHY): Promise<void> {
     const [world, revisions, nowMs] = [this.#world, this.revisions, this.#nowMs];
     await settle(world, { nowMs: () => nowMs });
-    const isConnected = turn.canRead && world.pods.size > 0;
+    const isConnected = round.canRead && world.pods.size > 0;
     const stage = suspensionStage(world.current());
     if (stage !== null) {
-      revisions.uploaded = turn.canUpload ? revisions.read : revisions.uploaded;
-      revisions.written += world.pods.size > 0 ? turn.writes : 0;
+      revisions.uploaded = round.canUpload ? revisions.read : revisions.uploaded;
+      revisions.written += world.pods.size > 0 ? round.writes : 0;
       revisions.read = isConnected ? revisions.written : revisions.read;
     }
-    if (stage !== null && turn.operatorLooks) {
+    if (stage !== null && round.operatorLooks) {
       const { read, uploaded } = revisions;
       const progress = {
         revision: uploaded,
@@ -57,7 +57,7 @@ class Suspension {
         bufferedBytes: read - uploaded,
       };
       const reading = isConnected ? "Archiving" : "ClusterUnavailable";
-      const reason = turn.canUpload ? reading : "DestinationUnavailable";
+      const reason = round.canUpload ? reading : "DestinationUnavailable";
       const seen = { folder: FOLDER, reason, progress };
       const { report, events } = judgeLastUploads(world.current(), { stage, seen, nowMs });
       world.setStatus({ ...world.current().status, archive: report });
@@ -69,16 +69,16 @@ class Suspension {
 
 it("ends every suspension in time, with all earlier writes archived or with a warning", async () => {
   const outcomes = new Set<string>();
-  const turns = fc.array(TURN, { minLength: 12, maxLength: 12 });
-  const examples = [HEALTHY, { ...HEALTHY, canUpload: false }].map((turn): [(typeof HEALTHY)[]] => [
-    Array.from({ length: 12 }, () => turn),
-  ]);
+  const rounds = fc.array(ROUND, { minLength: 12, maxLength: 12 });
+  const examples = [HEALTHY, { ...HEALTHY, canUpload: false }].map(
+    (round): [(typeof HEALTHY)[]] => [Array.from({ length: 12 }, () => round)],
+  );
   await fc.assert(
-    fc.asyncProperty(turns, async (chosen) => {
+    fc.asyncProperty(rounds, async (chosen) => {
       const world = await startCluster(1, { backup: BACKUP });
       const suspension = new Suspension(world);
-      for (const turn of [...chosen, HEALTHY, HEALTHY]) {
-        await suspension.take(turn);
+      for (const round of [...chosen, HEALTHY, HEALTHY]) {
+        await suspension.take(round);
       }
 
       expect([world.current().status?.phase, world.pods.size]).toEqual(["Suspended", 0]);

@@ -78,11 +78,11 @@ export async function startApi(
     metrics,
     clock,
     settle: async () => {
-      for (let quietTurns = 0; quietTurns < 3; quietTurns++) {
+      for (let quietIterations = 0; quietIterations < 3; quietIterations++) {
         await new Promise((resolve) => {
           setImmediate(resolve);
         });
-        quietTurns = counting.calls > 0 ? -1 : quietTurns;
+        quietIterations = counting.calls > 0 ? -1 : quietIterations;
       }
     },
     [Symbol.asyncDispose]: async () => {

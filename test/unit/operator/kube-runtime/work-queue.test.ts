@@ -268,7 +268,7 @@ describe("a work queue that namespaces and clusters share", () => {
     expect(taken.slice(2)).toEqual(["team/user@c"]);
   });
 
-  it("lets namespaces take turns at the workers of a cluster that they share", async () => {
+  it("serves namespaces round-robin with the workers of a cluster that they share", async () => {
     const { queue, take } = createQueue();
     for (let number = 0; number < 50; number += 1) {
       queue.add(`flood/${number}@shared`);
@@ -277,8 +277,8 @@ describe("a work queue that namespaces and clusters share", () => {
     const taken = await occupy(take);
     queue.add("team/revoked@shared");
 
-    for (let turn = 0; turn < 3; turn += 1) {
-      queue.done(taken[turn] ?? "");
+    for (let round = 0; round < 3; round += 1) {
+      queue.done(taken[round] ?? "");
       void take().then((key) => taken.push(key));
       await Promise.resolve();
     }

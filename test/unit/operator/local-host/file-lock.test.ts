@@ -72,23 +72,23 @@ describe("a file lock", () => {
     const folder = await makeFolder();
     let inside = 0;
     let most = 0;
-    let turns = 0;
+    let rounds = 0;
     const visit = async (): Promise<void> => {
       const lock = new FileLock({ folder, what: "counting" });
-      for (let turn = 0; turn < 5; turn += 1) {
+      for (let round = 0; round < 5; round += 1) {
         await lock.acquire({ waitMs: 150_000, signal: SIGNAL });
         inside += 1;
         most = Math.max(most, inside);
         await readdir(folder);
         inside -= 1;
-        turns += 1;
+        rounds += 1;
         await lock.release();
       }
     };
 
     await Promise.all(Array.from({ length: 8 }, visit));
 
-    expect([most, turns]).toEqual([1, 40]);
+    expect([most, rounds]).toEqual([1, 40]);
     expect(await readdir(folder)).toHaveLength(1);
   });
 });

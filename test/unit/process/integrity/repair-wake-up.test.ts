@@ -58,7 +58,7 @@ it("wakes whoever waits for a repaired value while reads keep finding other dama
   const repairedAtWakeUp = repair.whenRepaired(error)?.then(() => repaired.size);
 
   repair.start();
-  for (let turn = 0; turn < 2 * VALUES; turn++) {
+  for (let iteration = 0; iteration < 2 * VALUES; iteration++) {
     await setImmediate();
     clock.advance(1);
   }

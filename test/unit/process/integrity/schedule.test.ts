@@ -5,7 +5,7 @@ import { IntegrityNotes } from "../../../../src/process/integrity/integrity-note
 import { Integrity } from "../../../../src/process/integrity/integrity.ts";
 import type { StoreChecks } from "../../../../src/storage/store-checks.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { createNode, elect, turn } from "../../../support/node-harness.ts";
+import { createNode, elect, nextIteration } from "../../../support/node-harness.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 import { createTempFolder } from "../../../support/temp-folder.ts";
 
@@ -63,11 +63,11 @@ async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
   integrity.start({ node, kv: null });
   const pass = async (seconds: number): Promise<void> => {
     for (let second = 0; second < seconds; second += 1) {
-      await turn();
+      await nextIteration();
       vi.setSystemTime(Date.now() + 1000);
       clock.advance(1000);
     }
-    await turn();
+    await nextIteration();
   };
   const untilScrubbed = async (): Promise<void> => {
     for (

@@ -83,9 +83,9 @@ describe("the hash of keys and values", () => {
     const kv = new KvDriver();
     await kv.apply(...Array.from({ length: 3000 }, (_, at) => put(`k${at}`)));
     const caller = new AbortController();
-    let turns = 0;
+    let iterations = 0;
     const other = (async () => {
-      for (; turns < 2; turns += 1) {
+      for (; iterations < 2; iterations += 1) {
         await new Promise(setImmediate);
       }
       caller.abort(new Error("the caller left"));

@@ -456,11 +456,11 @@ describe("long reads", () => {
     return kv;
   }
 
-  it("give other work its turn and keep to the state of their beginning", async () => {
+  it("let other work run and keep to the state of their beginning", async () => {
     const kv = await thousands();
-    let turns = 0;
+    let iterations = 0;
     const count = (): void => {
-      turns += 1;
+      iterations += 1;
       timer = setImmediate(count);
     };
     let timer = setImmediate(count);
@@ -470,7 +470,7 @@ describe("long reads", () => {
     clearImmediate(timer);
 
     expect(result).toMatchObject({ kind: "range", count: 2000, revision: 2001 });
-    expect(turns).toBeGreaterThanOrEqual(3);
+    expect(iterations).toBeGreaterThanOrEqual(3);
   });
 
   it("end when they are aborted, and when the machine closes", async () => {

@@ -14,59 +14,59 @@ function* read(name: string, steps: number, done: string[]): Generator<void, str
 
 function setup() {
   const pauses: Deferred<void>[] = [];
-  const turns = new ReadPacer({
+  const pacer = new ReadPacer({
     yieldToIo: () => {
       const pause = createDeferred<void>();
       pauses.push(pause);
       return pause.promise;
     },
   });
-  const nextTurn = async (): Promise<void> => {
+  const nextIteration = async (): Promise<void> => {
     pauses.shift()?.resolve();
     await new Promise((resolve) => {
       setImmediate(resolve);
     });
   };
-  return { turns, pauses, nextTurn, done: [] as string[] };
+  return { pacer, pauses, nextIteration, done: [] as string[] };
 }
 
 const nothing = (): void => undefined;
 
-describe("the turns of long reads", () => {
+describe("the slices of long reads", () => {
   it("let a short one end without a pause", async () => {
-    const { turns, done } = setup();
+    const { pacer, done } = setup();
 
-    expect(await turns.finish(read("short", 4, done), nothing)).toBe("short");
+    expect(await pacer.finish(read("short", 4, done), nothing)).toBe("short");
   });
 
   it("pause a long one after each further step, all at the same time", async () => {
-    const { turns, pauses, nextTurn, done } = setup();
-    const reads = ["a", "b"].map((name) => turns.finish(read(name, 6, done), nothing));
-    await nextTurn();
+    const { pacer, pauses, nextIteration, done } = setup();
+    const reads = ["a", "b"].map((name) => pacer.finish(read(name, 6, done), nothing));
+    await nextIteration();
     expect(done.join("")).toBe("aaaabbbbab");
     expect(pauses).toHaveLength(1);
 
-    await nextTurn();
+    await nextIteration();
 
     expect(await Promise.all(reads)).toEqual(["a", "b"]);
   });
 
   it("give very many reads one step each, whose first ones would take too long", async () => {
-    const { turns, done } = setup();
+    const { pacer, done } = setup();
     for (let number = 0; number < 100; number += 1) {
-      void turns.finish(read("x", 50, done), nothing);
+      void pacer.finish(read("x", 50, done), nothing);
     }
 
     expect(done).toHaveLength(100 + 32);
   });
 
   it("end one that is not wanted any more after its pause", async () => {
-    const { turns, nextTurn, done } = setup();
-    const ended = turns.finish(read("a", 50, done), () => {
+    const { pacer, nextIteration, done } = setup();
+    const ended = pacer.finish(read("a", 50, done), () => {
       throw new Error("the client has left");
     });
     const refused = expect(ended).rejects.toThrow("the client has left");
-    await nextTurn();
+    await nextIteration();
 
     await refused;
     expect(done).toHaveLength(4);

@@ -67,7 +67,7 @@ describe("the latest gaps", () => {
     expect(spans(latest.current())).toEqual(["a..m", "m\0..z"]);
   });
 
-  it("outlast many turns of the journal's ring", () => {
+  it("outlast many laps of the journal's ring", () => {
     const { journal, latest, write } = createLatest();
     latest.add(gap("a", "y"), journal.settled);
     for (let count = 0; count < 300; count += 1) {

@@ -77,7 +77,7 @@ export function damagedTables(stage: Stage): Feature {
     run: async (signal) => {
       await pause(random.between(15_000, 30_000), signal);
       while (!signal.aborted) {
-        await stage.inTurn(signal, damageAndReplace);
+        await stage.serially(signal, damageAndReplace);
         await pause(replaced.count === 0 ? 1000 : random.between(60_000, 120_000), signal);
       }
     },

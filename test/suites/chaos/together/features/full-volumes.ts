@@ -67,7 +67,7 @@ export function fullVolumes(stage: Stage): Feature {
       using client = new OwnerClient(stage, random);
       await pause(random.between(5000, 20_000), signal);
       while (!signal.aborted) {
-        await stage.inTurn(signal, async () => await fill(client, signal));
+        await stage.serially(signal, async () => await fill(client, signal));
         const wasFull = started.count > resumed.count;
         await free(client);
         if (wasFull) {

@@ -20,7 +20,7 @@ export function kills(stage: Stage): Feature {
     run: async (signal) => {
       while (!signal.aborted) {
         await pause(random.between(2000, 10_000), signal);
-        await stage.inTurn(signal, async () => {
+        await stage.serially(signal, async () => {
           const due = faults.filter(({ done }) => done.count === 0);
           const drawn = random.weighted(faults.map((one) => [one.fault.weight, one] as const));
           for (const { fault, done } of due.length > 0 ? due.slice(0, 2) : [drawn]) {

@@ -13,7 +13,7 @@ export function lostVolumes(stage: Stage): Feature {
     run: async (signal) => {
       await pause(random.between(3000, 15_000), signal);
       while (!signal.aborted) {
-        await stage.inTurn(signal, async () => {
+        await stage.serially(signal, async () => {
           await untilWhole(stage);
           const place = random.pick(cluster.places);
           await replaceVolume(stage, place);
