@@ -1,7 +1,7 @@
 import { CANNOT_SERVE_TEXT, NOT_DONE_TRAILER } from "../api/status.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { type CallError, isCallError } from "../grpc/unary-client.ts";
-import { CLOSED_SPACE_HEADER } from "../model/spaces.ts";
+import { CLOSED_SPACE_HEADER } from "../model/keyspaces.ts";
 import { USER_EMPTY } from "../state-machine/kv/auth/auth-texts.ts";
 import { EtcdError, type FailedCall } from "./etcd-error.ts";
 

@@ -1,6 +1,6 @@
 /** Decides whether a mirror may write to its target, and with which plan. It changes nothing. */
 import { isDeepStrictEqual } from "node:util";
-import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
+import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
 import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
 import { describeGate } from "./fences.ts";
 import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";

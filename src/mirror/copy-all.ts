@@ -1,4 +1,4 @@
-import { WHOLE_SPACE } from "../model/spaces.ts";
+import { WHOLE_SPACE } from "../model/keyspaces.ts";
 import { bytesText } from "../utils/bytes-text.ts";
 import { differences } from "./differences.ts";
 import { checkSize, entriesOf } from "./entries.ts";

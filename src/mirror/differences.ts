@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { CopiedChange } from "../model/spaces.ts";
+import type { CopiedChange } from "../model/keyspaces.ts";
 import { compareBytes } from "../state-machine/bytes.ts";
 
 type Pages = AsyncIterable<readonly CopiedChange[]>;

@@ -1,5 +1,5 @@
 /** Divides changes into copy entries that the target accepts. */
-import type { CopiedChange, CopyContents } from "../model/spaces.ts";
+import type { CopiedChange, CopyContents } from "../model/keyspaces.ts";
 import { keyText } from "./differences.ts";
 import { MirrorProblem } from "./problems.ts";
 

@@ -3,7 +3,7 @@
  * which it was raised. A request that lifts one fence never lifts a later one, however late it
  * arrives.
  */
-import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
+import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
 import { type FencePlan, fencePlanOf, type MirrorPlan, textOf } from "./plans.ts";
 import type { AlarmPort, Source, SourceControl, SpacePort } from "./ports.ts";
 import { MirrorProblem, Overtaken } from "./problems.ts";

@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
 import type { KeyValueView } from "../model/key-value.ts";
-import type { CopiedChange } from "../model/spaces.ts";
+import type { CopiedChange } from "../model/keyspaces.ts";
 import { pagesOf, SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
 import { undecodable } from "../state-machine/bytes.ts";
 import {
   readCopiedChange,
   writeCopiedChange,
-} from "../state-machine/kv/commands/space-commands.ts";
+} from "../state-machine/kv/commands/keyspace-commands.ts";
 import { ByteReader, ByteWriter, writeUint64 } from "../utils/bytes.ts";
 import { errorText } from "../utils/thrown.ts";
 import { bytesOf } from "./entries.ts";

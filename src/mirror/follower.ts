@@ -1,4 +1,4 @@
-import { type CopiedChange, WHOLE_SPACE } from "../model/spaces.ts";
+import { type CopiedChange, WHOLE_SPACE } from "../model/keyspaces.ts";
 import { toByteString } from "../state-machine/bytes.ts";
 import { entriesOf } from "./entries.ts";
 import { LeaseCopies } from "./lease-copies.ts";

@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import type { CopiedChange, CopyContents } from "../model/spaces.ts";
+import type { CopiedChange, CopyContents } from "../model/keyspaces.ts";
 import type { MirrorNote } from "./plans.ts";
 import { hasReason, MirrorProblem } from "./problems.ts";
 import type { Run } from "./run.ts";

@@ -1,4 +1,4 @@
-import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
+import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
 import { describeGate, fenceOf } from "./fences.ts";
 import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
 import type { Source, SourceWatch } from "./ports.ts";

@@ -1,4 +1,4 @@
-import type { CopiedChange, CopiedLease } from "../model/spaces.ts";
+import type { CopiedChange, CopiedLease } from "../model/keyspaces.ts";
 import type { Int64 } from "../utils/bytes.ts";
 import { groupsOf } from "./entries.ts";
 import type { Run } from "./run.ts";

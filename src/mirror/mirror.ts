@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { SpaceFacts } from "../model/spaces.ts";
+import type { SpaceFacts } from "../model/keyspaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { claimTarget, hasOwnKeys } from "./claim.ts";
 import { fenceOf, MARKS_MAX } from "./fences.ts";
@@ -19,7 +19,7 @@ import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
 import { hasReason, MirrorProblem, Overtaken, type ProblemReason } from "./problems.ts";
 import { RunLife } from "./run-life.ts";
 import type { Run } from "./run.ts";
-import { SpaceWriter } from "./space-writer.ts";
+import { SpaceWriter } from "./keyspace-writer.ts";
 import { HEARTBEAT_MS, TargetLog } from "./target-log.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
 

@@ -2,7 +2,7 @@
  * A mirror keeps all its state in its target's log: the plan in the entries that close and open the
  * space, and the note in each copy entry. Both are JSON, and later releases must keep reading them.
  */
-import type { Gate, SpaceFacts } from "../model/spaces.ts";
+import type { Gate, SpaceFacts } from "../model/keyspaces.ts";
 import { textAt } from "../utils/json.ts";
 import type { SourceControl, SourceId } from "./ports.ts";
 

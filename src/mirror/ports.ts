@@ -1,6 +1,6 @@
 /** What a mirror needs from its source, its target and its machine. Calls throw `MirrorProblem`. */
 import type { KeyValue } from "../model/key-value.ts";
-import type { CopiedChange, CopiedLease, SpaceCommand, SpaceFacts } from "../model/spaces.ts";
+import type { CopiedChange, CopiedLease, SpaceCommand, SpaceFacts } from "../model/keyspaces.ts";
 import type { Int64 } from "../utils/bytes.ts";
 
 /** Linearizable reads of the mirrored keys and leases, at the source or at the target. */

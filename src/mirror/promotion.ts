@@ -1,4 +1,4 @@
-import { type SpaceFacts, WHOLE_SPACE } from "../model/spaces.ts";
+import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
 import { errorText } from "../utils/thrown.ts";
 import { differences, keyText } from "./differences.ts";
 import { checkServing, describeGate, type Fence, fenceOf } from "./fences.ts";

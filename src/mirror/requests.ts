@@ -1,5 +1,5 @@
 /** What `promote` writes to a mirror's target. Each function throws `Overtaken` on a conflict. */
-import { COPIED_REVISION_MAX, type SpaceFacts } from "../model/spaces.ts";
+import { COPIED_REVISION_MAX, type SpaceFacts } from "../model/keyspaces.ts";
 import {
   type MirrorPlan,
   noteOf,
@@ -8,7 +8,7 @@ import {
   textOf,
   withOutcome,
 } from "./plans.ts";
-import { SpaceWriter, type SpaceWriterDependencies } from "./space-writer.ts";
+import { SpaceWriter, type SpaceWriterDependencies } from "./keyspace-writer.ts";
 
 /** More revisions than a lost source can have made since the mirror last caught up. */
 const LOST_REVISIONS = 1_000_000_000;

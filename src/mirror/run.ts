@@ -1,4 +1,4 @@
-import type { SpaceFacts } from "../model/spaces.ts";
+import type { SpaceFacts } from "../model/keyspaces.ts";
 import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
 import type { TargetLog } from "./target-log.ts";
 

@@ -1,4 +1,4 @@
-import { COPIED_REVISION_MAX, type CopiedChange, type SpaceFacts } from "../model/spaces.ts";
+import { COPIED_REVISION_MAX, type CopiedChange, type SpaceFacts } from "../model/keyspaces.ts";
 import { STORED_OVERHEAD_BYTES } from "../state-machine/kv/counting/stored-bytes.ts";
 import { bytesText } from "../utils/bytes-text.ts";
 import { bytesOf } from "./entries.ts";

@@ -1,7 +1,7 @@
-import type { CopyContents, OpenSpace, SpaceFacts } from "../model/spaces.ts";
+import type { CopyContents, OpenSpace, SpaceFacts } from "../model/keyspaces.ts";
 import { type MirrorNote, type MirrorPlan, textOf } from "./plans.ts";
 import type { MirrorClock } from "./ports.ts";
-import { SpaceWriter, type SpaceWriterDependencies } from "./space-writer.ts";
+import { SpaceWriter, type SpaceWriterDependencies } from "./keyspace-writer.ts";
 import { hasReason } from "./problems.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { Gate } from "./spaces.ts";
+import type { Gate } from "./keyspaces.ts";
 
 /** `raftctl tenant restore` closes a tenant with this plan, followed by the earlier plan. */
 export const RESTORE_PLAN = "tenant restore";

@@ -13,10 +13,10 @@ import {
   markUnfinished,
 } from "../process/identity/unfinished-restore.ts";
 import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
-import { WHOLE_SPACE } from "../model/spaces.ts";
+import { WHOLE_SPACE } from "../model/keyspaces.ts";
 import { compareBytes } from "../state-machine/bytes.ts";
 import { gateKey } from "../state-machine/kv/auth/auth-rows.ts";
-import { isProgressKey } from "../state-machine/kv/rows/space-rows.ts";
+import { isProgressKey } from "../state-machine/kv/rows/keyspace-rows.ts";
 import { rowsStage } from "./row-stages.ts";
 
 /** This file in the data folder identifies the snapshot from which the volume was restored. */

@@ -15,7 +15,7 @@ import {
 import type { Tenant } from "../model/caller.ts";
 import type { KeyValue } from "../model/key-value.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
-import { WHOLE_SPACE } from "../model/spaces.ts";
+import { WHOLE_SPACE } from "../model/keyspaces.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
 import { stageWithAuth } from "./restored-users.ts";
 import { rowsStage } from "./row-stages.ts";

@@ -1,4 +1,4 @@
-import { type CopiedChange, NO_CONTENTS, WHOLE_SPACE } from "../../src/model/spaces.ts";
+import { type CopiedChange, NO_CONTENTS, WHOLE_SPACE } from "../../src/model/keyspaces.ts";
 import type { KvDriver } from "./kv-driver.ts";
 
 /** Copies the changes into the store as a mirror does, and raises its revision to `revision`. */

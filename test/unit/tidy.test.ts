@@ -81,7 +81,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   "etcd-client": [
     "api/status.ts",
-    "api/spaces/space-messages.ts",
+    "api/keyspaces/keyspace-messages.ts",
     "state-machine/kv/auth/auth-texts.ts",
     "grpc",
     "gen",
@@ -126,7 +126,7 @@ const allowedInAdapters: Readonly<Record<string, readonly string[]>> = {
   mirror: [
     "etcd-client",
     "api/auth/named-tenant.ts",
-    "api/spaces/space-messages.ts",
+    "api/keyspaces/keyspace-messages.ts",
     "grpc",
     "gen",
   ],

@@ -10,7 +10,7 @@ import type { ServedNode } from "../served-node.ts";
 import { rejectionError } from "../status.ts";
 import { whyNotAnonymousCall, whyNotCall } from "./callers.ts";
 import type { MethodRule } from "./method-rules.ts";
-import { checkOpen, type SpaceCall } from "../spaces/closed-calls.ts";
+import { checkOpen, type SpaceCall } from "../keyspaces/closed-calls.ts";
 
 /**
  * The part of a gRPC call's context that identifies the caller. `caller` is null if authentication

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { RaftError } from "../../core/errors.ts";
-import { WHOLE_SPACE } from "../../model/spaces.ts";
+import { WHOLE_SPACE } from "../../model/keyspaces.ts";
 import type { RaftNode } from "../../node.ts";
 import type { Term } from "../../raft/types.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";

@@ -6,7 +6,7 @@ import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import type { ServedNode } from "../served-node.ts";
 import { type ProposalCall, proposeCommand } from "../propose-command.ts";
 import type { ResponseHeaders } from "../response-header.ts";
-import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
+import { type KeySpace, keySpaceOf } from "../tenants/key-translation.ts";
 import type { NodeLeases } from "./node-leases.ts";
 
 /** The longest TTL of a lease in seconds. It is about 285 years, as in etcd. */

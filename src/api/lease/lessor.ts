@@ -1,6 +1,6 @@
 import { RaftError } from "../../core/errors.ts";
 import { FORMAT_VERSION_CHECKPOINTS } from "../../model/format-versions.ts";
-import { WHOLE_SPACE } from "../../model/spaces.ts";
+import { WHOLE_SPACE } from "../../model/keyspaces.ts";
 import type { RaftNode } from "../../node.ts";
 import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";

@@ -1,5 +1,5 @@
 import type { Term } from "../../raft/types.ts";
-import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-spaces.ts";
+import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-keyspaces.ts";
 import type { LeaseId, NumberedLease } from "../../state-machine/kv/commands/operations.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { Lease } from "../../state-machine/kv/rows/lease-rows.ts";

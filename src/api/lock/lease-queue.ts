@@ -24,7 +24,7 @@ import {
 } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
-import { keySpaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-translation.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
 import { keyOnly } from "../watch/watch-index.ts";

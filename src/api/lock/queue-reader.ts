@@ -17,7 +17,7 @@ import { WakeUp } from "../../utils/wake-up.ts";
 import { checkRead } from "../auth/key-rights.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { checkServedState } from "../served-state.ts";
-import { historyFromFor, type SpaceCall } from "../spaces/closed-calls.ts";
+import { historyFromFor, type SpaceCall } from "../keyspaces/closed-calls.ts";
 import { rejectionError } from "../status.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";

@@ -1,8 +1,8 @@
 import type { RpcContext } from "../../grpc/rpc.ts";
 import type { RpcError } from "../../grpc/rpc-error.ts";
 import { ruleOf } from "../auth/method-rules.ts";
-import { servesSpaces, whyNotEnter } from "../spaces/closed-calls.ts";
-import { pauseAtFreshFence } from "../spaces/fence-pause.ts";
+import { servesSpaces, whyNotEnter } from "../keyspaces/closed-calls.ts";
+import { pauseAtFreshFence } from "../keyspaces/fence-pause.ts";
 import { type AuthDependencies, catchUp, identify } from "./authenticate.ts";
 import type { CallStep } from "./call-step.ts";
 

@@ -14,7 +14,7 @@ import type { KeyValue } from "../../model/key-value.ts";
 import { checkRoot } from "../auth/key-rights.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { checkOpen } from "../spaces/closed-calls.ts";
+import { checkOpen } from "../keyspaces/closed-calls.ts";
 import { toEtcdStatus } from "../status.ts";
 
 const LEASES_MAX = 10_000;

@@ -33,7 +33,7 @@ import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts
 import { locateMembers } from "./member-list.ts";
 import { ProposalStream } from "./proposal-stream.ts";
 import { checkRawCommand } from "./raw-command.ts";
-import { checkOpen } from "../spaces/closed-calls.ts";
+import { checkOpen } from "../keyspaces/closed-calls.ts";
 
 export interface ClientServiceOptions {
   readonly requestTimeoutMs: number;

@@ -23,7 +23,7 @@ import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toKeyValue } from "../kv/range-response.ts";
 import { resumable } from "../resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { keySpaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-translation.ts";
 
 const { KeyValue } = mvccpb;
 

@@ -79,9 +79,9 @@ import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
-import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
+import { type KeySpace, keySpaceOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
-import { checkOpen } from "../spaces/closed-calls.ts";
+import { checkOpen } from "../keyspaces/closed-calls.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
   /** The timeout for each step of a compaction. The compaction as a whole may take longer. */

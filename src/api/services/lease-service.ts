@@ -19,11 +19,11 @@ import { proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
-import { keySpaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { ProposalStream } from "./proposal-stream.ts";
 import { resumable } from "../resumable-stream.ts";
-import { checkOpen } from "../spaces/closed-calls.ts";
+import { checkOpen } from "../keyspaces/closed-calls.ts";
 
 /** The memory that one lease takes in a LeaseLeases response, including temporary objects. */
 const LISTED_LEASE_BYTES = 200;

@@ -4,7 +4,7 @@ import { LeaseQueue, type QueueOptions, storedRequest } from "../lock/lease-queu
 import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { keySpaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-translation.ts";
 
 /** This error text comes from etcd's client library, on which etcd's Lock service is built. */
 const EXPIRED = "mutex: session is expired";

@@ -13,7 +13,7 @@ import { registration as maintenance } from "./maintenance-service.ts";
 import { registration as managedUsers } from "./managed-users-service.ts";
 import { registration as memberChecks } from "./member-checks-service.ts";
 import { registration as peer } from "./peer-service.ts";
-import { registration as spaces } from "./spaces-service.ts";
+import { registration as spaces } from "./keyspaces-service.ts";
 import { registration as usage } from "./usage-service.ts";
 import { registration as volumes } from "./volumes-service.ts";
 import { registration as watch } from "./watch-service.ts";

@@ -12,7 +12,7 @@ import type { ServedNode } from "../served-node.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toEtcdStatus } from "../status.ts";
-import { keySpaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { WatchEncoder } from "../watch/watch-encoder.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";

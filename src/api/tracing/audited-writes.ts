@@ -9,7 +9,7 @@ import type {
 } from "../../state-machine/kv/commands/operations.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { isEmpty, keyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
-import type { KeySpace } from "../tenants/key-space.ts";
+import type { KeySpace } from "../tenants/key-translation.ts";
 import type { AuditLog } from "./audit-log.ts";
 import { keyFields, type LogFields, loggedText } from "./log-fields.ts";
 

@@ -1,4 +1,4 @@
-import type { KeySpace } from "../tenants/key-space.ts";
+import type { KeySpace } from "../tenants/key-translation.ts";
 import { type EventBatch, type EventPosition, positionOf } from "./event-batch.ts";
 import type { CompactedEvents } from "./event-history.ts";
 import type { SlotClaim } from "./large-response-slot.ts";

@@ -3,7 +3,7 @@ import { fromByteString } from "../../state-machine/bytes.ts";
 import type { ChangeRecords, KeyChange } from "../../state-machine/kv/reading/changes.ts";
 import { decodeHead, decodeRecord, toKvRecord } from "../../state-machine/kv/rows/stored-record.ts";
 import { toKeyValue } from "../kv/range-response.ts";
-import type { TenantKeySpace } from "../tenants/key-space.ts";
+import type { TenantKeySpace } from "../tenants/key-translation.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;
 /**

@@ -5,7 +5,12 @@ import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { knownCaller } from "../auth/key-rights.ts";
 import type { KeyRange } from "./range-tree.ts";
 import { AFTER_ALL_KEYS } from "./range-tree.ts";
-import { checkOpen, historyFromFor, type SpaceCall, whyNotEnter } from "../spaces/closed-calls.ts";
+import {
+  checkOpen,
+  historyFromFor,
+  type SpaceCall,
+  whyNotEnter,
+} from "../keyspaces/closed-calls.ts";
 
 /** Go's names for the status codes with which a watch can be refused. */
 const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {

@@ -4,7 +4,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { COMPACTED_REVISION } from "../../state-machine/kv/commands/etcd-errors.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
-import type { KeySpace } from "../tenants/key-space.ts";
+import type { KeySpace } from "../tenants/key-translation.ts";
 import type { UserMeter } from "../tenants/user-meters.ts";
 import type { WatchRights } from "./watch-rights.ts";
 import type { PermitWait } from "./delivery-gate.ts";

@@ -5,7 +5,7 @@ import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { leaseOfRow } from "../lease-rows.ts";
 import type { Source, SourceControl } from "../ports.ts";
 import { MirrorProblem } from "../problems.ts";
-import { type CopiedLease, WHOLE_SPACE } from "../../model/spaces.ts";
+import { type CopiedLease, WHOLE_SPACE } from "../../model/keyspaces.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { etcdAlarms } from "./etcd-alarms.ts";
 import { GrpcStore } from "./grpc-store.ts";

@@ -4,7 +4,7 @@ import { EtcdError, type EtcdFailure } from "../../etcd-client/etcd-error.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { type ClientMethod, isCallError } from "../../grpc/unary-client.ts";
 import { MirrorProblem, type ProblemReason } from "../problems.ts";
-import { CLOSED_SPACE_HEADER } from "../../model/spaces.ts";
+import { CLOSED_SPACE_HEADER } from "../../model/keyspaces.ts";
 import { OLD_REVISION } from "../../state-machine/kv/auth/auth-texts.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import { valueAt } from "../../utils/json.ts";

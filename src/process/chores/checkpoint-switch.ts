@@ -3,7 +3,7 @@ import {
   FORMAT_VERSION_CHECKPOINTS,
   FORMAT_VERSION_VALUE_FILES,
 } from "../../model/format-versions.ts";
-import { WHOLE_SPACE } from "../../model/spaces.ts";
+import { WHOLE_SPACE } from "../../model/keyspaces.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { FormatSwitch, type FormatSwitchDependencies } from "./format-switch.ts";
 

@@ -5,10 +5,10 @@ import { Administrator } from "../../suites/simulator/mirror/administrator.ts";
 import { Checks } from "../../suites/simulator/mirror/checks.ts";
 import { Pods, type Route } from "../../suites/simulator/mirror/pods.ts";
 import type { Call } from "../../suites/simulator/mirror/process.ts";
-import { SimSpace, type SpaceKind } from "../../suites/simulator/mirror/space.ts";
+import { SimSpace, type SpaceKind } from "../../suites/simulator/mirror/keyspace.ts";
 import { World } from "../../suites/simulator/mirror/world.ts";
 import { put } from "../../support/kv-driver.ts";
-import { copied, declareTenant, largeDeletion, txnOf } from "../../support/space-commands.ts";
+import { copied, declareTenant, largeDeletion, txnOf } from "../../support/keyspace-commands.ts";
 
 /** One mirror with one pod, in a world without random faults. */
 class Scene implements Route {

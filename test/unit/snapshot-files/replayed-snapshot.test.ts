@@ -4,9 +4,9 @@ import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts"
 import type { Change } from "../../../src/model/changes.ts";
 import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";
 import type { ReadLeases } from "../../../src/snapshot-files/replayed-leases.ts";
-import { NEVER_CLOSED } from "../../../src/model/spaces.ts";
+import { NEVER_CLOSED } from "../../../src/model/keyspaces.ts";
 import { gateKey } from "../../../src/state-machine/kv/auth/auth-rows.ts";
-import { encodeGate } from "../../../src/state-machine/kv/rows/space-rows.ts";
+import { encodeGate } from "../../../src/state-machine/kv/rows/keyspace-rows.ts";
 import { type Replay, replayedSnapshot } from "../../../src/snapshot-files/replayed-snapshot.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import { LARGE_DELETION_KEYS_MAX } from "../../../src/state-machine/kv/rows/large-deletions.ts";

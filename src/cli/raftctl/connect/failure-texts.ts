@@ -6,7 +6,7 @@ import {
   type FailedCall,
   isUnavailable,
 } from "../../../etcd-client/etcd-error.ts";
-import { closedText } from "../../../model/spaces.ts";
+import { closedText } from "../../../model/keyspaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";

@@ -15,7 +15,7 @@ import {
   requestPromotion,
   stateWithoutSource,
 } from "../../../mirror/requests.ts";
-import type { SpaceWriterDependencies } from "../../../mirror/space-writer.ts";
+import type { SpaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";

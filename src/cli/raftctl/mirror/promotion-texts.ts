@@ -2,7 +2,7 @@
 import type { MirrorPlan, Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
-import { WHOLE_SPACE } from "../../../model/spaces.ts";
+import { WHOLE_SPACE } from "../../../model/keyspaces.ts";
 import { quoteWord } from "../shell/invocation.ts";
 
 export function previewOf(

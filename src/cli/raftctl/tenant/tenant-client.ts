@@ -9,7 +9,7 @@ import { KV, LEASE, MAINTENANCE } from "../../../gen/methods.ts";
 import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import type { ClientMethod } from "../../../grpc/unary-client.ts";
-import { CLOSED_SPACE_HEADER } from "../../../model/spaces.ts";
+import { CLOSED_SPACE_HEADER } from "../../../model/keyspaces.ts";
 import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";

@@ -1,5 +1,5 @@
 import { SPACES } from "../../../gen/methods.ts";
-import { toSpaceFacts } from "../../../api/spaces/space-messages.ts";
+import { toSpaceFacts } from "../../../api/keyspaces/keyspace-messages.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
 import {
@@ -8,9 +8,9 @@ import {
   type SpaceCommand,
   type SpaceFacts,
   WHOLE_SPACE,
-} from "../../../model/spaces.ts";
+} from "../../../model/keyspaces.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { applyToSpace } from "../../../etcd-client/space-port.ts";
+import { applyToSpace } from "../../../etcd-client/keyspace-port.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";
 import { unless } from "../../../etcd-client/call-failure.ts";

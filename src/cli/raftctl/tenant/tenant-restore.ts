@@ -1,5 +1,5 @@
 import { tmpdir } from "node:os";
-import { COPIED_REVISION_MAX } from "../../../model/spaces.ts";
+import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { type TenantKeys, withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";

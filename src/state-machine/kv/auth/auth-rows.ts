@@ -21,10 +21,10 @@ import {
   writeManagement,
 } from "../commands/managed-change.ts";
 import { type AuthSettings, AuthState, type Role, type User } from "./auth-state.ts";
-import { COPIED_REVISION_MAX, type Gate, NEVER_CLOSED } from "../../../model/spaces.ts";
+import { COPIED_REVISION_MAX, type Gate, NEVER_CLOSED } from "../../../model/keyspaces.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { ProposalRefusal } from "../../types.ts";
-import { decodeGate, encodeGate } from "../rows/space-rows.ts";
+import { decodeGate, encodeGate } from "../rows/keyspace-rows.ts";
 
 /**
  * The kinds of database rows that store users, roles and auth settings. The kind is the second byte

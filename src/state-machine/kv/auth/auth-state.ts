@@ -31,8 +31,8 @@ import {
 } from "./auth-texts.ts";
 import { managedUserAfter, prefixOf, whyNotUsePrefix, userOfTenant } from "./managed-users.ts";
 import { ALL_RIGHTS, type Rights, rightsOfAccess, rightsOfRoles } from "./rights.ts";
-import { type Gate, NEVER_CLOSED, WHOLE_SPACE } from "../../../model/spaces.ts";
-import { ClosedSpaces } from "./closed-spaces.ts";
+import { type Gate, NEVER_CLOSED, WHOLE_SPACE } from "../../../model/keyspaces.ts";
+import { ClosedSpaces } from "./closed-keyspaces.ts";
 
 /** The user and the role that may do everything, as in etcd. */
 export const ROOT = "root";

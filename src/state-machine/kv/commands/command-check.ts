@@ -10,7 +10,7 @@ import {
 import type { KvCommand, KvPutCommand, KvTxnCommand, KvTxnOperation } from "./operations.ts";
 import type { KvRangeRequest } from "./query.ts";
 import { writesTwice } from "./txn-writes.ts";
-import { whyNotValidSpaceCommand } from "./space-commands.ts";
+import { whyNotValidSpaceCommand } from "./keyspace-commands.ts";
 
 /**
  * The most compares in a transaction, and the most operations in each of its branches. As in etcd,

@@ -64,7 +64,7 @@ import type {
   NumberedLease,
 } from "./operations.ts";
 import { formatOfTxn, readTxn, readTxnResult, writeTxn, writeTxnResult } from "./txn-codec.ts";
-import { readSpaceCommand, writeSpaceCommand } from "./space-commands.ts";
+import { readSpaceCommand, writeSpaceCommand } from "./keyspace-commands.ts";
 
 /**
  * The first bytes of every encoded command. Without them, a log entry of arbitrary bytes could be

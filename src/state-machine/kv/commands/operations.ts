@@ -1,4 +1,4 @@
-import type { SpaceCommand } from "../../../model/spaces.ts";
+import type { SpaceCommand } from "../../../model/keyspaces.ts";
 import type { Term } from "../../../raft/types.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";

@@ -72,10 +72,10 @@ import { refused, rejected } from "./refusals.ts";
 import { nextSweep } from "./sweep.ts";
 import { type TxnState, txnSteps } from "./txn-steps.ts";
 import { WrittenRecords } from "./written-records.ts";
-import { type SpaceCommand, WHOLE_SPACE } from "../../../model/spaces.ts";
-import { SPACE_CLOSED } from "../auth/closed-spaces.ts";
-import { storedProgress } from "../rows/space-rows.ts";
-import { applyToSpace, forgetReplacedCopies } from "./space-batch.ts";
+import { type SpaceCommand, WHOLE_SPACE } from "../../../model/keyspaces.ts";
+import { SPACE_CLOSED } from "../auth/closed-keyspaces.ts";
+import { storedProgress } from "../rows/keyspace-rows.ts";
+import { applyToSpace, forgetReplacedCopies } from "./keyspace-batch.ts";
 
 /**
  * A batch with this many bytes accepts no more commands, so its memory is limited to this plus the

@@ -1,6 +1,6 @@
 import type { Term } from "../../../raft/types.ts";
 import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../model/key-value.ts";
-import type { CopiedLease } from "../../../model/spaces.ts";
+import type { CopiedLease } from "../../../model/keyspaces.ts";
 import { toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import { LEASE_EXISTS, LEASE_NOT_FOUND } from "../commands/etcd-errors.ts";

@@ -7,7 +7,7 @@ import {
   requestPromotion,
   stateWithoutSource,
 } from "../../../../src/mirror/requests.ts";
-import type { SpaceWriterDependencies } from "../../../../src/mirror/space-writer.ts";
+import type { SpaceWriterDependencies } from "../../../../src/mirror/keyspace-writer.ts";
 import { Connection } from "./connection.ts";
 import type { Route } from "./pods.ts";
 import { SimProcess } from "./process.ts";

@@ -1,10 +1,10 @@
 import { Buffer } from "node:buffer";
 import { fencePlanOf, noteOf, type Promoted, type Stage } from "../../../../src/mirror/plans.ts";
-import type { CopiedChange } from "../../../../src/model/spaces.ts";
+import type { CopiedChange } from "../../../../src/model/keyspaces.ts";
 import { isCopiedRow } from "../../../../src/state-machine/kv/auth/auth-rows.ts";
 import { hex } from "../../../support/kv-driver.ts";
 import type { Route } from "./pods.ts";
-import type { SimSpace } from "./space.ts";
+import type { SimSpace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 /** Checks the promises of one mirror after every change at its source or its target. */

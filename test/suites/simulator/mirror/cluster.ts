@@ -1,5 +1,5 @@
 import { CLUSTER } from "../../../../src/model/caller.ts";
-import { SPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-spaces.ts";
+import { SPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-keyspaces.ts";
 import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
 import type { CommandResult, StateStore } from "../../../../src/state-machine/types.ts";

@@ -14,13 +14,13 @@ import type {
   CopiedLease,
   SpaceCommand,
   SpaceFacts,
-} from "../../../../src/model/spaces.ts";
+} from "../../../../src/model/keyspaces.ts";
 import { compareBytes } from "../../../../src/state-machine/bytes.ts";
 import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
-import { OUTDATED_ENTRY } from "../../../../src/state-machine/kv/commands/space-commands.ts";
+import { OUTDATED_ENTRY } from "../../../../src/state-machine/kv/commands/keyspace-commands.ts";
 import type { Int64 } from "../../../../src/utils/bytes.ts";
 import type { Call, SimProcess } from "./process.ts";
-import { REQUEST_BYTES_MAX, type SimSpace } from "./space.ts";
+import { REQUEST_BYTES_MAX, type SimSpace } from "./keyspace.ts";
 import { newsFrom } from "./watch-news.ts";
 import { freesSpace } from "../../../../src/state-machine/kv/commands/space-use.ts";
 

@@ -4,7 +4,7 @@ import { Administrator } from "./administrator.ts";
 import { Checks } from "./checks.ts";
 import { Pods, type Route } from "./pods.ts";
 import { DELAY_MAX_MS } from "./process.ts";
-import { CLIENT_PREFIX } from "./space.ts";
+import { CLIENT_PREFIX } from "./keyspace.ts";
 import type { Workload } from "./workload.ts";
 import type { World } from "./world.ts";
 

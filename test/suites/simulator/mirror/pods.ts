@@ -1,11 +1,11 @@
 import type { MirrorStatus } from "../../../../src/mirror/mirror-status.ts";
 import { Mirror } from "../../../../src/mirror/mirror.ts";
 import type { Spool } from "../../../../src/mirror/ports.ts";
-import type { CopiedChange } from "../../../../src/model/spaces.ts";
+import type { CopiedChange } from "../../../../src/model/keyspaces.ts";
 import { compareBytes } from "../../../../src/state-machine/bytes.ts";
 import { Connection } from "./connection.ts";
 import { SimProcess } from "./process.ts";
-import type { SimSpace } from "./space.ts";
+import type { SimSpace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 /** What a RaftMirror specifies. */

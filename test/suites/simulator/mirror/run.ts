@@ -1,6 +1,6 @@
 import { put, remove } from "../../../support/kv-driver.ts";
 import { Move } from "./move.ts";
-import { CLIENT_PREFIX, SimSpace, SOURCE_KINDS, TARGET_KINDS } from "./space.ts";
+import { CLIENT_PREFIX, SimSpace, SOURCE_KINDS, TARGET_KINDS } from "./keyspace.ts";
 import { Workload } from "./workload.ts";
 import { World } from "./world.ts";
 

@@ -1,7 +1,7 @@
 import type { WatchNews } from "../../../../src/mirror/ports.ts";
 import { fromByteString } from "../../../../src/state-machine/bytes.ts";
 import { decodeRecord } from "../../../../src/state-machine/kv/rows/stored-record.ts";
-import type { SimSpace } from "./space.ts";
+import type { SimSpace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 /** etcd reports a put that its own transaction deletes again, but the store does not keep it. */

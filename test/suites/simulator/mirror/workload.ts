@@ -3,8 +3,8 @@ import type {
   KvPutCommand,
 } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { put, remove } from "../../../support/kv-driver.ts";
-import { declareTenant, largeDeletion, txnOf } from "../../../support/space-commands.ts";
-import { CLIENT_PREFIX, REQUEST_BYTES_MAX, type SimSpace } from "./space.ts";
+import { declareTenant, largeDeletion, txnOf } from "../../../support/keyspace-commands.ts";
+import { CLIENT_PREFIX, REQUEST_BYTES_MAX, type SimSpace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 const LEASE_IDS = [1, 2, -3, 2n ** 62n];

@@ -119,7 +119,7 @@ mutants:
     killedBy: sim
     profile: mirror
     edits:
-      - file: src/state-machine/kv/writing/space-batch.ts
+      - file: src/state-machine/kv/writing/keyspace-batch.ts
         before: |-
           command.attempt === gate.attempt &&
         after: |-
@@ -131,7 +131,7 @@ mutants:
     killedBy: sim
     profile: mirror
     edits:
-      - file: src/state-machine/kv/writing/space-batch.ts
+      - file: src/state-machine/kv/writing/keyspace-batch.ts
         before: |-
           command.type === "closeSpace" || command.step
         after: |-
@@ -143,7 +143,7 @@ mutants:
     killedBy: sim
     profile: mirror
     edits:
-      - file: src/state-machine/kv/writing/space-batch.ts
+      - file: src/state-machine/kv/writing/keyspace-batch.ts
         before: |-
           command.attempt === gate.attempt &&
         after: |-
@@ -155,7 +155,7 @@ mutants:
     killedBy: sim
     profile: mirror
     edits:
-      - file: src/state-machine/kv/writing/space-batch.ts
+      - file: src/state-machine/kv/writing/keyspace-batch.ts
         before: |-
           command.type === "closeSpace" || command.step
         after: |-

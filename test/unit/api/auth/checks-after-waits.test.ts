@@ -3,7 +3,7 @@ import { createArchiveService } from "../../../../src/api/services/archive-servi
 import { createAuthService } from "../../../../src/api/services/auth-service.ts";
 import { createClientService } from "../../../../src/api/services/client-service.ts";
 import { registration as maintenance } from "../../../../src/api/services/maintenance-service.ts";
-import { registration as spaces } from "../../../../src/api/services/spaces-service.ts";
+import { registration as spaces } from "../../../../src/api/services/keyspaces-service.ts";
 import type { ServiceEnvironment } from "../../../../src/api/service-environment.ts";
 import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { etcdserverpb as pb, raft } from "../../../../src/gen/proto.js";
@@ -22,7 +22,7 @@ import { fakeAccess } from "../../../support/fake-access.ts";
 import { ALL, put } from "../../../support/kv-driver.ts";
 import { createKvServiceHarness } from "../../../support/kv-service-harness.ts";
 import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
-import { declareTenant } from "../../../support/space-commands.ts";
+import { declareTenant } from "../../../support/keyspace-commands.ts";
 
 const DENIED = "permission denied";
 const NOTHING = new Uint8Array(0);

@@ -5,12 +5,12 @@ import {
   FORMAT_VERSION_CHECKPOINTS,
   FORMAT_VERSION_SPACES,
 } from "../../../../src/model/format-versions.ts";
-import { WHOLE_SPACE } from "../../../../src/model/spaces.ts";
+import { WHOLE_SPACE } from "../../../../src/model/keyspaces.ts";
 import { decodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import { createDeferred } from "../../../../src/utils/deferred.ts";
 import { Random } from "../../../support/random.ts";
 import { FAKE_STATUS } from "../../../support/service-fakes.ts";
-import { declareTenant, NextEntries } from "../../../support/space-commands.ts";
+import { declareTenant, NextEntries } from "../../../support/keyspace-commands.ts";
 import { LeaseCluster, settled } from "./lease-cluster.ts";
 
 const TTL = 600;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import { put, remove } from "../../../support/kv-driver.ts";
-import { txnOf } from "../../../support/space-commands.ts";
+import { txnOf } from "../../../support/keyspace-commands.ts";
 import { bytes, LockDriver } from "./lock-driver.ts";
 
 const EXPIRED = "session is expired";

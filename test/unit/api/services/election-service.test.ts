@@ -4,7 +4,7 @@ import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../../support/eventually.ts";
 import { remove } from "../../../support/kv-driver.ts";
 import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
-import { rangeOfPrefix } from "../../../support/space-commands.ts";
+import { rangeOfPrefix } from "../../../support/keyspace-commands.ts";
 import { bytes, LockDriver, text } from "../lock/lock-driver.ts";
 
 const pb = v3electionpb;

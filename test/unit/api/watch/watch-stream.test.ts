@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { expect, it } from "vitest";
-import { PASS_THROUGH } from "../../../../src/api/tenants/key-space.ts";
+import { PASS_THROUGH } from "../../../../src/api/tenants/key-translation.ts";
 import { DeliveryGate } from "../../../../src/api/watch/delivery-gate.ts";
 import type { EventBatch, EventPosition } from "../../../../src/api/watch/event-batch.ts";
 import { WatchEncoder } from "../../../../src/api/watch/watch-encoder.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { FORMAT_VERSION_SPACES } from "../../../../src/model/format-versions.ts";
 import { RESTORE_HOLD_MINUTES, RESTORE_PLAN } from "../../../../src/model/restore-gate.ts";
-import { NO_CONTENTS } from "../../../../src/model/spaces.ts";
+import { NO_CONTENTS } from "../../../../src/model/keyspaces.ts";
 import { KvCompactor } from "../../../../src/process/chores/kv-compactor.ts";
 import type { HistoryBounds } from "../../../../src/state-machine/kv/history-window.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";

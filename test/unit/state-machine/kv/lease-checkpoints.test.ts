@@ -9,7 +9,7 @@ import { freesSpace } from "../../../../src/state-machine/kv/commands/space-use.
 import { MemoryStateStage } from "../../../../src/state-machine/memory-state-store.ts";
 import type { SnapshotOptions } from "../../../../src/state-machine/types.ts";
 import { KvDriver, put } from "../../../support/kv-driver.ts";
-import { declareTenant } from "../../../support/space-commands.ts";
+import { declareTenant } from "../../../support/keyspace-commands.ts";
 
 const GRANT = { type: "leaseGrant", id: 1, ttl: 600 } as const;
 const REVOKE = { type: "leaseRevoke", id: 1 } as const;

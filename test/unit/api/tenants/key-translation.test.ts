@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { keySpaceOf, PASS_THROUGH } from "../../../../src/api/tenants/key-space.ts";
+import { keySpaceOf, PASS_THROUGH } from "../../../../src/api/tenants/key-translation.ts";
 import { ANONYMOUS, CLUSTER, UNPROVEN } from "../../../../src/model/caller.ts";
 import {
   formatVersionOfCommand,

@@ -1,16 +1,20 @@
 import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
 import { FORMAT_VERSION_SPACES } from "../../../../src/model/format-versions.ts";
-import { COPIED_REVISION_MAX, COPY_ITEMS_MAX, WHOLE_SPACE } from "../../../../src/model/spaces.ts";
+import {
+  COPIED_REVISION_MAX,
+  COPY_ITEMS_MAX,
+  WHOLE_SPACE,
+} from "../../../../src/model/keyspaces.ts";
 import { gateKey } from "../../../../src/state-machine/kv/auth/auth-rows.ts";
-import { SPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-spaces.ts";
+import { SPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-keyspaces.ts";
 import {
   decodeKvCommand,
   encodeKvCommand,
   formatVersionOfCommand,
 } from "../../../../src/state-machine/kv/commands/command.ts";
 import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
-import { OUTDATED_ENTRY } from "../../../../src/state-machine/kv/commands/space-commands.ts";
+import { OUTDATED_ENTRY } from "../../../../src/state-machine/kv/commands/keyspace-commands.ts";
 import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import {
   copied,
@@ -18,7 +22,7 @@ import {
   largeDeletion,
   NextEntries,
   txnOf,
-} from "../../../support/space-commands.ts";
+} from "../../../support/keyspace-commands.ts";
 
 const TENANT = "t/";
 const SECRET = 64;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { whyNotEnter } from "../../../../src/api/spaces/closed-calls.ts";
-import { pauseAtFreshFence } from "../../../../src/api/spaces/fence-pause.ts";
+import { whyNotEnter } from "../../../../src/api/keyspaces/closed-calls.ts";
+import { pauseAtFreshFence } from "../../../../src/api/keyspaces/fence-pause.ts";
 import { etcdserverpb as pb } from "../../../../src/gen/proto.js";
-import { type ClosedState, NEVER_CLOSED } from "../../../../src/model/spaces.ts";
+import { type ClosedState, NEVER_CLOSED } from "../../../../src/model/keyspaces.ts";
 import { AuthState } from "../../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import {

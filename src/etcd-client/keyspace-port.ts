@@ -1,7 +1,7 @@
 import { SPACES } from "../gen/methods.ts";
-import { toCopyRequest } from "../api/spaces/space-messages.ts";
+import { toCopyRequest } from "../api/keyspaces/keyspace-messages.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
-import type { SpaceCommand } from "../model/spaces.ts";
+import type { SpaceCommand } from "../model/keyspaces.ts";
 import { assertNever } from "../utils/assert.ts";
 import { unless } from "./call-failure.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";

@@ -5,7 +5,7 @@ import {
   type OpenSpace,
   type SpaceCommand,
   type SpaceFacts,
-} from "../model/spaces.ts";
+} from "../model/keyspaces.ts";
 import type { MirrorClock, SpacePort } from "./ports.ts";
 import { hasReason, Overtaken } from "./problems.ts";
 

@@ -2,9 +2,9 @@
 import { ARCHIVE, ELECTION, KV, LEASE, LOCK, MAINTENANCE, WATCH } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type Caller, tenantOfCaller } from "../../model/caller.ts";
-import { CLOSED_SPACE_HEADER, closedText, type Gate, WHOLE_SPACE } from "../../model/spaces.ts";
+import { CLOSED_SPACE_HEADER, closedText, type Gate, WHOLE_SPACE } from "../../model/keyspaces.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { SPACE_CLOSED } from "../../state-machine/kv/auth/closed-spaces.ts";
+import { SPACE_CLOSED } from "../../state-machine/kv/auth/closed-keyspaces.ts";
 
 /** The services and methods that serve a space's keys or leases. */
 const OF_SPACES: ReadonlySet<string> = new Set([

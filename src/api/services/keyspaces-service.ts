@@ -2,18 +2,18 @@ import { SPACES } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
-import { type SpaceCommand, type SpaceFacts, WHOLE_SPACE } from "../../model/spaces.ts";
+import { type SpaceCommand, type SpaceFacts, WHOLE_SPACE } from "../../model/keyspaces.ts";
 import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
-import { OUTDATED_ENTRY } from "../../state-machine/kv/commands/space-commands.ts";
-import { storedProgress } from "../../state-machine/kv/rows/space-rows.ts";
+import { OUTDATED_ENTRY } from "../../state-machine/kv/commands/keyspace-commands.ts";
+import { storedProgress } from "../../state-machine/kv/rows/keyspace-rows.ts";
 import { checkRoot } from "../auth/key-rights.ts";
 import { checkLeaseGrant } from "../lease/grant-lease.ts";
 import { runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
 import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
-import { toClose, toCopy, toDescription, toOpen } from "../spaces/space-messages.ts";
+import { toClose, toCopy, toDescription, toOpen } from "../keyspaces/keyspace-messages.ts";
 import { toEtcdStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {

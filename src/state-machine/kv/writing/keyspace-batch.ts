@@ -7,7 +7,7 @@ import {
   type OpenSpace,
   type SpaceCommand,
   WHOLE_SPACE,
-} from "../../../model/spaces.ts";
+} from "../../../model/keyspaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
@@ -16,13 +16,13 @@ import { AuthState } from "../auth/auth-state.ts";
 import { tenantLeaseId } from "../auth/tenants.ts";
 import { LEASE_NOT_FOUND } from "../commands/etcd-errors.ts";
 import type { LeaseId } from "../commands/operations.ts";
-import { OUTDATED_ENTRY } from "../commands/space-commands.ts";
+import { OUTDATED_ENTRY } from "../commands/keyspace-commands.ts";
 import {
   encodeProgress,
   progressKey,
   type StoredProgress,
   storedProgress,
-} from "../rows/space-rows.ts";
+} from "../rows/keyspace-rows.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 import type { BatchRecords } from "./batch-records.ts";
 import type { ChangeWriter } from "./change-writer.ts";

@@ -9,8 +9,8 @@ import {
   GATE_STATES,
   type OpenSpace,
   type SpaceFacts,
-} from "../../model/spaces.ts";
-import { COPY_PARTS } from "../../state-machine/kv/commands/space-commands.ts";
+} from "../../model/keyspaces.ts";
+import { COPY_PARTS } from "../../state-machine/kv/commands/keyspace-commands.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;
 

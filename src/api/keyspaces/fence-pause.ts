@@ -1,6 +1,6 @@
 import type { RpcError } from "../../grpc/rpc-error.ts";
-import { CLOSED_SPACE_HEADER } from "../../model/spaces.ts";
-import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-spaces.ts";
+import { CLOSED_SPACE_HEADER } from "../../model/keyspaces.ts";
+import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-keyspaces.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 const PAUSE_MS = 100;

@@ -1,5 +1,5 @@
 import type { Tenant } from "../../../model/caller.ts";
-import { type Gate, WHOLE_SPACE } from "../../../model/spaces.ts";
+import { type Gate, WHOLE_SPACE } from "../../../model/keyspaces.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import type { KvCommand, LeaseId } from "../commands/operations.ts";
 import { prefixBounds } from "../rows/key-bounds.ts";

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
 import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
-import { type CopiedChange, type SpaceCommand, WHOLE_SPACE } from "../../../src/model/spaces.ts";
+import { type CopiedChange, type SpaceCommand, WHOLE_SPACE } from "../../../src/model/keyspaces.ts";
 import { fromByteString } from "../../../src/state-machine/bytes.ts";
 import { tenantLeaseId } from "../../../src/state-machine/kv/auth/tenants.ts";
 import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
@@ -17,7 +17,7 @@ import {
   largeDeletion,
   NextEntries,
   txnOf,
-} from "../../support/space-commands.ts";
+} from "../../support/keyspace-commands.ts";
 import { sized } from "../../support/test-size.ts";
 
 const RUNS = Number(process.env["SPACE_RUNS"] ?? sized({ short: 4, full: 40 }));

@@ -5,7 +5,7 @@ import {
   type CopyToSpace,
   type SpaceCommand,
   WHOLE_SPACE,
-} from "../../../model/spaces.ts";
+} from "../../../model/keyspaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import type { ByteReader, ByteWriter } from "../../../utils/bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";

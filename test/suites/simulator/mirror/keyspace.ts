@@ -9,14 +9,14 @@ import {
   type Gate,
   type SpaceFacts,
   WHOLE_SPACE,
-} from "../../../../src/model/spaces.ts";
+} from "../../../../src/model/keyspaces.ts";
 import { tenantLeaseId } from "../../../../src/state-machine/kv/auth/tenants.ts";
 import type { LeaseId } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import { leaseOf } from "../../../../src/state-machine/kv/commands/record.ts";
 import type { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
 import { TABLE_AUTH } from "../../../../src/state-machine/kv/rows/layout.ts";
-import { declareTenant, NextEntries, rangeOfPrefix } from "../../../support/space-commands.ts";
+import { declareTenant, NextEntries, rangeOfPrefix } from "../../../support/keyspace-commands.ts";
 import { SimCluster } from "./cluster.ts";
 import type { World } from "./world.ts";
 

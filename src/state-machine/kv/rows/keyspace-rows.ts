@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
-import { type CopyProgress, GATE_STATES, type Gate } from "../../../model/spaces.ts";
+import { type CopyProgress, GATE_STATES, type Gate } from "../../../model/keyspaces.ts";
 import { ByteWriter } from "../../../utils/bytes.ts";
 import { compareBytes } from "../../bytes.ts";
 import { oneOf, readName, writeName } from "../commands/auth-change.ts";

@@ -7,7 +7,7 @@ import {
   type CopyToSpace,
   NO_CONTENTS,
   type OpenSpace,
-} from "../../src/model/spaces.ts";
+} from "../../src/model/keyspaces.ts";
 import { NO_LIMITS } from "../../src/state-machine/kv/commands/managed-change.ts";
 import type {
   KvCommand,
@@ -16,7 +16,10 @@ import type {
   KvTxnOperation,
 } from "../../src/state-machine/kv/commands/operations.ts";
 import { prefixBounds } from "../../src/state-machine/kv/rows/key-bounds.ts";
-import { type StoredProgress, storedProgress } from "../../src/state-machine/kv/rows/space-rows.ts";
+import {
+  type StoredProgress,
+  storedProgress,
+} from "../../src/state-machine/kv/rows/keyspace-rows.ts";
 import { ALL, type KvDriver } from "./kv-driver.ts";
 
 export function declareTenant(prefix: string, secret: number): KvCommand {
