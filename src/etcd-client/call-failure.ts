@@ -1,7 +1,7 @@
 import { CANNOT_SERVE_TEXT, NOT_DONE_TRAILER } from "../api/status.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { type CallError, isCallError } from "../grpc/unary-client.ts";
-import { CLOSED_SPACE_HEADER } from "../model/keyspaces.ts";
+import { CLOSED_KEYSPACE_HEADER } from "../model/keyspaces.ts";
 import { USER_EMPTY } from "../state-machine/kv/auth/auth-texts.ts";
 import { EtcdError, type FailedCall } from "./etcd-error.ts";
 
@@ -51,7 +51,7 @@ function problemOf({ code, details, metadata }: CallError): FailedCall["problem"
   if (code === RPC_CODE.UNIMPLEMENTED) {
     return { kind: "customMachine" };
   }
-  const [state] = metadata.get(CLOSED_SPACE_HEADER);
+  const [state] = metadata.get(CLOSED_KEYSPACE_HEADER);
   if (state !== undefined) {
     return { kind: "closed", state: String(state) };
   }

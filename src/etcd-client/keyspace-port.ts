@@ -1,7 +1,7 @@
 import { SPACES } from "../gen/methods.ts";
 import { toCopyRequest } from "../api/keyspaces/keyspace-messages.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
-import type { SpaceCommand } from "../model/keyspaces.ts";
+import type { KeyspaceCommand } from "../model/keyspaces.ts";
 import { assertNever } from "../utils/assert.ts";
 import { unless } from "./call-failure.ts";
 import type { PinnedConnection } from "./pinned-connection.ts";
@@ -9,14 +9,14 @@ import type { PinnedConnection } from "./pinned-connection.ts";
 type Connection = Pick<PinnedConnection, "call">;
 
 /** Returns the cluster's new revision, or null if the entry is outdated. @throws EtcdError */
-export async function applyToSpace(
+export async function applyToKeyspace(
   connection: Connection,
-  command: SpaceCommand,
+  command: KeyspaceCommand,
 ): Promise<number | null> {
   return (await unless([RPC_CODE.ABORTED], send(connection, command)))?.revision ?? null;
 }
 
-function send(connection: Connection, command: SpaceCommand): Promise<{ revision: number }> {
+function send(connection: Connection, command: KeyspaceCommand): Promise<{ revision: number }> {
   switch (command.type) {
     case "closeSpace":
       return connection.call(SPACES.Close, command);

@@ -118,7 +118,7 @@ export class KvClient {
   }
 
   /**
-   * Reads up to `limit` keys, from `key` to the end of the key space. The read is serializable, so
+   * Reads up to `limit` keys, from `key` up to the last key. The read is serializable, so
    * the member answers from its own state. @throws EtcdError
    */
   async getFrom(key: Uint8Array, limit: number): Promise<readonly KeyValueRow[]> {

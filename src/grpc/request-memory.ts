@@ -76,7 +76,7 @@ export class RequestMemory {
    */
   take(bytes: number, by: Arriving | null = null): void {
     if (bytes > 0) {
-      this.#makeSpace(bytes, by);
+      this.#makeRoom(bytes, by);
     }
     this.#bytes += bytes;
   }
@@ -121,7 +121,7 @@ export class RequestMemory {
     );
   }
 
-  #makeSpace(bytes: number, by: Arriving | null): void {
+  #makeRoom(bytes: number, by: Arriving | null): void {
     while (this.#bytes + bytes > this.#bytesMax) {
       const oldest = this.#oldest;
       if (oldest === null || oldest === by || bytes > this.#bytesMax) {

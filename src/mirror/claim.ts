@@ -1,6 +1,6 @@
 /** Decides whether a mirror may write to its target, and with which plan. It changes nothing. */
 import { isDeepStrictEqual } from "node:util";
-import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
+import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
 import { describeGate } from "./fences.ts";
 import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";
@@ -19,7 +19,7 @@ interface ClaimParts extends Pick<MirrorPlan, "name" | "guardId"> {
   readonly newMark: number;
   readonly source: Source;
   readonly target: Target;
-  readonly facts: SpaceFacts;
+  readonly facts: KeyspaceFacts;
 }
 
 /** Returns the plan to continue with, or throws a MirrorProblem if the target cannot be used. */
@@ -27,7 +27,7 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
   const { name, guardId, source, target, facts } = parts;
   const { control } = source;
   const ofSource = (await describeGate(control)) ?? null;
-  const copiesUsers = source.hasUsers && facts.space === WHOLE_SPACE;
+  const copiesUsers = source.hasUsers && facts.space === WHOLE_KEYSPACE;
   checkPair(parts, ofSource);
   const described = {
     guardId,
@@ -82,12 +82,12 @@ export async function hasOwnKeys(target: Target): Promise<boolean> {
   return false;
 }
 
-function checkPair({ source, facts }: ClaimParts, ofSource: SpaceFacts | null): void {
+function checkPair({ source, facts }: ClaimParts, ofSource: KeyspaceFacts | null): void {
   const { clusterId, space } = source.id;
   if (!facts.isSupported) {
     throw new MirrorProblem("TargetUnsupported", "not all members support the format of mirrors");
   }
-  const overlaps = space === facts.space || [space, facts.space].includes(WHOLE_SPACE);
+  const overlaps = space === facts.space || [space, facts.space].includes(WHOLE_KEYSPACE);
   if (clusterId === facts.clusterId && overlaps) {
     throw new MirrorProblem("SourceChanged", `${source.text} is the target itself`);
   }
@@ -95,7 +95,7 @@ function checkPair({ source, facts }: ClaimParts, ofSource: SpaceFacts | null): 
     throw new MirrorProblem("SourceClosed", `${source.text} is closed`);
   }
   const strictness = (mode: string): number => AUTH_MODES.findIndex((one) => one === mode);
-  const copiesUsers = source.hasUsers && facts.space === WHOLE_SPACE;
+  const copiesUsers = source.hasUsers && facts.space === WHOLE_KEYSPACE;
   if (copiesUsers && strictness(source.authMode) > strictness(facts.authMode)) {
     throw new MirrorProblem(
       "TargetLessProtected",
@@ -106,7 +106,7 @@ function checkPair({ source, facts }: ClaimParts, ofSource: SpaceFacts | null): 
 
 async function checkEmpty(
   target: Target,
-  { facts, found, source }: { facts: SpaceFacts; found: MirrorPlan | null; source: Source },
+  { facts, found, source }: { facts: KeyspaceFacts; found: MirrorPlan | null; source: Source },
 ): Promise<void> {
   const keys = await target.count(0);
   if (found !== null && (keys > 0 || found.hasFenced)) {
@@ -123,7 +123,7 @@ async function checkEmpty(
   }
 }
 
-function cautionOf({ gate }: SpaceFacts): string {
+function cautionOf({ gate }: KeyspaceFacts): string {
   if (gate.state === "fenced") {
     return ". It is fenced, and may have writes that the source lacks: save it, and then empty it with `reopen --discard`";
   }
@@ -151,7 +151,7 @@ function withoutInterrupted(plan: MirrorPlan, guardId: string | null): MirrorPla
  * Recognizes the way back after a planned switchover: the target was the source then, and has been
  * fenced ever since, so it has no write that would be lost.
  */
-function reversalOf(target: SpaceFacts, source: SpaceFacts): Pick<Claim, "position"> | null {
+function reversalOf(target: KeyspaceFacts, source: KeyspaceFacts): Pick<Claim, "position"> | null {
   const earlier = mirrorPlanOf(source.gate);
   if (earlier?.stage.kind !== "promoted" || earlier.stage.mode !== "planned") {
     return null;
@@ -164,6 +164,6 @@ function reversalOf(target: SpaceFacts, source: SpaceFacts): Pick<Claim, "positi
     return null;
   }
   const { position, hidesHistory } = earlier.stage;
-  const isEqual = target.space === WHOLE_SPACE && !hidesHistory && target.revision === position;
+  const isEqual = target.space === WHOLE_KEYSPACE && !hidesHistory && target.revision === position;
   return { position: isEqual ? position : null };
 }

@@ -1,4 +1,4 @@
-import { WHOLE_SPACE } from "../model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { bytesText } from "../utils/bytes-text.ts";
 import { differences } from "./differences.ts";
 import { checkSize, entriesOf } from "./entries.ts";
@@ -42,7 +42,7 @@ export async function copyAll(run: Run): Promise<void> {
   }
   // A new object does not read the leases of all copied keys a second time.
   await new LeaseCopies(run).align({ rereads: false });
-  await log.write(facts.space === WHOLE_SPACE ? { through: revision, compacts: true } : {}, {
+  await log.write(facts.space === WHOLE_KEYSPACE ? { through: revision, compacts: true } : {}, {
     position: revision,
     isComplete: true,
     caughtUpAtMs,

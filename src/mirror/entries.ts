@@ -8,7 +8,7 @@ const ENTRY_ITEMS = 500;
 const ENTRY_BYTES = 512 * 1024;
 /** The most that the metadata and the lease of one change add to a request. */
 const ITEM_OVERHEAD_BYTES = 100;
-/** The room that a request keeps for its note, its space and its caller. */
+/** The room that a request keeps for its note, its keyspace and its caller. */
 const ENTRY_OVERHEAD_BYTES = 4096;
 
 export interface ChangeEntry extends Pick<CopyContents, "changes" | "part"> {

@@ -3,9 +3,9 @@
  * which it was raised. A request that lifts one fence never lifts a later one, however late it
  * arrives.
  */
-import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
+import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { type FencePlan, fencePlanOf, type MirrorPlan, textOf } from "./plans.ts";
-import type { AlarmPort, Source, SourceControl, SpacePort } from "./ports.ts";
+import type { AlarmPort, Source, SourceControl, KeyspacePort } from "./ports.ts";
 import { MirrorProblem, Overtaken } from "./problems.ts";
 
 /** An alarm's invented member id consists of the mirror's mark and the number of the fence. */
@@ -21,10 +21,10 @@ export interface Fence {
    * Raises the fence. With `seen`, it does so only if the source's gate is still as described.
    * Returns the attempt of the source's gate afterwards, or 0 for an etcd.
    */
-  raise(number: number, seen?: SpaceFacts): Promise<number>;
+  raise(number: number, seen?: KeyspaceFacts): Promise<number>;
   isRaised(number: number): Promise<boolean>;
   /** Raises the fence again unless the source refuses writes. Returns true if it had to. */
-  restore(number: number, seen?: SpaceFacts): Promise<boolean>;
+  restore(number: number, seen?: KeyspaceFacts): Promise<boolean>;
   /** Returns true if this fence stops the writes, and no other mirror has fenced the source too. */
   holdsAlone(number: number): Promise<boolean>;
   liftBelow(number: number): Promise<void>;
@@ -37,12 +37,12 @@ export function fenceOf(control: SourceControl, owner: Owner): Fence | null {
   }
   return control.kind === "alarm"
     ? new AlarmFence(control.alarms, owner)
-    : new GateFence(control.space, owner);
+    : new GateFence(control.keyspace, owner);
 }
 
 /** Describes the gate of a RaftCluster or tenant. Other sources have none. */
-export async function describeGate(control: SourceControl): Promise<SpaceFacts | undefined> {
-  return control.kind === "gate" ? await control.space.describe() : undefined;
+export async function describeGate(control: SourceControl): Promise<KeyspaceFacts | undefined> {
+  return control.kind === "gate" ? await control.keyspace.describe() : undefined;
 }
 
 /** @throws MirrorProblem if the source's clients may have moved to another copy than this one. */
@@ -53,9 +53,9 @@ export async function checkServing({ control, text }: Source, { mark }: Owner): 
   }
 }
 
-function isClosedByOthers({ space, gate, isClusterClosed }: SpaceFacts, mark: number): boolean {
+function isClosedByOthers({ space, gate, isClusterClosed }: KeyspaceFacts, mark: number): boolean {
   return (
-    (space !== WHOLE_SPACE && isClusterClosed) ||
+    (space !== WHOLE_KEYSPACE && isClusterClosed) ||
     (gate.state !== "open" && fencePlanOf(gate)?.mark !== mark)
   );
 }
@@ -132,10 +132,10 @@ class AlarmFence implements Fence {
 
 /** Fences a RaftCluster, or one of its tenants, by closing it. */
 class GateFence implements Fence {
-  readonly #port: SpacePort;
+  readonly #port: KeyspacePort;
   readonly #owner: Owner;
 
-  constructor(port: SpacePort, { name, mark }: Owner) {
+  constructor(port: KeyspacePort, { name, mark }: Owner) {
     this.#port = port;
     this.#owner = { name, mark };
   }
@@ -144,7 +144,7 @@ class GateFence implements Fence {
     return this.#whyNotClose(await this.#port.describe());
   }
 
-  async raise(number: number, seen?: SpaceFacts): Promise<number> {
+  async raise(number: number, seen?: KeyspaceFacts): Promise<number> {
     const facts = seen ?? (await this.#port.describe());
     const { space, gate } = facts;
     const reason = this.#whyNotClose(facts);
@@ -161,7 +161,7 @@ class GateFence implements Fence {
       space,
       attempt: gate.attempt,
       state: "fenced",
-      copiesUsers: space === WHOLE_SPACE,
+      copiesUsers: space === WHOLE_KEYSPACE,
       plan: textOf({ kind: "fence", ...this.#owner, fence: number, before }),
     });
     if (revision === null) {
@@ -174,7 +174,7 @@ class GateFence implements Fence {
     return this.#ownPlan(await this.#port.describe())?.fence === number;
   }
 
-  async restore(number: number, seen?: SpaceFacts): Promise<boolean> {
+  async restore(number: number, seen?: KeyspaceFacts): Promise<boolean> {
     if (await this.isRaised(number)) {
       return false;
     }
@@ -205,12 +205,12 @@ class GateFence implements Fence {
     }
   }
 
-  #ownPlan({ gate }: SpaceFacts): FencePlan | null {
+  #ownPlan({ gate }: KeyspaceFacts): FencePlan | null {
     const plan = fencePlanOf(gate);
     return plan?.mark === this.#owner.mark ? plan : null;
   }
 
-  #whyNotClose(facts: SpaceFacts): string | null {
+  #whyNotClose(facts: KeyspaceFacts): string | null {
     if (!facts.isSupported) {
       return "a member of the source is down or runs a release without mirrors. Upgrade the source, and start all its members";
     }

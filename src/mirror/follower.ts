@@ -1,4 +1,4 @@
-import { type CopiedChange, WHOLE_SPACE } from "../model/keyspaces.ts";
+import { type CopiedChange, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { toByteString } from "../state-machine/bytes.ts";
 import { entriesOf } from "./entries.ts";
 import { LeaseCopies } from "./lease-copies.ts";
@@ -61,7 +61,7 @@ export class Follower implements Disposable {
   async #write(all: Iterable<CopiedChange>): Promise<void> {
     const { log, facts, observer } = this.#run;
     for (const { changes, part, completes } of entriesOf(all, facts.requestBytesMax)) {
-      const through = facts.space === WHOLE_SPACE ? (completes ?? 0) : 0;
+      const through = facts.space === WHOLE_KEYSPACE ? (completes ?? 0) : 0;
       await log.write(
         { changes, part, through, leases: await this.leases.neededBy(changes) },
         completes === null

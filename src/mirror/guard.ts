@@ -1,4 +1,4 @@
-import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
+import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { describeGate, fenceOf } from "./fences.ts";
 import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
 import type { Source, SourceWatch } from "./ports.ts";
@@ -42,7 +42,7 @@ export class Guard implements Disposable {
     // Without a fence, leases go on deleting their keys, which is harmless.
     const countsDeletions = this.#promoted.mode !== "clientsStopped";
     const revision = await source.revision();
-    if (countsDeletions && source.id.space === WHOLE_SPACE && source.id.prefix === "") {
+    if (countsDeletions && source.id.space === WHOLE_KEYSPACE && source.id.prefix === "") {
       return revision > this.#position;
     }
     while (this.#position < revision) {
@@ -76,11 +76,11 @@ export class Guard implements Disposable {
   }
 
   /** Returns true if the source no longer has the data that this mirror has moved away. */
-  #isSuperseded({ gate, space }: SpaceFacts): boolean {
+  #isSuperseded({ gate, space }: KeyspaceFacts): boolean {
     const { sourceAttempt } = this.#plan;
     const later = lastMirrorPlanOf(gate)?.stage;
     // The attempts start over when a tenant is deleted and another one gets its name.
-    const isNewTenant = space !== WHOLE_SPACE && gate.attempt < sourceAttempt;
+    const isNewTenant = space !== WHOLE_KEYSPACE && gate.attempt < sourceAttempt;
     return (
       gate.state === "target" ||
       (later?.kind === "promoted" && later.fence > sourceAttempt) ||

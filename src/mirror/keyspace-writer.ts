@@ -1,40 +1,40 @@
 import {
-  type CloseSpace,
+  type CloseKeyspace,
   type CopyContents,
   NO_CONTENTS,
-  type OpenSpace,
-  type SpaceCommand,
-  type SpaceFacts,
+  type OpenKeyspace,
+  type KeyspaceCommand,
+  type KeyspaceFacts,
 } from "../model/keyspaces.ts";
-import type { MirrorClock, SpacePort } from "./ports.ts";
+import type { MirrorClock, KeyspacePort } from "./ports.ts";
 import { hasReason, Overtaken } from "./problems.ts";
 
 /** These retries outlast an election. */
 const TRIES_MAX = 8;
 const RETRY_MS = 250;
 
-export interface SpaceWriterDependencies {
-  readonly port: SpacePort;
+export interface KeyspaceWriterDependencies {
+  readonly port: KeyspacePort;
   readonly clock: Pick<MirrorClock, "sleep">;
   readonly signal: AbortSignal;
 }
 
 /**
- * Sends entries to one key space, one at a time, and repeats an entry whose response is lost. It
+ * Sends entries to one keyspace, one at a time, and repeats an entry whose response is lost. It
  * recognizes its own entry by the plan or note, so those must differ from another writer's.
  *
  * Each method returns the cluster's revision, and throws `Overtaken` if somebody else has changed
- * the space since it was described. The writer must not be used after an error.
+ * the keyspace since it was described. The writer must not be used after an error.
  */
-export class SpaceWriter {
-  readonly #dependencies: SpaceWriterDependencies;
-  readonly #space: string;
+export class KeyspaceWriter {
+  readonly #dependencies: KeyspaceWriterDependencies;
+  readonly #keyspace: string;
   #attempt: number;
   #step: number;
 
-  constructor({ space, gate, progress }: SpaceFacts, dependencies: SpaceWriterDependencies) {
+  constructor({ space, gate, progress }: KeyspaceFacts, dependencies: KeyspaceWriterDependencies) {
     this.#dependencies = dependencies;
-    this.#space = space;
+    this.#keyspace = space;
     this.#attempt = gate.attempt;
     this.#step = progress.step;
   }
@@ -43,7 +43,7 @@ export class SpaceWriter {
     return this.#attempt;
   }
 
-  async close(fields: Pick<CloseSpace, "state" | "copiesUsers" | "plan">): Promise<number> {
+  async close(fields: Pick<CloseKeyspace, "state" | "copiesUsers" | "plan">): Promise<number> {
     const revision = await this.#send({ type: "closeSpace", ...this.#place(), ...fields });
     this.#attempt += 1;
     return revision;
@@ -56,15 +56,15 @@ export class SpaceWriter {
     return revision;
   }
 
-  async open(fields: Pick<OpenSpace, "revision" | "hidesHistory" | "plan">): Promise<number> {
+  async open(fields: Pick<OpenKeyspace, "revision" | "hidesHistory" | "plan">): Promise<number> {
     return await this.#send({ type: "openSpace", ...this.#place(), ...fields });
   }
 
-  #place(): Pick<OpenSpace, "space" | "attempt" | "step"> {
-    return { space: this.#space, attempt: this.#attempt, step: this.#step };
+  #place(): Pick<OpenKeyspace, "space" | "attempt" | "step"> {
+    return { space: this.#keyspace, attempt: this.#attempt, step: this.#step };
   }
 
-  async #send(command: SpaceCommand): Promise<number> {
+  async #send(command: KeyspaceCommand): Promise<number> {
     const { port, clock, signal } = this.#dependencies;
     for (let tries = 1; ; tries += 1) {
       signal.throwIfAborted();
@@ -88,7 +88,7 @@ export class SpaceWriter {
   }
 }
 
-function isLastApplied(command: SpaceCommand, { gate, progress }: SpaceFacts): boolean {
+function isLastApplied(command: KeyspaceCommand, { gate, progress }: KeyspaceFacts): boolean {
   return command.type === "copyToSpace"
     ? gate.attempt === command.attempt &&
         progress.step === command.step + 1 &&

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { SpaceFacts } from "../model/keyspaces.ts";
+import type { KeyspaceFacts } from "../model/keyspaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { claimTarget, hasOwnKeys } from "./claim.ts";
 import { fenceOf, MARKS_MAX } from "./fences.ts";
@@ -19,7 +19,7 @@ import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
 import { hasReason, MirrorProblem, Overtaken, type ProblemReason } from "./problems.ts";
 import { RunLife } from "./run-life.ts";
 import type { Run } from "./run.ts";
-import { SpaceWriter } from "./keyspace-writer.ts";
+import { KeyspaceWriter } from "./keyspace-writer.ts";
 import { HEARTBEAT_MS, TargetLog } from "./target-log.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
 
@@ -63,7 +63,7 @@ export interface MirrorDependencies {
   readonly copied: (bytes: number) => void;
 }
 
-/** Copies a source into a closed key space, follows it, and promotes the copy on request. */
+/** Copies a source into a closed keyspace, follows it, and promotes the copy on request. */
 export class Mirror {
   readonly #options: MirrorOptions;
   readonly #dependencies: MirrorDependencies;
@@ -75,7 +75,7 @@ export class Mirror {
   #foreignMark: number | null = null;
   /** The promotion that this process has guarded. Afterwards it never starts another copy. */
   #promoted: Promoted | null = null;
-  #failedCopy: { readonly facts: SpaceFacts; readonly atMs: number } | null = null;
+  #failedCopy: { readonly facts: KeyspaceFacts; readonly atMs: number } | null = null;
 
   constructor(options: MirrorOptions, dependencies: MirrorDependencies) {
     this.#options = options;
@@ -132,7 +132,7 @@ export class Mirror {
   }
 
   /** Waits while another process of this mirror is at work, and shows its progress meanwhile. */
-  async #awaitOtherProcess(target: Target, signal: AbortSignal): Promise<SpaceFacts> {
+  async #awaitOtherProcess(target: Target, signal: AbortSignal): Promise<KeyspaceFacts> {
     let [step, missed, isSameMirror] = [-1, 0, false];
     for (;;) {
       const facts = await target.describe();
@@ -169,7 +169,7 @@ export class Mirror {
     }
   }
 
-  #sparesSource({ limitBytes, spareBytes, requestBytesMax, gate }: SpaceFacts): boolean {
+  #sparesSource({ limitBytes, spareBytes, requestBytesMax, gate }: KeyspaceFacts): boolean {
     const failed = this.#failedCopy;
     return (
       failed !== null &&
@@ -181,7 +181,7 @@ export class Mirror {
     );
   }
 
-  async #work(target: Target, found: SpaceFacts, life: RunLife): Promise<void> {
+  async #work(target: Target, found: KeyspaceFacts, life: RunLife): Promise<void> {
     const { signal } = life;
     const { connectSource, clock, random } = this.#dependencies;
     const source = await connectSource(signal);
@@ -189,7 +189,7 @@ export class Mirror {
     const claim = await claimTarget({ ...this.#options, newMark, source, target, facts: found });
     const { plan, copiesUsers } = claim;
     const closing = { state: "target", copiesUsers, plan: textOf(plan) } as const;
-    const writer = new SpaceWriter(found, { port: target, clock, signal });
+    const writer = new KeyspaceWriter(found, { port: target, clock, signal });
     if (closing.plan !== found.gate.plan) {
       await writer.close(closing);
     }
@@ -266,7 +266,7 @@ export class Mirror {
   async #mayGuard(
     plan: MirrorPlan,
     { fence, mode }: Promoted,
-    facts: SpaceFacts,
+    facts: KeyspaceFacts,
     signal: AbortSignal,
   ): Promise<boolean> {
     const { name, guardId } = this.#options;
@@ -295,7 +295,7 @@ export class Mirror {
     readonly plan: MirrorPlan;
     readonly promoted: Promoted;
     readonly target: Target;
-    readonly facts: SpaceFacts;
+    readonly facts: KeyspaceFacts;
     readonly signal: AbortSignal;
   }): Promise<void> {
     const { plan, promoted, target, facts, signal } = parts;

@@ -1,8 +1,8 @@
 /**
  * A mirror keeps all its state in its target's log: the plan in the entries that close and open the
- * space, and the note in each copy entry. Both are JSON, and later releases must keep reading them.
+ * keyspace, and the note in each copy entry. Both are JSON, and later releases must read them.
  */
-import type { Gate, SpaceFacts } from "../model/keyspaces.ts";
+import type { Gate, KeyspaceFacts } from "../model/keyspaces.ts";
 import { textAt } from "../utils/json.ts";
 import type { SourceControl, SourceId } from "./ports.ts";
 
@@ -116,12 +116,12 @@ export function fencePlanOf({ plan, state }: Gate): FencePlan | null {
   return state === "fenced" ? parse(plan, "fence") : null;
 }
 
-/** Returns the plan of the last mirror into a space, even if the space has been fenced since. */
+/** Returns the plan of the last mirror into a keyspace, even if it has been fenced since. */
 export function lastMirrorPlanOf(gate: Gate): MirrorPlan | null {
   return mirrorPlanOf({ plan: fencePlanOf(gate)?.before ?? gate.plan });
 }
 
-export function noteOf({ progress }: SpaceFacts): MirrorNote | null {
+export function noteOf({ progress }: KeyspaceFacts): MirrorNote | null {
   return parse(progress.note, "note");
 }
 
@@ -129,8 +129,8 @@ export function textOf(written: Written): string {
   return JSON.stringify(written);
 }
 
-/** Returns true if the mirror copies all keys of the described space. */
-export function hasSource({ source }: MirrorPlan, { clusterId, space }: SpaceFacts): boolean {
+/** Returns true if the mirror copies all keys of the described keyspace. */
+export function hasSource({ source }: MirrorPlan, { clusterId, space }: KeyspaceFacts): boolean {
   return source.clusterId === clusterId && source.space === space && source.prefix === "";
 }
 

@@ -1,6 +1,11 @@
 /** What a mirror needs from its source, its target and its machine. Calls throw `MirrorProblem`. */
 import type { KeyValue } from "../model/key-value.ts";
-import type { CopiedChange, CopiedLease, SpaceCommand, SpaceFacts } from "../model/keyspaces.ts";
+import type {
+  CopiedChange,
+  CopiedLease,
+  KeyspaceCommand,
+  KeyspaceFacts,
+} from "../model/keyspaces.ts";
 import type { Int64 } from "../utils/bytes.ts";
 
 /** Linearizable reads of the mirrored keys and leases, at the source or at the target. */
@@ -14,17 +19,17 @@ export interface Store {
   users(): Promise<readonly KeyValue[]>;
 }
 
-/** One key space of a RaftCluster. */
-export interface SpacePort {
-  describe(): Promise<SpaceFacts>;
+/** One keyspace of a RaftCluster. */
+export interface KeyspacePort {
+  describe(): Promise<KeyspaceFacts>;
   /**
    * Returns the cluster's revision afterwards, or null if the attempt or step is outdated. If it
    * throws, the command may still take effect at any later time.
    */
-  apply(command: SpaceCommand): Promise<number | null>;
+  apply(command: KeyspaceCommand): Promise<number | null>;
 }
 
-export interface Target extends Store, SpacePort {}
+export interface Target extends Store, KeyspacePort {}
 
 /** The alarms of an etcd cluster. `raise` and `disarm` concern the alarm CORRUPT. */
 export interface AlarmPort {
@@ -40,13 +45,13 @@ export interface SourceId {
   readonly clusterId: number;
   /** The key prefix of a tenant, or the empty string for a whole cluster. */
   readonly space: string;
-  /** The prefix of the mirrored keys within the space, or the empty string for all keys. */
+  /** The prefix of the mirrored keys within the keyspace, or the empty string for all keys. */
   readonly prefix: string;
 }
 
 export type SourceControl =
   | { readonly kind: "alarm"; readonly alarms: AlarmPort }
-  | { readonly kind: "gate"; readonly space: SpacePort }
+  | { readonly kind: "gate"; readonly keyspace: KeyspacePort }
   /** The source cannot be fenced. `why` continues the word "because". */
   | { readonly kind: "none"; readonly why: string };
 

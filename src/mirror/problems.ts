@@ -46,7 +46,7 @@ export class MirrorProblem extends Error {
   }
 }
 
-/** Somebody else has changed the key space, so the sender must read its state again. */
+/** Somebody else has changed the keyspace, so the sender must read its state again. */
 export class Overtaken extends Error {
   constructor() {
     super("another program has changed the key space meanwhile");

@@ -1,4 +1,4 @@
-import { type SpaceFacts, WHOLE_SPACE } from "../model/keyspaces.ts";
+import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { errorText } from "../utils/thrown.ts";
 import { differences, keyText } from "./differences.ts";
 import { checkServing, describeGate, type Fence, fenceOf } from "./fences.ts";
@@ -100,7 +100,7 @@ export class Promotion {
     await follower.catchUp();
     const { space, progress } = await target.describe();
     // Clients that remember other revisions than the target has must read everything again.
-    this.#hidesHistory = space !== WHOLE_SPACE || progress.isShifted;
+    this.#hidesHistory = space !== WHOLE_KEYSPACE || progress.isShifted;
     const revision = follower.position;
     const source = sourcePages(this.#run, { revision, verb: "compared" });
     const rules = { revision, isExact: !this.#hidesHistory };
@@ -195,7 +195,7 @@ export class Promotion {
     return plan?.mark === this.#plan.mark && plan.stage.kind !== "promoted";
   }
 
-  async #fenceAndFinish(fence: Fence, number: number, seen?: SpaceFacts): Promise<number> {
+  async #fenceAndFinish(fence: Fence, number: number, seen?: KeyspaceFacts): Promise<number> {
     const sourceAttempt = await fence.raise(number, seen);
     await this.#finishCopy();
     if (!(await fence.holdsAlone(number))) {

@@ -1,5 +1,5 @@
 /** What `promote` writes to a mirror's target. Each function throws `Overtaken` on a conflict. */
-import { COPIED_REVISION_MAX, type SpaceFacts } from "../model/keyspaces.ts";
+import { COPIED_REVISION_MAX, type KeyspaceFacts } from "../model/keyspaces.ts";
 import {
   type MirrorPlan,
   noteOf,
@@ -8,21 +8,21 @@ import {
   textOf,
   withOutcome,
 } from "./plans.ts";
-import { SpaceWriter, type SpaceWriterDependencies } from "./keyspace-writer.ts";
+import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
 
 /** More revisions than a lost source can have made since the mirror last caught up. */
 const LOST_REVISIONS = 1_000_000_000;
 
 /** A mirror that has not been promoted, as its target has described it. */
 export interface FoundMirror {
-  readonly facts: SpaceFacts;
+  readonly facts: KeyspaceFacts;
   readonly plan: MirrorPlan;
 }
 
 export async function requestPromotion(
   { facts, plan }: FoundMirror,
   request: PromotionRequest,
-  dependencies: SpaceWriterDependencies,
+  dependencies: KeyspaceWriterDependencies,
 ): Promise<void> {
   await replan({ facts, plan: { ...plan, stage: { kind: "requested", request } } }, dependencies);
 }
@@ -30,7 +30,7 @@ export async function requestPromotion(
 /** Afterwards the request can no longer open the target, and the mirror lifts its fence. */
 export async function cancelPromotion(
   { facts, plan }: FoundMirror,
-  dependencies: SpaceWriterDependencies,
+  dependencies: KeyspaceWriterDependencies,
 ): Promise<void> {
   if ("request" in plan.stage) {
     const requestId = plan.stage.request.id;
@@ -63,9 +63,9 @@ export function stateWithoutSource({ facts, plan }: FoundMirror): Promoted | nul
 export async function promoteWithoutSource(
   { facts, plan }: FoundMirror,
   stage: Promoted,
-  dependencies: SpaceWriterDependencies,
+  dependencies: KeyspaceWriterDependencies,
 ): Promise<void> {
-  await new SpaceWriter(facts, dependencies).open({
+  await new KeyspaceWriter(facts, dependencies).open({
     revision: revisionAfterLoss(stage.position),
     hidesHistory: true,
     plan: textOf({ ...plan, stage }),
@@ -79,9 +79,9 @@ export function revisionAfterLoss(position: number): number {
 
 async function replan(
   { facts, plan }: FoundMirror,
-  dependencies: SpaceWriterDependencies,
+  dependencies: KeyspaceWriterDependencies,
 ): Promise<void> {
   const { copiesUsers } = facts.gate;
-  const writer = new SpaceWriter(facts, dependencies);
+  const writer = new KeyspaceWriter(facts, dependencies);
   await writer.close({ state: "target", copiesUsers, plan: textOf(plan) });
 }

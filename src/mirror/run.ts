@@ -1,4 +1,4 @@
-import type { SpaceFacts } from "../model/keyspaces.ts";
+import type { KeyspaceFacts } from "../model/keyspaces.ts";
 import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
 import type { TargetLog } from "./target-log.ts";
 
@@ -10,7 +10,7 @@ export interface Run {
   readonly source: Source;
   readonly target: Target;
   /** The target as it was described when the run began. */
-  readonly facts: SpaceFacts;
+  readonly facts: KeyspaceFacts;
   readonly log: TargetLog;
   readonly clock: MirrorClock;
   /** Is aborted when the run ends. */

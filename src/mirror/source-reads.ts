@@ -1,4 +1,4 @@
-import { COPIED_REVISION_MAX, type CopiedChange, type SpaceFacts } from "../model/keyspaces.ts";
+import { COPIED_REVISION_MAX, type CopiedChange, type KeyspaceFacts } from "../model/keyspaces.ts";
 import { STORED_OVERHEAD_BYTES } from "../state-machine/kv/counting/stored-bytes.ts";
 import { bytesText } from "../utils/bytes-text.ts";
 import { bytesOf } from "./entries.ts";
@@ -25,7 +25,7 @@ export async function sourceRevision(run: Run): Promise<number> {
 }
 
 /** Returns what the changes add to the target's size, counted as for a tenant's limit. */
-export function storedBytesOf(changes: readonly CopiedChange[], { space }: SpaceFacts): number {
+export function storedBytesOf(changes: readonly CopiedChange[], { space }: KeyspaceFacts): number {
   return changes.reduce((sum, one) => sum + space.length + bytesOf(one) + STORED_OVERHEAD_BYTES, 0);
 }
 

@@ -1,7 +1,7 @@
-import type { CopyContents, OpenSpace, SpaceFacts } from "../model/keyspaces.ts";
+import type { CopyContents, OpenKeyspace, KeyspaceFacts } from "../model/keyspaces.ts";
 import { type MirrorNote, type MirrorPlan, textOf } from "./plans.ts";
 import type { MirrorClock } from "./ports.ts";
-import { SpaceWriter, type SpaceWriterDependencies } from "./keyspace-writer.ts";
+import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
 import { hasReason } from "./problems.ts";
 
 /**
@@ -10,26 +10,26 @@ import { hasReason } from "./problems.ts";
  */
 export const HEARTBEAT_MS = 1000;
 
-interface TargetLogDependencies extends SpaceWriterDependencies {
+interface TargetLogDependencies extends KeyspaceWriterDependencies {
   readonly clock: MirrorClock;
   readonly noted: (note: MirrorNote) => void;
 }
 
 /**
  * Writes the entries of one run in order, each with a note that fits the data after it. Once a
- * write has failed for another reason than space, all later ones fail in the same way.
+ * write has failed for another reason than disk space, all later ones fail in the same way.
  */
 export class TargetLog {
   readonly #dependencies: TargetLogDependencies;
-  readonly #writer: SpaceWriter;
+  readonly #writer: KeyspaceWriter;
   readonly #copiesUsers: boolean;
   #note: MirrorNote;
   #last: Promise<unknown> = Promise.resolve();
   #isIdle = true;
 
-  constructor(facts: SpaceFacts, note: MirrorNote, dependencies: TargetLogDependencies) {
+  constructor(facts: KeyspaceFacts, note: MirrorNote, dependencies: TargetLogDependencies) {
     this.#dependencies = dependencies;
-    this.#writer = new SpaceWriter(facts, dependencies);
+    this.#writer = new KeyspaceWriter(facts, dependencies);
     this.#copiesUsers = facts.gate.copiesUsers;
     this.#note = note;
   }
@@ -62,7 +62,10 @@ export class TargetLog {
     await this.#inOrder(() => this.#writer.close(fields));
   }
 
-  async open(plan: MirrorPlan, how: Pick<OpenSpace, "revision" | "hidesHistory">): Promise<void> {
+  async open(
+    plan: MirrorPlan,
+    how: Pick<OpenKeyspace, "revision" | "hidesHistory">,
+  ): Promise<void> {
     await this.#inOrder(() => this.#writer.open({ ...how, plan: textOf(plan) }));
   }
 

@@ -19,7 +19,7 @@
  * | 12 | large values in files of their own |
  * | 13 | managed users, tenants and their leases, limits of users |
  * | 14 | prepared compares, tenants' lease compares with < and >, and short sweeps |
- * | 15 | closing, filling and opening key spaces; revisions that are not consecutive |
+ * | 15 | closing, filling and opening keyspaces; revisions that are not consecutive |
  * | 16 | checkpoints of long leases |
  */
 export const FORMAT_VERSION_FIRST = 1;
@@ -35,7 +35,7 @@ export const FORMAT_VERSION_USERS = 11;
 export const FORMAT_VERSION_VALUE_FILES = 12;
 export const FORMAT_VERSION_TENANTS = 13;
 export const FORMAT_VERSION_COMPARES = 14;
-export const FORMAT_VERSION_SPACES = 15;
+export const FORMAT_VERSION_KEYSPACES = 15;
 export const FORMAT_VERSION_CHECKPOINTS = 16;
 
 /**
@@ -43,7 +43,7 @@ export const FORMAT_VERSION_CHECKPOINTS = 16;
  * Backups contain no lease checkpoints, so a release without them can restore the backup.
  */
 export function formatVersionOfBackup(used: number): number {
-  return used === FORMAT_VERSION_CHECKPOINTS ? FORMAT_VERSION_SPACES : used;
+  return used === FORMAT_VERSION_CHECKPOINTS ? FORMAT_VERSION_KEYSPACES : used;
 }
 
 /** The format versions that this program supports, and reports to its peers and in its status. */

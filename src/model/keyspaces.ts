@@ -1,25 +1,25 @@
 /**
- * A key space is the whole cluster or one tenant. It can be closed to its clients, filled with a
+ * A keyspace is the whole cluster or one tenant. It can be closed to its clients, filled with a
  * copy of other data, and opened again. Mirrors and the restore of a tenant are built on these
  * three steps.
  */
 
-/** The name of the space that covers all keys. A tenant's space is named by its key prefix. */
-export const WHOLE_SPACE = "";
+/** The name of the keyspace that covers all keys. A tenant's is named by its key prefix. */
+export const WHOLE_KEYSPACE = "";
 
 /** The highest revision that a copy may bring along. It leaves room for centuries of writes. */
 export const COPIED_REVISION_MAX: number = 2 ** 48;
 
-/** The gRPC header that lets a call read a closed space. Its value is a `ClosedState`. */
-export const CLOSED_SPACE_HEADER = "raft-closed-space";
+/** The gRPC header that lets a call read a closed keyspace. Its value is a `ClosedState`. */
+export const CLOSED_KEYSPACE_HEADER = "raft-closed-space";
 
 /**
- * Why a space is closed. A "target" is receiving a copy, so its data may be incomplete. A "fenced"
- * space has complete data, which must not change any more.
+ * Why a keyspace is closed. A "target" is receiving a copy, so its data may be incomplete. A
+ * "fenced" keyspace has complete data, which must not change any more.
  */
 export type ClosedState = "target" | "fenced";
 
-/** Returns the sentence that tells a client why its key space is closed. */
+/** Returns the sentence that tells a client why its keyspace is closed. */
 export function closedText(state: string): string {
   const reason = state === "fenced" ? "a mirror has fenced it" : "it is receiving a copy";
   return `the key space is closed, because ${reason}`;
@@ -27,18 +27,18 @@ export function closedText(state: string): string {
 
 export const GATE_STATES = ["open", "target", "fenced"] as const;
 
-/** Says whether the clients of a space are served. */
+/** Says whether the clients of a keyspace are served. */
 export interface Gate {
   readonly state: "open" | ClosedState;
-  /** Counts the entries that closed or opened the space. Entries for older attempts are refused. */
+  /** Counts how often the keyspace was closed or opened. Entries for older attempts are refused. */
   readonly attempt: number;
-  /** The cluster's revision when the space last stopped being open. */
+  /** The cluster's revision when the keyspace last stopped being open. */
   readonly closedAt: number;
-  /** The first revision at which a watch of the space may start. */
+  /** The first revision at which a watch of the keyspace may start. */
   readonly historyFrom: number;
   /** True if the copy includes the users, so that nobody else may change them. */
   readonly copiesUsers: boolean;
-  /** A note by the program that last closed or opened the space. Members do not interpret it. */
+  /** A note by the program that last closed or opened the keyspace. Members do not interpret it. */
   readonly plan: string;
 }
 
@@ -51,7 +51,7 @@ export const NEVER_CLOSED: Gate = {
   plan: "",
 };
 
-/** How far the copy into a space has come. It starts over when a space becomes a target. */
+/** How far the copy into a keyspace has come. It starts over when a keyspace becomes a target. */
 export interface CopyProgress {
   /** Counts the applied copy entries, so that none is applied twice or out of order. */
   readonly step: number;
@@ -61,7 +61,7 @@ export interface CopyProgress {
   readonly note: string;
 }
 
-/** A key's value and metadata. Keys and lease ids are those that the space's clients see. */
+/** A key's value and metadata. Keys and lease ids are those that the keyspace's clients see. */
 export interface CopiedRecord {
   /** With 0, the record gets its create revision and version as in an ordinary put. */
   readonly createRevision: number;
@@ -86,14 +86,14 @@ export interface CopiedLease {
   readonly owner: number;
 }
 
-/** Identifies a space, and the attempt that the sender of an entry saw last. */
-interface SpaceEntry {
+/** Identifies a keyspace, and the attempt that the sender of an entry saw last. */
+interface KeyspaceEntry {
   readonly space: string;
   readonly attempt: number;
 }
 
-/** Closes a space, or replaces the plan of a closed space. Its leases stop expiring. */
-export interface CloseSpace extends SpaceEntry {
+/** Closes a keyspace, or replaces the plan of a closed keyspace. Its leases stop expiring. */
+export interface CloseKeyspace extends KeyspaceEntry {
   readonly type: "closeSpace";
   readonly state: ClosedState;
   readonly copiesUsers: boolean;
@@ -133,30 +133,30 @@ export const NO_CONTENTS: CopyContents = {
 /** The most changes, leases and rows of users that one copy entry may have together. */
 export const COPY_ITEMS_MAX = 2000;
 
-export interface CopyToSpace extends SpaceEntry, CopyContents {
+export interface CopyToKeyspace extends KeyspaceEntry, CopyContents {
   readonly type: "copyToSpace";
   readonly step: number;
   readonly note: string;
 }
 
-/** Opens a space. Its leases start again with their full time to live. */
-export interface OpenSpace extends SpaceEntry {
+/** Opens a keyspace. Its leases start again with their full time to live. */
+export interface OpenKeyspace extends KeyspaceEntry {
   readonly type: "openSpace";
   readonly step: number;
   /** The cluster's revision rises to at least this one. */
   readonly revision: number;
   /**
-   * Raises the revision further, and makes the space's earlier history count as compacted, so that
-   * clients read everything again.
+   * Raises the revision further, and makes the keyspace's earlier history count as compacted, so
+   * that clients read everything again.
    */
   readonly hidesHistory: boolean;
   readonly plan: string;
 }
 
-export type SpaceCommand = CloseSpace | CopyToSpace | OpenSpace;
+export type KeyspaceCommand = CloseKeyspace | CopyToKeyspace | OpenKeyspace;
 
-/** What a member reports about a space after a linearizable read. */
-export interface SpaceFacts {
+/** What a member reports about a keyspace after a linearizable read. */
+export interface KeyspaceFacts {
   readonly space: string;
   /** The cluster's id, as in the headers of etcd's responses. */
   readonly clusterId: number;
@@ -165,7 +165,7 @@ export interface SpaceFacts {
   readonly progress: CopyProgress;
   /** True if the whole cluster is closed, which also keeps the clients of its tenants out. */
   readonly isClusterClosed: boolean;
-  /** False while a member runs a release that cannot close spaces. */
+  /** False while a member runs a release that cannot close keyspaces. */
   readonly isSupported: boolean;
   readonly authMode: string;
   readonly requestBytesMax: number;

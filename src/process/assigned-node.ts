@@ -287,8 +287,8 @@ function createTransport(
       tickMs: options.tickMs,
       electionTimeoutMs: options.electionTicks * options.tickMs,
       queueMessagesMax: PEER_QUEUE_MESSAGES_MAX,
-      // The send queue for each peer has extra space for one Raft message of the maximum size. Most
-      // of such a message is one client's request, so the extra space is derived from the request
+      // The send queue for each peer has extra room for one Raft message of the maximum size. Most
+      // of such a message is one client's request, so the extra room is derived from the request
       // size limit.
       queueBytesMax: PEER_QUEUE_BYTES_MAX + 2 * options.limits.requestBytesMax,
       epochStart: Date.now() * 1000,

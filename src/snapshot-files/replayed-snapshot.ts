@@ -38,7 +38,7 @@ import {
 import { encodeRevision } from "../state-machine/kv/rows/stored-state.ts";
 import type { StateStage } from "../state-machine/types.ts";
 import { assert } from "../utils/assert.ts";
-import { FORMAT_VERSION_COMPACTION, FORMAT_VERSION_SPACES } from "../model/format-versions.ts";
+import { FORMAT_VERSION_COMPACTION, FORMAT_VERSION_KEYSPACES } from "../model/format-versions.ts";
 import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 import { type ReadLeases, ReplayedLeases } from "./replayed-leases.ts";
 import { rowsStage, writeInGroups } from "./row-stages.ts";
@@ -197,7 +197,7 @@ class ReplayedRows {
     const waiting = new Map<string, KeyValueWrite>();
     let waitingBytes = 0;
     let done = after;
-    const mayJump = this.#replay.formatVersion >= FORMAT_VERSION_SPACES;
+    const mayJump = this.#replay.formatVersion >= FORMAT_VERSION_KEYSPACES;
     for await (const group of this.#replay.groups()) {
       const before = done;
       assert(group.first <= done + 1, "the changes of revision {} are missing", done + 1);

@@ -13,7 +13,7 @@ import {
   markUnfinished,
 } from "../process/identity/unfinished-restore.ts";
 import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
-import { WHOLE_SPACE } from "../model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { compareBytes } from "../state-machine/bytes.ts";
 import { gateKey } from "../state-machine/kv/auth/auth-rows.ts";
 import { isProgressKey } from "../state-machine/kv/rows/keyspace-rows.ts";
@@ -21,7 +21,7 @@ import { rowsStage } from "./row-stages.ts";
 
 /** This file in the data folder identifies the snapshot from which the volume was restored. */
 const ORIGIN_FILE = "restored-snapshot";
-const WHOLE_GATE_KEY = gateKey(WHOLE_SPACE);
+const WHOLE_GATE_KEY = gateKey(WHOLE_KEYSPACE);
 
 /**
  * Writes a volume that holds the state of a snapshot and belongs to no cluster yet. A cluster that

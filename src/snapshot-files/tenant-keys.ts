@@ -15,7 +15,7 @@ import {
 import type { Tenant } from "../model/caller.ts";
 import type { KeyValue } from "../model/key-value.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
-import { WHOLE_SPACE } from "../model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
 import { stageWithAuth } from "./restored-users.ts";
 import { rowsStage } from "./row-stages.ts";
@@ -81,7 +81,7 @@ export async function withTenantKeys<T>(
   const { snapshot, signal } = request;
   const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
   const tenant = chooseTenant(auth, request);
-  const gate = auth.gateOf(tenant?.prefix ?? WHOLE_SPACE);
+  const gate = auth.gateOf(tenant?.prefix ?? WHOLE_KEYSPACE);
   if (isBeingRestored(gate) && snapshot.revision > gate.closedAt) {
     throw new ConfigurationError(
       `the backup was taken in the middle of a restore of this tenant: use a later backup, or add --to-revision ${gate.closedAt} for the keys from before that restore`,

@@ -1,12 +1,12 @@
-/** Builds commands for tests of key spaces. */
+/** Builds commands for tests of keyspaces. */
 import { Buffer } from "node:buffer";
 import {
-  type CloseSpace,
+  type CloseKeyspace,
   type CopiedChange,
   type CopiedRecord,
-  type CopyToSpace,
+  type CopyToKeyspace,
   NO_CONTENTS,
-  type OpenSpace,
+  type OpenKeyspace,
 } from "../../src/model/keyspaces.ts";
 import { NO_LIMITS } from "../../src/state-machine/kv/commands/managed-change.ts";
 import type {
@@ -64,37 +64,37 @@ export function copied(
   return { revision, key: Buffer.from(key), record };
 }
 
-/** Builds the entries that fit the current attempt and step of one space. */
+/** Builds the entries that fit the current attempt and step of one keyspace. */
 export class NextEntries {
   readonly #kv: KvDriver;
-  readonly #space: string;
+  readonly #keyspace: string;
 
-  constructor(kv: KvDriver, space: string) {
+  constructor(kv: KvDriver, keyspace: string) {
     this.#kv = kv;
-    this.#space = space;
+    this.#keyspace = keyspace;
   }
 
   get progress(): StoredProgress {
-    return storedProgress(this.#kv.store.inner.view(), this.#space);
+    return storedProgress(this.#kv.store.inner.view(), this.#keyspace);
   }
 
-  close(fields: Partial<CloseSpace> = {}): CloseSpace {
+  close(fields: Partial<CloseKeyspace> = {}): CloseKeyspace {
     const usual = { state: "target", copiesUsers: false, plan: "" } as const;
     return { type: "closeSpace", ...this.#place(), ...usual, ...fields };
   }
 
-  copy(fields: Partial<CopyToSpace> = {}): CopyToSpace {
+  copy(fields: Partial<CopyToKeyspace> = {}): CopyToKeyspace {
     const usual = { ...NO_CONTENTS, step: this.progress.step, note: "" };
     return { type: "copyToSpace", ...this.#place(), ...usual, ...fields };
   }
 
-  open(fields: Partial<OpenSpace> = {}): OpenSpace {
+  open(fields: Partial<OpenKeyspace> = {}): OpenKeyspace {
     const usual = { step: this.progress.step, revision: 0, hidesHistory: false, plan: "" };
     return { type: "openSpace", ...this.#place(), ...usual, ...fields };
   }
 
-  #place(): Pick<OpenSpace, "space" | "attempt"> {
-    const space = this.#space;
-    return { space, attempt: this.#kv.machine.auth.state.gateOf(space).attempt };
+  #place(): Pick<OpenKeyspace, "space" | "attempt"> {
+    const keyspace = this.#keyspace;
+    return { space: keyspace, attempt: this.#kv.machine.auth.state.gateOf(keyspace).attempt };
   }
 }

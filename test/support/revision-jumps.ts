@@ -1,4 +1,4 @@
-import { type CopiedChange, NO_CONTENTS, WHOLE_SPACE } from "../../src/model/keyspaces.ts";
+import { type CopiedChange, NO_CONTENTS, WHOLE_KEYSPACE } from "../../src/model/keyspaces.ts";
 import type { KvDriver } from "./kv-driver.ts";
 
 /** Copies the changes into the store as a mirror does, and raises its revision to `revision`. */
@@ -7,8 +7,8 @@ export async function copyAndOpen(
   copy: { readonly revision: number; readonly changes?: readonly CopiedChange[] },
 ): Promise<void> {
   const { revision, changes = [] } = copy;
-  const { attempt } = kv.machine.auth.state.gateOf(WHOLE_SPACE);
-  const entry = { space: WHOLE_SPACE, attempt: attempt + 1, plan: "", note: "" };
+  const { attempt } = kv.machine.auth.state.gateOf(WHOLE_KEYSPACE);
+  const entry = { space: WHOLE_KEYSPACE, attempt: attempt + 1, plan: "", note: "" };
   await kv.done({ ...entry, type: "closeSpace", attempt, state: "target", copiesUsers: false });
   await kv.done({
     ...entry,

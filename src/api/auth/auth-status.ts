@@ -1,7 +1,7 @@
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import type { AuthMode } from "../../state-machine/kv/commands/auth-change.ts";
 import type { UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
-import { type ClosedState, WHOLE_SPACE } from "../../model/keyspaces.ts";
+import { type ClosedState, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 
 /** A call to the client port from a client that is not a known user. */
 export interface AnonymousCall {
@@ -48,7 +48,7 @@ export function authStatusOf(
   auth: AuthState | undefined,
   { last }: Pick<AnonymousCalls, "last">,
 ): AuthStatus | null {
-  const state = auth?.gateOf(WHOLE_SPACE).state ?? "open";
+  const state = auth?.gateOf(WHOLE_KEYSPACE).state ?? "open";
   return auth === undefined
     ? null
     : {

@@ -10,7 +10,7 @@ import type { ServedNode } from "../served-node.ts";
 import { rejectionError } from "../status.ts";
 import { whyNotAnonymousCall, whyNotCall } from "./callers.ts";
 import type { MethodRule } from "./method-rules.ts";
-import { checkOpen, type SpaceCall } from "../keyspaces/closed-calls.ts";
+import { checkOpen, type KeyspaceCall } from "../keyspaces/closed-calls.ts";
 
 /**
  * The part of a gRPC call's context that identifies the caller. `caller` is null if authentication
@@ -52,13 +52,17 @@ export function knownCaller({ caller }: CalledBy, { state }: Pick<AuthTable, "st
  *
  * @throws RpcError
  */
-export function checkRead(keys: RequestedKeys, call: SpaceCall, { auth }: Authorizing): void {
+export function checkRead(keys: RequestedKeys, call: KeyspaceCall, { auth }: Authorizing): void {
   checkOpen(call, auth.state, "unary");
   throwIf(whyNotValidKey(keys.key) ?? auth.whyNotRead(keys, knownCaller(call, auth)));
 }
 
 /** Throws an RpcError unless the caller may run this read-only transaction. */
-export function checkReadCommand(command: KvCommand, call: SpaceCall, { auth }: Authorizing): void {
+export function checkReadCommand(
+  command: KvCommand,
+  call: KeyspaceCall,
+  { auth }: Authorizing,
+): void {
   checkOpen(call, auth.state, "unary");
   throwIf(auth.whyNotCommand(command, knownCaller(call, auth)));
 }

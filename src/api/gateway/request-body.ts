@@ -8,7 +8,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
  * message in base64.
  */
 const OVERHEAD_BYTES = 64 * 1024;
-const SPACES: ReadonlySet<number> = new Set([0x20, 0x09, 0x0a, 0x0d]);
+const WHITESPACE: ReadonlySet<number> = new Set([0x20, 0x09, 0x0a, 0x0d]);
 const [OPENS, CLOSES, QUOTES, ESCAPES] = Buffer.from('{}"\\');
 
 /**
@@ -183,7 +183,7 @@ class DocumentEnds {
   *in(piece: Uint8Array): Iterable<{ readonly next: number; readonly isEnd: boolean }> {
     for (const [at, octet] of piece.entries()) {
       if (this.#depth === 0 && octet !== OPENS) {
-        if (!SPACES.has(octet)) {
+        if (!WHITESPACE.has(octet)) {
           throw new RpcError(
             RPC_CODE.INVALID_ARGUMENT,
             "the body must be JSON objects, one after another",

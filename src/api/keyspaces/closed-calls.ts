@@ -1,13 +1,18 @@
-/** Decides which calls a closed key space refuses. Writes are checked again when applied. */
+/** Decides which calls a closed keyspace refuses. Writes are checked again when applied. */
 import { ARCHIVE, ELECTION, KV, LEASE, LOCK, MAINTENANCE, WATCH } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type Caller, tenantOfCaller } from "../../model/caller.ts";
-import { CLOSED_SPACE_HEADER, closedText, type Gate, WHOLE_SPACE } from "../../model/keyspaces.ts";
+import {
+  CLOSED_KEYSPACE_HEADER,
+  closedText,
+  type Gate,
+  WHOLE_KEYSPACE,
+} from "../../model/keyspaces.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { SPACE_CLOSED } from "../../state-machine/kv/auth/closed-keyspaces.ts";
+import { KEYSPACE_CLOSED } from "../../state-machine/kv/auth/closed-keyspaces.ts";
 
-/** The services and methods that serve a space's keys or leases. */
-const OF_SPACES: ReadonlySet<string> = new Set([
+/** The services and methods that serve a keyspace's keys or leases. */
+const OF_KEYSPACES: ReadonlySet<string> = new Set([
   KV.name,
   WATCH.name,
   LEASE.name,
@@ -17,41 +22,42 @@ const OF_SPACES: ReadonlySet<string> = new Set([
   ARCHIVE.name,
 ]);
 
-export interface SpaceCall {
+export interface KeyspaceCall {
   readonly caller: Caller | null;
   header?(name: string): string | null;
 }
 
-export function servesSpaces(service: string, method: string): boolean {
-  return OF_SPACES.has(service) || OF_SPACES.has(`/${service}/${method}`);
+export function servesKeyspaces(service: string, method: string): boolean {
+  return OF_KEYSPACES.has(service) || OF_KEYSPACES.has(`/${service}/${method}`);
 }
 
 /** Returns the gates that a call must pass: the whole cluster's, and that of its tenant. */
-function gatesOf({ caller }: SpaceCall, auth: AuthState): readonly Gate[] {
+function gatesOf({ caller }: KeyspaceCall, auth: AuthState): readonly Gate[] {
   const tenant = tenantOfCaller(caller);
-  return [WHOLE_SPACE, ...(tenant === null ? [] : [tenant.prefix])].map((space) =>
-    auth.gateOf(space),
+  return [WHOLE_KEYSPACE, ...(tenant === null ? [] : [tenant.prefix])].map((keyspace) =>
+    auth.gateOf(keyspace),
   );
 }
 
 /** Returns the first revision at which the caller may start a watch. */
-export function historyFromFor(call: SpaceCall, auth: AuthState): number {
+export function historyFromFor(call: KeyspaceCall, auth: AuthState): number {
   return Math.max(...gatesOf(call, auth).map(({ historyFrom }) => historyFrom));
 }
 
 /**
- * Returns the error for a call to a closed space, or null if the call may proceed. etcd's clients
- * move to their next endpoint after these errors, which differ for unary calls and for streams.
+ * Returns the error for a call to a closed keyspace, or null if the call may proceed. etcd's
+ * clients move to their next endpoint after these errors, which differ for unary calls and for
+ * streams.
  */
 export function whyNotEnter(
-  call: SpaceCall,
+  call: KeyspaceCall,
   auth: AuthState,
   kind: "unary" | "stream",
 ): RpcError | null {
   if (auth.closed === null) {
     return null;
   }
-  const whole = auth.gateOf(WHOLE_SPACE);
+  const whole = auth.gateOf(WHOLE_KEYSPACE);
   // Nobody may watch a whole cluster or save it while its last revision can still change.
   const gate =
     kind === "stream" && whole.state === "target"
@@ -60,32 +66,32 @@ export function whyNotEnter(
   if (gate === undefined) {
     return null;
   }
-  const trailers = { [CLOSED_SPACE_HEADER]: gate.state };
+  const trailers = { [CLOSED_KEYSPACE_HEADER]: gate.state };
   return kind === "unary"
-    ? new RpcError(RPC_CODE.FAILED_PRECONDITION, SPACE_CLOSED.message, { trailers })
+    ? new RpcError(RPC_CODE.FAILED_PRECONDITION, KEYSPACE_CLOSED.message, { trailers })
     : new RpcError(RPC_CODE.UNAVAILABLE, `etcdserver: ${closedText(gate.state)}`, {
         trailers,
       });
 }
 
 /**
- * Checks that the caller's space is open. A linearizable read must call this after it has caught
+ * Checks that the caller's keyspace is open. A linearizable read must call this after it has caught
  * up, because the clients may be writing to another copy by then.
  *
  * @throws RpcError
  */
-export function checkOpen(call: SpaceCall, auth: AuthState, kind: "unary" | "stream"): void {
+export function checkOpen(call: KeyspaceCall, auth: AuthState, kind: "unary" | "stream"): void {
   const refusal = whyNotEnter(call, auth, kind);
   if (refusal !== null) {
     throw refusal;
   }
 }
 
-function passes(call: SpaceCall, { state }: Gate): boolean {
+function passes(call: KeyspaceCall, { state }: Gate): boolean {
   if (state === "open") {
     return true;
   }
-  const accepted = call.header?.(CLOSED_SPACE_HEADER) ?? null;
+  const accepted = call.header?.(CLOSED_KEYSPACE_HEADER) ?? null;
   if (state === "target") {
     return accepted === "target";
   }

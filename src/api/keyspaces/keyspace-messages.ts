@@ -3,19 +3,19 @@ import { mvccpb, raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger } from "../../grpc/rpc.ts";
 import {
-  type CloseSpace,
+  type CloseKeyspace,
   type CopiedChange,
-  type CopyToSpace,
+  type CopyToKeyspace,
   GATE_STATES,
-  type OpenSpace,
-  type SpaceFacts,
+  type OpenKeyspace,
+  type KeyspaceFacts,
 } from "../../model/keyspaces.ts";
 import { COPY_PARTS } from "../../state-machine/kv/commands/keyspace-commands.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;
 
 /** Converts the request to its command, or throws an RpcError that names the invalid field. */
-export function toClose(request: raft.v1.CloseSpaceRequest): CloseSpace {
+export function toClose(request: raft.v1.CloseSpaceRequest): CloseKeyspace {
   const { space, copiesUsers, plan } = request;
   const attempt = checkInteger(request.attempt, "attempt");
   const state = checkWord(request.state, ["target", "fenced"], "state");
@@ -23,7 +23,7 @@ export function toClose(request: raft.v1.CloseSpaceRequest): CloseSpace {
 }
 
 /** Converts the request to its command, or throws an RpcError that names the invalid field. */
-export function toOpen(request: raft.v1.OpenSpaceRequest): OpenSpace {
+export function toOpen(request: raft.v1.OpenSpaceRequest): OpenKeyspace {
   return {
     type: "openSpace",
     space: request.space,
@@ -36,7 +36,7 @@ export function toOpen(request: raft.v1.OpenSpaceRequest): OpenSpace {
 }
 
 /** Converts the request to its command, or throws an RpcError that names the invalid field. */
-export function toCopy(request: raft.v1.CopyToSpaceRequest): CopyToSpace {
+export function toCopy(request: raft.v1.CopyToSpaceRequest): CopyToKeyspace {
   return {
     type: "copyToSpace",
     space: request.space,
@@ -74,7 +74,7 @@ export function toCopiedChange({ type, kv }: mvccpb.Event.$Properties): CopiedCh
   };
 }
 
-export function toCopyRequest(copy: CopyToSpace): raft.v1.CopyToSpaceRequest.$Properties {
+export function toCopyRequest(copy: CopyToKeyspace): raft.v1.CopyToSpaceRequest.$Properties {
   return {
     ...copy,
     users: [...copy.users],
@@ -86,12 +86,12 @@ export function toCopyRequest(copy: CopyToSpace): raft.v1.CopyToSpaceRequest.$Pr
   };
 }
 
-export function toDescription(facts: SpaceFacts): raft.v1.DescribeSpaceResponse.$Shape {
+export function toDescription(facts: KeyspaceFacts): raft.v1.DescribeSpaceResponse.$Shape {
   const { gate, progress, spareBytes, ...others } = facts;
   return { ...others, ...gate, ...progress, spareBytes: spareBytes ?? -1 };
 }
 
-export function toSpaceFacts(response: raft.v1.DescribeSpaceResponse): SpaceFacts {
+export function toKeyspaceFacts(response: raft.v1.DescribeSpaceResponse): KeyspaceFacts {
   const { attempt, closedAt, historyFrom, copiesUsers, plan, step, isShifted, note } = response;
   const state = checkWord(response.state, GATE_STATES, "state");
   return {

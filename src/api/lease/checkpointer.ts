@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { RaftError } from "../../core/errors.ts";
-import { WHOLE_SPACE } from "../../model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import type { RaftNode } from "../../node.ts";
 import type { Term } from "../../raft/types.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
@@ -231,7 +231,7 @@ export class Checkpointer {
   }
 
   /**
-   * Returns null if the lease has ended or its space is closed. A closed space needs no
+   * Returns null if the lease has ended or its keyspace is closed. A closed keyspace needs no
    * checkpoints, because its leases get their full TTL when it is opened.
    */
   #openLease({ id, number }: NumberedLease): Lease | null {
@@ -244,8 +244,8 @@ export class Checkpointer {
     const { state } = this.#dependencies.machine.auth;
     if (this.#tenantOpenings?.of !== state) {
       const byOwner = new Map<number, number>();
-      for (const [space, { attempt }] of state.gates) {
-        const tenant = state.tenants.get(space);
+      for (const [keyspace, { attempt }] of state.gates) {
+        const tenant = state.tenants.get(keyspace);
         if (tenant !== undefined) {
           byOwner.set(tenant.secret, attempt);
         }
@@ -253,7 +253,9 @@ export class Checkpointer {
       this.#tenantOpenings = { of: state, byOwner };
     }
     const ofTenant = owner === undefined ? 0 : (this.#tenantOpenings.byOwner.get(owner) ?? 0);
-    return this.#clusterHash + state.gateOf(WHOLE_SPACE).attempt * WHOLE_OPENING_FACTOR + ofTenant;
+    return (
+      this.#clusterHash + state.gateOf(WHOLE_KEYSPACE).attempt * WHOLE_OPENING_FACTOR + ofTenant
+    );
   }
 }
 

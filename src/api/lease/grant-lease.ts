@@ -6,7 +6,7 @@ import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import type { ServedNode } from "../served-node.ts";
 import { type ProposalCall, proposeCommand } from "../propose-command.ts";
 import type { ResponseHeaders } from "../response-header.ts";
-import { type KeySpace, keySpaceOf } from "../tenants/key-translation.ts";
+import { type KeyTranslation, translationOf } from "../tenants/key-translation.ts";
 import type { NodeLeases } from "./node-leases.ts";
 
 /** The longest TTL of a lease in seconds. It is about 285 years, as in etcd. */
@@ -76,19 +76,24 @@ export async function grantLease(
   },
 ): Promise<LeaseGrant & { readonly header: etcdserverpb.ResponseHeader.$Shape }> {
   const { machine, leases } = dependencies;
-  const space = keySpaceOf(call);
+  const translation = translationOf(call);
   const granting = GRANTING.get(machine) ?? new Map<number | null, number>();
   GRANTING.set(machine, granting);
   checkLeaseGrant({ ttl }, dependencies);
-  if (space.kind === "tenant") {
-    checkShare(space.tenant.secret, dependencies);
+  if (translation.kind === "tenant") {
+    checkShare(translation.tenant.secret, dependencies);
   }
-  const id = wanted === 0 ? unusedId(machine.leases(), space) : wanted;
+  const id = wanted === 0 ? unusedId(machine.leases(), translation) : wanted;
   const granted = { id, ttl: Math.max(ttl, leases.ttlMin) };
-  const owned = space.kind === "tenant" ? { id: space.lease(id), owner: space.tenant.secret } : {};
+  const owned =
+    translation.kind === "tenant"
+      ? { id: translation.lease(id), owner: translation.tenant.secret }
+      : {};
   const command = { type: "leaseGrant", ...granted, ...owned } as const;
   const count = (change: number): void => {
-    for (const owner of space.kind === "tenant" ? [null, space.tenant.secret] : [null]) {
+    for (const owner of translation.kind === "tenant"
+      ? [null, translation.tenant.secret]
+      : [null]) {
       const grants = grantsOf(owner, machine) + change;
       if (grants === 0) {
         granting.delete(owner);
@@ -121,10 +126,13 @@ function checkShare(owner: number, { machine, leases }: LeaseGrantDependencies):
 }
 
 /** Returns a random lease id that is not in use, as far as this node knows. */
-function unusedId(table: ReturnType<KvStateMachine["leases"]>, space: KeySpace): LeaseId {
+function unusedId(
+  table: ReturnType<KvStateMachine["leases"]>,
+  translation: KeyTranslation,
+): LeaseId {
   for (;;) {
     const id = randomInt(1, CHOSEN_ID_MAX);
-    if (table.get(space.lease(id)) === null) {
+    if (table.get(translation.lease(id)) === null) {
       return id;
     }
   }

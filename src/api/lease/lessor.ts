@@ -1,6 +1,6 @@
 import { RaftError } from "../../core/errors.ts";
 import { FORMAT_VERSION_CHECKPOINTS } from "../../model/format-versions.ts";
-import { WHOLE_SPACE } from "../../model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import type { RaftNode } from "../../node.ts";
 import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
@@ -96,7 +96,7 @@ export class Lessor implements Disposable {
     });
     let { closed } = machine.auth.state;
     this.#followingGates = machine.auth.observe(() => {
-      // Clients could not renew the leases of a closed space, which may have just been opened.
+      // Clients could not renew the leases of a closed keyspace, which may have just been opened.
       if (closed !== null) {
         this.#reign?.renewAll(closed, this.#time.now() + options.electionTimeoutMs);
       }
@@ -179,7 +179,7 @@ export class Lessor implements Disposable {
     }
     const isCheckpointDue =
       this.#leaseClock.isDue &&
-      machine.auth.state.gateOf(WHOLE_SPACE).state === "open" &&
+      machine.auth.state.gateOf(WHOLE_KEYSPACE).state === "open" &&
       node.status().formats.used >= FORMAT_VERSION_CHECKPOINTS;
     if (
       !reign.checkpointer.isStarted &&

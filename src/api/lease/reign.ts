@@ -1,5 +1,5 @@
 import type { Term } from "../../raft/types.ts";
-import type { ClosedSpaces } from "../../state-machine/kv/auth/closed-keyspaces.ts";
+import type { ClosedKeyspaces } from "../../state-machine/kv/auth/closed-keyspaces.ts";
 import type { LeaseId, NumberedLease } from "../../state-machine/kv/commands/operations.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { Lease } from "../../state-machine/kv/rows/lease-rows.ts";
@@ -11,7 +11,7 @@ import {
 } from "./checkpointer.ts";
 import { type Expiring, ExpiryQueue } from "./expiry-queue.ts";
 
-/** The least time by which the expiry of a lease in a closed space is postponed. */
+/** The least time by which the expiry of a lease in a closed keyspace is postponed. */
 const CLOSED_MIN_MS = 500;
 
 export interface LeaseQuestion {
@@ -139,7 +139,7 @@ export class Reign {
    * Returns the next expired leases to revoke. Leases whose revocation was already proposed, with
    * an unknown outcome, are returned again before any others.
    */
-  nextExpired(nowMs: number, closed: ClosedSpaces | null): readonly NumberedLease[] {
+  nextExpired(nowMs: number, closed: ClosedKeyspaces | null): readonly NumberedLease[] {
     while (this.#ending.size === 0) {
       const expired = this.#queue.take({ nowMs, max: this.#entryLeasesMax });
       if (expired.length === 0) {
@@ -157,11 +157,11 @@ export class Reign {
     return Array.from(this.#ending.values());
   }
 
-  /** Gives the leases of these spaces their full time to live, counted from `fromMs`. */
-  renewAll(spaces: ClosedSpaces, fromMs: number): void {
+  /** Gives the leases of these keyspaces their full time to live, counted from `fromMs`. */
+  renewAll(keyspaces: ClosedKeyspaces, fromMs: number): void {
     this.#sinceMs = fromMs;
     for (const timer of this.#timers.values()) {
-      if (spaces.hasLease(this.#leases.get(timer.id))) {
+      if (keyspaces.hasLease(this.#leases.get(timer.id))) {
         timer.expiresMs = Math.max(timer.expiresMs, fromMs + timer.ttlMs);
         this.checkpointer.add(timer);
       }

@@ -24,7 +24,7 @@ import {
 } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
-import { keySpaceOf } from "../tenants/key-translation.ts";
+import { translationOf } from "../tenants/key-translation.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
 import { keyOnly } from "../watch/watch-index.ts";
@@ -111,7 +111,7 @@ export class LeaseQueue {
     const waitsFor = { type: "range", request: range } as const;
     await this.#check({ type: "txn", compares: [], success: [waitsFor], failure: [] }, call);
     const lease = await this.leaseFor(request.lease, call);
-    const shownLease = keySpaceOf(call).lease(lease);
+    const shownLease = translationOf(call).lease(lease);
     const key = Buffer.concat([range.key, Buffer.from(shownLease.toString(16))]);
     using reader = new QueueReader({ name, key }, call, this.#dependencies);
     reader.throwIfRefused();
@@ -230,7 +230,7 @@ export class LeaseQueue {
       ...runningKv(this.#dependencies.access),
       headers: this.#headers,
     });
-    return keySpaceOf(call).lease(id);
+    return translationOf(call).lease(id);
   }
 
   /**
@@ -360,8 +360,8 @@ export function storedRequest(
   { name, lease = 0 }: { readonly name: Uint8Array; readonly lease?: LeaseId },
   call: Pick<QueueCall, "caller">,
 ): { readonly name: Uint8Array; readonly lease: LeaseId } {
-  const space = keySpaceOf(call);
-  return { name: space.storedName(name), lease: space.lease(lease) };
+  const translation = translationOf(call);
+  return { name: translation.storedName(name), lease: translation.lease(lease) };
 }
 
 /** Compares a key's creation or modification revision. A key that does not exist has 0. */

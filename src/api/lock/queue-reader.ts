@@ -17,7 +17,7 @@ import { WakeUp } from "../../utils/wake-up.ts";
 import { checkRead } from "../auth/key-rights.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { checkServedState } from "../served-state.ts";
-import { historyFromFor, type SpaceCall } from "../keyspaces/closed-calls.ts";
+import { historyFromFor, type KeyspaceCall } from "../keyspaces/closed-calls.ts";
 import { rejectionError } from "../status.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";
@@ -38,7 +38,7 @@ export interface QueueDependencies {
   readonly meters: Pick<UserMeters, "of">;
 }
 
-export interface ReadingCall extends SpaceCall {
+export interface ReadingCall extends KeyspaceCall {
   readonly signal: AbortSignal;
   readonly party: Party;
 }
@@ -100,7 +100,7 @@ export class QueueReader implements Disposable {
     const { node, machine } = runningKv(this.#dependencies.access);
     checkServedState(node.appliedState());
     checkRead(this.#range, this.#call, machine);
-    // Only a restore can add keys ahead of others. A lagging member may never see the space closed.
+    // Only a restore can add keys ahead of others. A lagging member may miss the closing.
     if (historyFromFor(this.#call, machine.auth.state) !== this.#historyFrom) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "etcdserver: the keys have been replaced by a copy");
     }

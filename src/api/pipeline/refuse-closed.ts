@@ -1,14 +1,14 @@
 import type { RpcContext } from "../../grpc/rpc.ts";
 import type { RpcError } from "../../grpc/rpc-error.ts";
 import { ruleOf } from "../auth/method-rules.ts";
-import { servesSpaces, whyNotEnter } from "../keyspaces/closed-calls.ts";
+import { servesKeyspaces, whyNotEnter } from "../keyspaces/closed-calls.ts";
 import { pauseAtFreshFence } from "../keyspaces/fence-pause.ts";
 import { type AuthDependencies, catchUp, identify } from "./authenticate.ts";
 import type { CallStep } from "./call-step.ts";
 
 /**
- * Refuses calls to a closed space. It refuses only after a linearizable read, because this member
- * may not yet have applied the entry that opens the space.
+ * Refuses calls to a closed keyspace. It refuses only after a linearizable read, because this
+ * member may not yet have applied the entry that opens the keyspace.
  */
 export function refuseClosed(dependencies: AuthDependencies): CallStep {
   return {
@@ -30,7 +30,7 @@ export function refuseClosed(dependencies: AuthDependencies): CallStep {
         await pauseAtFreshFence(refusal, closed, dependencies.clock);
         throw refusal;
       };
-      return servesSpaces(method.service, method.name)
+      return servesKeyspaces(method.service, method.name)
         ? (context) => (whyNot(context) === null ? null : checkAgain(context))
         : null;
     },

@@ -23,7 +23,7 @@ import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toKeyValue } from "../kv/range-response.ts";
 import { resumable } from "../resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { keySpaceOf } from "../tenants/key-translation.ts";
+import { translationOf } from "../tenants/key-translation.ts";
 
 const { KeyValue } = mvccpb;
 
@@ -92,7 +92,7 @@ class ElectionService {
     );
     const { key, revision: rev, header } = entry;
     const stored = { name, key, rev, lease: entry.lease };
-    return { header, leader: keySpaceOf(context).shownMessage(stored) };
+    return { header, leader: translationOf(context).shownMessage(stored) };
   }
 
   async proclaim(
@@ -122,7 +122,7 @@ class ElectionService {
       throw new RpcError(RPC_CODE.UNKNOWN, NO_LEADER);
     }
     const header = this.#queue.headerAt(revision);
-    return { header, kv: toKeyValue(keySpaceOf(context).shownRecord(record)) };
+    return { header, kv: toKeyValue(translationOf(context).shownRecord(record)) };
   }
 
   /**
@@ -155,7 +155,7 @@ class ElectionService {
           seen = kv;
           yield {
             header: this.#queue.headerAt(since.revision),
-            kv: keySpaceOf(context).shownMessage(kv),
+            kv: translationOf(context).shownMessage(kv),
           };
         }
       }
@@ -190,10 +190,10 @@ function toQueueEntry(
     throw new RpcError(RPC_CODE.UNKNOWN, MISSING_LEADER);
   }
   const { key, rev, lease } = new v3electionpb.LeaderKey(leader);
-  const space = keySpaceOf(context);
+  const translation = translationOf(context);
   return {
-    key: space.storedKey(key),
+    key: translation.storedKey(key),
     revision: checkSignedInteger(rev, "leader.rev"),
-    lease: space.lease(lease),
+    lease: translation.lease(lease),
   };
 }

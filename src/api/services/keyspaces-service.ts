@@ -1,8 +1,8 @@
 import { SPACES } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
-import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
-import { type SpaceCommand, type SpaceFacts, WHOLE_SPACE } from "../../model/keyspaces.ts";
+import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
+import { type KeyspaceCommand, type KeyspaceFacts, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
 import { OUTDATED_ENTRY } from "../../state-machine/kv/commands/keyspace-commands.ts";
@@ -19,14 +19,14 @@ import { toEtcdStatus } from "../status.ts";
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: createSpacesService,
+  create: createKeyspacesService,
 };
 
 /** Creates `raft.v1.Spaces`, which closes, fills and opens the whole cluster or one tenant. */
-function createSpacesService(environment: ServiceEnvironment): RpcService {
+function createKeyspacesService(environment: ServiceEnvironment): RpcService {
   const headers = new ResponseHeaders();
   const propose = async (
-    command: SpaceCommand,
+    command: KeyspaceCommand,
     context: RpcContext,
   ): Promise<{ readonly revision: number }> => {
     const running = runningKv(environment);
@@ -61,28 +61,33 @@ async function describe(
   name: string,
   context: RpcContext,
   environment: ServiceEnvironment,
-): Promise<SpaceFacts> {
+): Promise<KeyspaceFacts> {
   const { node, machine } = runningKv(environment);
   await node.read({ deadlineMs: context.deadlineMs });
   checkRoot(context, machine);
   const auth = machine.auth.state;
-  const space = name === "" ? WHOLE_SPACE : (auth.tenantOf(name) ?? auth.tenants.get(name))?.prefix;
-  if (space === undefined) {
+  const keyspace =
+    name === "" ? WHOLE_KEYSPACE : (auth.tenantOf(name) ?? auth.tenants.get(name))?.prefix;
+  if (keyspace === undefined) {
     const shown = JSON.stringify(name.slice(0, 100));
     throw new RpcError(RPC_CODE.NOT_FOUND, `there is no tenant ${shown}`);
   }
-  const user = userOfTenant(auth.users, space);
+  const user = userOfTenant(auth.users, keyspace);
   const { clusterId, formats } = node.status();
   return {
     // The gate in memory may be ahead of the stored progress, so both are read from one view.
     ...machine.readRows(({ past, revision }) => {
       const { view } = past();
-      return { revision, gate: storedGate(view, space), progress: storedProgress(view, space) };
+      return {
+        revision,
+        gate: storedGate(view, keyspace),
+        progress: storedProgress(view, keyspace),
+      };
     }),
-    space,
+    space: keyspace,
     clusterId: etcdClusterId(clusterId),
-    isClusterClosed: auth.gateOf(WHOLE_SPACE).state !== "open",
-    isSupported: Math.max(formats.used, formats.knownByAll) >= FORMAT_VERSION_SPACES,
+    isClusterClosed: auth.gateOf(WHOLE_KEYSPACE).state !== "open",
+    isSupported: Math.max(formats.used, formats.knownByAll) >= FORMAT_VERSION_KEYSPACES,
     authMode: auth.mode,
     requestBytesMax: environment.requestBytesMax,
     limitBytes: user === null ? 0 : auth.limitsOf(user).storageBytes,

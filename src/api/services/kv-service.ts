@@ -79,7 +79,7 @@ import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
-import { type KeySpace, keySpaceOf } from "../tenants/key-translation.ts";
+import { type KeyTranslation, translationOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { checkOpen } from "../keyspaces/closed-calls.ts";
 
@@ -173,8 +173,8 @@ class KvService {
     request: etcdserverpb.PutRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.PutResponse.$Shape> {
-    const space = keySpaceOf(context);
-    const command = space.storedPut(toPutCommand(request));
+    const translation = translationOf(context);
+    const command = translation.storedPut(toPutCommand(request));
     traceKeys(context, command);
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
@@ -192,15 +192,15 @@ class KvService {
       ? this.#proposeWithPermit(command, context)
       : this.#propose(command, context));
     assert(result.type === "put", "a put is answered as one");
-    return toPutResponse(header, space.shownPut(result));
+    return toPutResponse(header, translation.shownPut(result));
   }
 
   async deleteRange(
     request: etcdserverpb.DeleteRangeRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.DeleteRangeResponse.$Shape> {
-    const space = keySpaceOf(context);
-    const command = space.storedDeletion(toDeleteRangeCommand(request));
+    const translation = translationOf(context);
+    const command = translation.storedDeletion(toDeleteRangeCommand(request));
     traceKeys(context, command);
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
@@ -211,15 +211,15 @@ class KvService {
     const { header, result } = await proposeDeletion(command, this.#stepsOf(command, context));
     assert(result.type === "deleteRange", "a deletion is answered as one");
     traceRows(context, result.deleted);
-    return toDeleteRangeResponse(header, space.shownDeletion(result));
+    return toDeleteRangeResponse(header, translation.shownDeletion(result));
   }
 
   async range(
     request: etcdserverpb.RangeRequest,
     context: RpcContext,
   ): Promise<RangeAnswer | DividedAnswer> {
-    const space = keySpaceOf(context);
-    const query = space.storedRange(toRangeRequest(request));
+    const translation = translationOf(context);
+    const query = translation.storedRange(toRangeRequest(request));
     traceKeys(context, query);
     await this.#catchUp([query], { isSerializable: request.serializable, context });
     const limit = new ClientLimit(context, this.#dependencies);
@@ -233,7 +233,7 @@ class KvService {
         let range: KvRange | LongRange | null = null;
         try {
           context.trace?.enter("reading");
-          range = shown(await this.#ranges.read(query, { context, limit, canDivide }), space);
+          range = shown(await this.#ranges.read(query, { context, limit, canDivide }), translation);
           const header = this.#headerOf(range);
           return range.kind === "long"
             ? await divideRange(range, { header, limit: query.limit, signal: limit.signal })
@@ -257,10 +257,10 @@ class KvService {
     context: RpcContext,
   ): AsyncGenerator<RangePart, void, void> {
     const request = await onlyRequest(KV.RangeStream.name, requests);
-    const space = keySpaceOf(context);
+    const translation = translationOf(context);
     const asked = toRangeRequest(request);
     checkStreamed(asked);
-    const query = space.storedRange(asked);
+    const query = translation.storedRange(asked);
     traceKeys(context, query);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
@@ -271,7 +271,7 @@ class KvService {
       using _permit = await this.#afford({ type: "range", request: query }, context, limit);
       return await this.#ranges.read(query, { context, limit, canDivide: true });
     };
-    const range = shown(await read(), space);
+    const range = shown(await read(), translation);
     context.trace?.enter("sending");
     const header = this.#headerOf(range);
     for await (const part of streamRange(range, { header, limit: query.limit })) {
@@ -284,7 +284,7 @@ class KvService {
     request: etcdserverpb.TxnRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.TxnResponse.$Properties> {
-    const command = keySpaceOf(context).storedTxn(toTxnCommand(request));
+    const command = translationOf(context).storedTxn(toTxnCommand(request));
     traceKeys(context, mainKeysOf(command));
     if (!isReadOnlyTxn(command)) {
       if (context.caller !== null) {
@@ -311,12 +311,12 @@ class KvService {
     const revision = nearestInteger(request.revision);
     const { auth } = runningKv(this.#dependencies.access).machine;
     const isPassed = (): boolean =>
-      keySpaceOf(context).kind === "tenant" ||
+      translationOf(context).kind === "tenant" ||
       (knownCaller(context, auth).kind === "anonymous" && auth.state.tenants.size > 0);
     if (!isPassed()) {
       await this.#checkCompaction(revision, context);
     }
-    // A lagging member has caught up by now, and may have learned of a tenant or a closed space.
+    // A lagging member has caught up by now, and may have learned of a tenant or a closed keyspace.
     checkOpen(context, auth.state, "unary");
     if (isPassed()) {
       return { header: await this.#passCompaction(revision, context) };
@@ -440,7 +440,7 @@ class KvService {
     }
     return toTxnResponse(
       this.#headers.create(node, { revision: result.revision, term: null }),
-      keySpaceOf(context).shownTxn(result),
+      translationOf(context).shownTxn(result),
     );
   }
 
@@ -471,7 +471,7 @@ class KvService {
       holdUntilRead(held, bytes, { context, clock });
       context.onEnd(() => held.release());
     }
-    return toTxnResponse(header, keySpaceOf(context).shownTxn(result));
+    return toTxnResponse(header, translationOf(context).shownTxn(result));
   }
 
   /**
@@ -525,6 +525,6 @@ class KvService {
   }
 }
 
-function shown(range: KvRange | LongRange, space: KeySpace): KvRange | LongRange {
-  return range.kind === "long" ? space.shownPages(range) : space.shownRange(range);
+function shown(range: KvRange | LongRange, translation: KeyTranslation): KvRange | LongRange {
+  return range.kind === "long" ? translation.shownPages(range) : translation.shownRange(range);
 }

@@ -19,7 +19,7 @@ import { proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
-import { keySpaceOf } from "../tenants/key-translation.ts";
+import { translationOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { ProposalStream } from "./proposal-stream.ts";
 import { resumable } from "../resumable-stream.ts";
@@ -110,7 +110,7 @@ class LeaseService {
     { ID }: etcdserverpb.LeaseRevokeRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.LeaseRevokeResponse.$Shape> {
-    const id = keySpaceOf(context).lease(ID);
+    const id = translationOf(context).lease(ID);
     if (!(await isLeaseKnown(id, context, runningKv(this.#dependencies.access)))) {
       checkOpen(context, runningKv(this.#dependencies.access).machine.auth.state, "unary");
       throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
@@ -146,7 +146,7 @@ class LeaseService {
         // promptly, so the client can try another member.
         ...(context.serverLimit === undefined ? {} : { signal: context.serverLimit }),
         propose: async ({ ID }) => {
-          const id = keySpaceOf(context).lease(ID);
+          const id = translationOf(context).lease(ID);
           const { leases } = runningKv(access);
           // The response header, which holds the store's current revision, is created before the
           // lease is renewed. If it were created afterwards, the lease could be revoked in between,
@@ -156,7 +156,7 @@ class LeaseService {
           const isKnown = await isLeaseKnown(id, limit, runningKv(access));
           checkLeases([id], { caller: context.caller, use: "write" }, runningKv(access).machine);
           const leftMs = isKnown ? await leases.times.renew(id, limit) : null;
-          // A renewal in a closed space would not reach the copy that serves the clients.
+          // A renewal in a closed keyspace would not reach the copy that serves the clients.
           checkOpen(context, runningKv(access).machine.auth.state, "stream");
           return { header, ID, TTL: leftMs === null ? 0 : Math.floor(leftMs / 1000) };
         },
@@ -170,7 +170,7 @@ class LeaseService {
   ): Promise<Uint8Array> {
     const { node, machine, leases } = runningKv(this.#dependencies.access);
     const { LeaseTimeToLiveResponse } = etcdserverpb;
-    const id = keySpaceOf(context).lease(ID);
+    const id = translationOf(context).lease(ID);
     // Catch up first, because the lease's keys are read locally and may have been put through
     // another member.
     context.trace?.enter("consensus");
@@ -204,14 +204,15 @@ class LeaseService {
     await node.read({ deadlineMs: context.deadlineMs });
     checkOpen(context, machine.auth.state, "unary");
     const table = machine.leases();
-    const space = keySpaceOf(context);
+    const translation = translationOf(context);
     const work = this.#dependencies.meters.of(context.caller)?.work;
-    const rows = space.kind === "tenant" ? table.owned.get(space.tenant.secret)?.size : table.size;
+    const rows =
+      translation.kind === "tenant" ? table.owned.get(translation.tenant.secret)?.size : table.size;
     using _permit = await work?.affordList(rows ?? 0, context);
     await this.#reserve((rows ?? 0) * LISTED_LEASE_BYTES, context);
-    if (space.kind === "tenant") {
-      const ids = [...(table.owned.get(space.tenant.secret) ?? [])];
-      const leases = ids.map((id) => ({ ID: space.lease(id) }));
+    if (translation.kind === "tenant") {
+      const ids = [...(table.owned.get(translation.tenant.secret) ?? [])];
+      const leases = ids.map((id) => ({ ID: translation.lease(id) }));
       return LeaseLeasesResponse.encode({ header: this.#header(), leases }).finish();
     }
     const chunks = [LeaseLeasesResponse.encode({ header: this.#header() }).finish()];
@@ -262,14 +263,14 @@ class LeaseService {
     using _permit = await work?.affordList(0, context);
     const hold = await this.#reserve(rangeReadBytesMax, context);
     checkLeases([id], { caller: context.caller, use: "read" }, machine);
-    const space = keySpaceOf(context);
+    const translation = translationOf(context);
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     await machine.readLeaseKeys(id, {
       signal: new ClientLimit(context, this.#dependencies).signal,
       take: (stored) => {
         work?.chargeRows(stored.length);
-        const keys = stored.map((key) => space.shownKey(key));
+        const keys = stored.map((key) => translation.shownKey(key));
         const chunk = etcdserverpb.LeaseTimeToLiveResponse.encode({ keys }).finish();
         bytes += chunk.length;
         // Refuse if the lease's keys need more memory than one response may take. Their encoded

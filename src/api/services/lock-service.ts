@@ -4,7 +4,7 @@ import { LeaseQueue, type QueueOptions, storedRequest } from "../lock/lease-queu
 import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { keySpaceOf } from "../tenants/key-translation.ts";
+import { translationOf } from "../tenants/key-translation.ts";
 
 /** This error text comes from etcd's client library, on which etcd's Lock service is built. */
 const EXPIRED = "mutex: session is expired";
@@ -39,10 +39,10 @@ export function createLockService(
           { ...storedRequest(request, context), value: null },
           { call: context, gone: EXPIRED },
         );
-        return { header: firstHeader, key: keySpaceOf(context).shownKey(key) };
+        return { header: firstHeader, key: translationOf(context).shownKey(key) };
       }),
       unaryMethod(LOCK.Unlock, async ({ key }, context) => ({
-        header: await queue.delete(keySpaceOf(context).storedKey(key), context),
+        header: await queue.delete(translationOf(context).storedKey(key), context),
       })),
     ],
   };

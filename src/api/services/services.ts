@@ -13,7 +13,7 @@ import { registration as maintenance } from "./maintenance-service.ts";
 import { registration as managedUsers } from "./managed-users-service.ts";
 import { registration as memberChecks } from "./member-checks-service.ts";
 import { registration as peer } from "./peer-service.ts";
-import { registration as spaces } from "./keyspaces-service.ts";
+import { registration as keyspaces } from "./keyspaces-service.ts";
 import { registration as usage } from "./usage-service.ts";
 import { registration as volumes } from "./volumes-service.ts";
 import { registration as watch } from "./watch-service.ts";
@@ -36,7 +36,7 @@ export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   managedUsers,
   memberChecks,
   peer,
-  spaces,
+  spaces: keyspaces,
   usage,
   volumes,
   watch,

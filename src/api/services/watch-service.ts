@@ -12,7 +12,7 @@ import type { ServedNode } from "../served-node.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toEtcdStatus } from "../status.ts";
-import { keySpaceOf } from "../tenants/key-translation.ts";
+import { translationOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { WatchEncoder } from "../watch/watch-encoder.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";
@@ -73,7 +73,7 @@ export function createWatchService(dependencies: WatchServiceDependencies): RpcS
     checkServedState(node.appliedState());
     const hub = hubs.of(machine);
     const rights = new WatchRights(context, machine);
-    const user = { rights, space: keySpaceOf(context), meter: meters.of(context.caller) };
+    const user = { rights, translation: translationOf(context), meter: meters.of(context.caller) };
     const output = { encoder: encoderOf(node), write: user.meter?.chargeWrites(write) ?? write };
     const stream = new WatchStream({ hub, requests, context, ...output, ...user });
     streams.add(stream);

@@ -33,20 +33,20 @@ interface Keys {
  * the `shown...` methods translate results. Code that must treat tenants differently in any other
  * way checks `kind`.
  */
-export type KeySpace = TenantKeySpace | PassThroughKeySpace;
+export type KeyTranslation = TenantTranslation | PassThroughTranslation;
 
-type Translations = Omit<TenantKeySpace, "kind" | "tenant">;
+type Translations = Omit<TenantTranslation, "kind" | "tenant">;
 
-interface PassThroughKeySpace extends Translations {
+interface PassThroughTranslation extends Translations {
   readonly kind: "passThrough";
 }
 
 /**
- * A tenant's key space, which adds and removes the tenant's key prefix and maps its lease ids. It
- * protects nothing by itself. Isolation comes from the permission checks, because a tenant's
- * permissions cover only the stored keys with its prefix.
+ * A tenant's key translation, which adds and removes the tenant's key prefix and maps its lease
+ * ids. It protects nothing by itself. Isolation comes from the permission checks, because a
+ * tenant's permissions cover only the stored keys with its prefix.
  */
-export class TenantKeySpace {
+export class TenantTranslation {
   readonly kind = "tenant";
   readonly tenant: Tenant;
   readonly #prefix: Uint8Array;
@@ -219,7 +219,7 @@ function unchanged<Value>(value: Value): Value {
  * The key translation for callers that are not tenants, and so have no key prefix. Each method
  * returns its argument unchanged.
  */
-export const PASS_THROUGH: KeySpace = {
+export const PASS_THROUGH: KeyTranslation = {
   kind: "passThrough",
   lease: unchanged,
   storedName: unchanged,
@@ -239,23 +239,23 @@ export const PASS_THROUGH: KeySpace = {
   shownTxn: unchanged,
 };
 
-const SPACES = new WeakMap<Tenant, TenantKeySpace>();
+const TRANSLATIONS = new WeakMap<Tenant, TenantTranslation>();
 
 /**
  * Returns the translation of keys and lease ids for a caller. For a tenant it adds and removes the
  * tenant's key prefix, and for any other caller it changes nothing.
  */
-export function keySpaceOf({ caller }: { readonly caller: Caller | null }): KeySpace {
+export function translationOf({ caller }: { readonly caller: Caller | null }): KeyTranslation {
   const tenant = tenantOfCaller(caller);
   if (tenant === null) {
     return PASS_THROUGH;
   }
-  let space = SPACES.get(tenant);
-  if (space === undefined) {
-    space = new TenantKeySpace(tenant);
-    SPACES.set(tenant, space);
+  let translation = TRANSLATIONS.get(tenant);
+  if (translation === undefined) {
+    translation = new TenantTranslation(tenant);
+    TRANSLATIONS.set(tenant, translation);
   }
-  return space;
+  return translation;
 }
 
 async function* mapPages<Item>(

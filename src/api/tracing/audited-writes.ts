@@ -9,7 +9,7 @@ import type {
 } from "../../state-machine/kv/commands/operations.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { isEmpty, keyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
-import type { KeySpace } from "../tenants/key-translation.ts";
+import type { KeyTranslation } from "../tenants/key-translation.ts";
 import type { AuditLog } from "./audit-log.ts";
 import { keyFields, type LogFields, loggedText } from "./log-fields.ts";
 
@@ -21,7 +21,7 @@ export interface WriteAudit {
   readonly prefixes: readonly Uint8Array[];
   readonly machine: Pick<KvStateMachine, "hasLeaseKeyWith">;
   readonly audit: Pick<AuditLog, "record">;
-  readonly space: KeySpace;
+  readonly translation: KeyTranslation;
   /** Says who proposed the command, and by which method. */
   readonly origin: () => LogFields;
 }
@@ -29,7 +29,7 @@ export interface WriteAudit {
 /** Prepares to record what an encoded command changes below the audited prefixes. */
 export function auditWrite(
   data: Uint8Array,
-  { prefixes, machine, audit, space, origin }: WriteAudit,
+  { prefixes, machine, audit, translation, origin }: WriteAudit,
 ): AuditedWrite | null {
   const command = decodeKvCommand(data);
   // The keys of a lease must be looked up now, because they are gone after its revocation.
@@ -39,17 +39,19 @@ export function auditWrite(
           .filter((prefix) => machine.hasLeaseKeyWith(command.id, prefix))
           .map((prefix) => ({
             op: "revoke",
-            lease: space.lease(command.id).toString(16).padStart(16, "0"),
+            lease: translation.lease(command.id).toString(16).padStart(16, "0"),
             prefix: loggedText(prefix),
           }))
-      : changesOf(command, null, { prefixes, space });
+      : changesOf(command, null, { prefixes, translation });
   if (possible.length === 0) {
     return null;
   }
   return (encoded) => {
     const result = encoded === null ? null : decodeKvResult(encoded);
     const changes =
-      command.type === "leaseRevoke" ? possible : changesOf(command, result, { prefixes, space });
+      command.type === "leaseRevoke"
+        ? possible
+        : changesOf(command, result, { prefixes, translation });
     const outcome =
       result === null ? { outcome: "UNKNOWN" } : { outcome: "OK", revision: result.revision };
     for (let at = 0; at < changes.length; at += CHANGES_A_LINE) {
@@ -66,15 +68,15 @@ export function auditWrite(
 function changesOf(
   command: KvCommand | KvTxnOperation,
   result: KvResult | KvTxnOperationResult | null,
-  { prefixes, space }: Pick<WriteAudit, "prefixes" | "space">,
+  { prefixes, translation }: Pick<WriteAudit, "prefixes" | "translation">,
 ): readonly LogFields[] {
   if (command.type === "txn") {
     return result?.type === "txn"
       ? (result.succeeded ? command.success : command.failure).flatMap((operation, at) =>
-          changesOf(operation, result.results[at] ?? null, { prefixes, space }),
+          changesOf(operation, result.results[at] ?? null, { prefixes, translation }),
         )
       : [...command.success, ...command.failure].flatMap((one) =>
-          changesOf(one, null, { prefixes, space }),
+          changesOf(one, null, { prefixes, translation }),
         );
   }
   const isWrite =
@@ -86,7 +88,7 @@ function changesOf(
     const lease =
       command.lease === 0
         ? {}
-        : { lease: space.lease(command.lease).toString(16).padStart(16, "0") };
+        : { lease: translation.lease(command.lease).toString(16).padStart(16, "0") };
     return [{ op: "put", ...keyFields(command), ...lease }];
   }
   const deleted = result?.type === "deleteRange" ? result.deleted : undefined;

@@ -6,7 +6,7 @@ import { CLUSTER, tenantOfCaller } from "../../model/caller.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { BusyTime } from "../../utils/busy-time.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { keySpaceOf } from "../tenants/key-translation.ts";
+import { translationOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import type { Activity } from "../usage/activity.ts";
 import type { AuditEvent, AuditLog } from "./audit-log.ts";
@@ -124,7 +124,7 @@ class Trace implements CallTrace {
         prefixes,
         machine,
         audit,
-        space: keySpaceOf(this.#call),
+        translation: translationOf(this.#call),
         origin: () => this.#origin(),
       })
     );

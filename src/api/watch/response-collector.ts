@@ -1,4 +1,4 @@
-import type { KeySpace } from "../tenants/key-translation.ts";
+import type { KeyTranslation } from "../tenants/key-translation.ts";
 import { type EventBatch, type EventPosition, positionOf } from "./event-batch.ts";
 import type { CompactedEvents } from "./event-history.ts";
 import type { SlotClaim } from "./large-response-slot.ts";
@@ -8,7 +8,7 @@ import type { Watch, WatchHub } from "./watch-hub.ts";
 
 export interface ResponseCollectorDependencies {
   readonly hub: Pick<WatchHub, "read" | "gate" | "slot">;
-  readonly space: KeySpace;
+  readonly translation: KeyTranslation;
   /** Is called when `isWaiting` has become false. */
   readonly wake: () => void;
 }
@@ -44,7 +44,7 @@ export class ResponseCollector {
    * next response as the client sees them, or null if they are not complete yet.
    */
   read(watch: Watch, through: number): ResponseEvents | CompactedEvents | null {
-    const { hub, space } = this.#dependencies;
+    const { hub, translation } = this.#dependencies;
     const isCollecting = watch.isInFragments && !watch.isFragmented;
     if (this.#claim !== null && this.#parts === null) {
       const shared = hub.slot.takeShared(this.#keyOf(watch, watch.next));
@@ -60,8 +60,8 @@ export class ResponseCollector {
     // Only a tenant's events are encoded again, to remove its key prefix. All other streams share
     // the same encoded bytes.
     const batch =
-      space.kind === "tenant"
-        ? { ...stored, events: stored.events.map((event) => shownIn(space, event)) }
+      translation.kind === "tenant"
+        ? { ...stored, events: stored.events.map((event) => shownIn(translation, event)) }
         : stored;
     return isCollecting || (batch.isFragment && !watch.isFragmented)
       ? this.#collect(watch, batch)
@@ -128,8 +128,9 @@ export class ResponseCollector {
 
   /** Returns a text that is equal for watches that get the same events from this position on. */
   #keyOf({ range, withPuts, withDeletions, withPrevious }: Watch, from: EventPosition): string {
-    const { space } = this.#dependencies;
-    const tenant = space.kind === "tenant" ? [space.tenant.prefix, space.tenant.since] : null;
+    const { translation } = this.#dependencies;
+    const tenant =
+      translation.kind === "tenant" ? [translation.tenant.prefix, translation.tenant.since] : null;
     return JSON.stringify([from, range, withPuts, withDeletions, withPrevious, tenant]);
   }
 }

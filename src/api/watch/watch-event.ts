@@ -3,7 +3,7 @@ import { fromByteString } from "../../state-machine/bytes.ts";
 import type { ChangeRecords, KeyChange } from "../../state-machine/kv/reading/changes.ts";
 import { decodeHead, decodeRecord, toKvRecord } from "../../state-machine/kv/rows/stored-record.ts";
 import { toKeyValue } from "../kv/range-response.ts";
-import type { TenantKeySpace } from "../tenants/key-translation.ts";
+import type { TenantTranslation } from "../tenants/key-translation.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;
 /**
@@ -122,12 +122,12 @@ export function withoutPrevious(encoded: Uint8Array): Uint8Array {
 }
 
 /** Returns a copy of an encoded event with the keys and lease ids as the tenant sees them. */
-export function shownIn(space: TenantKeySpace, encoded: Uint8Array): Uint8Array {
+export function shownIn(translation: TenantTranslation, encoded: Uint8Array): Uint8Array {
   const events = etcdserverpb.WatchResponse.decode(encoded).events.map(
     ({ kv, prevKv, ...event }) => ({
       ...event,
-      kv: kv ? space.shownMessage(kv) : null,
-      prevKv: prevKv ? space.shownMessage(prevKv) : null,
+      kv: kv ? translation.shownMessage(kv) : null,
+      prevKv: prevKv ? translation.shownMessage(prevKv) : null,
     }),
   );
   return etcdserverpb.WatchResponse.encode({ events }).finish();

@@ -1,6 +1,6 @@
 import { etcdserverpb } from "../../gen/proto.js";
 import { toByteString } from "../../state-machine/bytes.ts";
-import type { TenantKeySpace } from "../tenants/key-translation.ts";
+import type { TenantTranslation } from "../tenants/key-translation.ts";
 import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
 import type { WatchRequest } from "./watch-hub.ts";
 import { keyOnly } from "./watch-index.ts";
@@ -12,14 +12,14 @@ const { FilterType } = etcdserverpb.WatchCreateRequest;
  * was created is raised, so that the tenant sees only its own history.
  */
 export function storedWatch(
-  space: TenantKeySpace,
+  translation: TenantTranslation,
   request: etcdserverpb.WatchCreateRequest,
 ): etcdserverpb.WatchCreateRequest {
   const { key, rangeEnd, startRevision } = request;
   return Object.assign(new etcdserverpb.WatchCreateRequest(request), {
-    ...space.storedKeys({ key: key.length === 0 ? Uint8Array.of(0) : key, rangeEnd }),
+    ...translation.storedKeys({ key: key.length === 0 ? Uint8Array.of(0) : key, rangeEnd }),
     startRevision:
-      startRevision > 0 ? Math.max(startRevision, space.tenant.since + 1) : startRevision,
+      startRevision > 0 ? Math.max(startRevision, translation.tenant.since + 1) : startRevision,
   });
 }
 

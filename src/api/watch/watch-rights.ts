@@ -8,7 +8,7 @@ import { AFTER_ALL_KEYS } from "./range-tree.ts";
 import {
   checkOpen,
   historyFromFor,
-  type SpaceCall,
+  type KeyspaceCall,
   whyNotEnter,
 } from "../keyspaces/closed-calls.ts";
 
@@ -26,11 +26,11 @@ const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {
 export class WatchRights {
   /** Watches that start before this revision are told that it has been compacted. */
   readonly historyFrom: number;
-  readonly #call: SpaceCall;
+  readonly #call: KeyspaceCall;
   readonly #auth: KvStateMachine["auth"];
   #last: Rights | ProposalRefusal | null = null;
 
-  constructor(call: SpaceCall, { auth }: { readonly auth: KvStateMachine["auth"] }) {
+  constructor(call: KeyspaceCall, { auth }: { readonly auth: KvStateMachine["auth"] }) {
     this.#call = call;
     this.#auth = auth;
     this.historyFrom = historyFromFor(call, auth.state);
@@ -39,7 +39,7 @@ export class WatchRights {
 
   /**
    * `listener` is called when the client may have fewer rights than before, and `closed` when the
-   * stream must end because its key space has been closed.
+   * stream must end because its keyspace has been closed.
    */
   observe(listener: () => void, closed: (error: RpcError) => void): Disposable {
     return this.#auth.observe(() => {
@@ -73,7 +73,7 @@ export class WatchRights {
     if (state.gates.size === 0) {
       return null;
     }
-    // A member that catches up with a snapshot may never see the space closed.
+    // A member that catches up with a snapshot may never see the keyspace closed.
     return historyFromFor(this.#call, state) > this.historyFrom
       ? new RpcError(RPC_CODE.UNAVAILABLE, "etcdserver: the keys have been replaced by a copy")
       : whyNotEnter(this.#call, state, "stream");

@@ -4,7 +4,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { COMPACTED_REVISION } from "../../state-machine/kv/commands/etcd-errors.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
-import type { KeySpace } from "../tenants/key-translation.ts";
+import type { KeyTranslation } from "../tenants/key-translation.ts";
 import type { UserMeter } from "../tenants/user-meters.ts";
 import type { WatchRights } from "./watch-rights.ts";
 import type { PermitWait } from "./delivery-gate.ts";
@@ -50,7 +50,7 @@ export interface WatchStreamDependencies {
   readonly write: WriteResponse;
   readonly encoder: WatchEncoder;
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch" | "historyFrom">;
-  readonly space: KeySpace;
+  readonly translation: KeyTranslation;
   /** Counts and limits the watches of the client's user. It is null if the client is not a user. */
   readonly meter: Pick<UserMeter, "watches" | "whyNotWatch" | "work"> | null;
 }
@@ -116,8 +116,8 @@ export class WatchStream {
   constructor(dependencies: WatchStreamDependencies) {
     this.#dependencies = dependencies;
     this.#hub = dependencies.hub;
-    const { hub, space } = dependencies;
-    this.#collector = new ResponseCollector({ hub, space, wake: () => this.#woken.ring() });
+    const { hub, translation } = dependencies;
+    this.#collector = new ResponseCollector({ hub, translation, wake: () => this.#woken.ring() });
   }
 
   /** Runs the stream until it has ended. Call this only once. */
@@ -259,10 +259,10 @@ export class WatchStream {
    */
   #receive({ createRequest, cancelRequest, progressRequest }: etcdserverpb.WatchRequest): void {
     if (createRequest) {
-      const { space } = this.#dependencies;
+      const { translation } = this.#dependencies;
       const asked = new WatchCreateRequest(createRequest);
       this.#create(
-        space.kind === "tenant" ? storedWatch(space, asked) : asked,
+        translation.kind === "tenant" ? storedWatch(translation, asked) : asked,
         asked.startRevision,
       );
     } else if (cancelRequest) {

@@ -1,5 +1,5 @@
 import type { WatchStep } from "../../model/changes.ts";
-import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import { BackupError } from "../backup-error.ts";
 import type { ChangeFileEntry } from "./archive-index.ts";
 import { encodeChanges, type HistoryFacts, type Mark } from "./change-file.ts";
@@ -434,7 +434,7 @@ export class ChangeRecorder {
    * has no jumps, a revision without changes means that they were lost.
    */
   #continues({ revision, changes }: WatchStep & { kind: "revision" }, last: number): boolean {
-    const mayJump = (this.#latest?.observation.formatVersion ?? 0) >= FORMAT_VERSION_SPACES;
+    const mayJump = (this.#latest?.observation.formatVersion ?? 0) >= FORMAT_VERSION_KEYSPACES;
     return mayJump ? revision > last : revision === last + 1 && changes.length > 0;
   }
 

@@ -5,7 +5,7 @@ import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { leaseOfRow } from "../lease-rows.ts";
 import type { Source, SourceControl } from "../ports.ts";
 import { MirrorProblem } from "../problems.ts";
-import { type CopiedLease, WHOLE_SPACE } from "../../model/keyspaces.ts";
+import { type CopiedLease, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { etcdAlarms } from "./etcd-alarms.ts";
 import { GrpcStore } from "./grpc-store.ts";
@@ -66,8 +66,8 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
   const facts = await unless([UNIMPLEMENTED, PERMISSION_DENIED], store.describe());
   if (facts !== null) {
     const { space, authMode } = facts;
-    const control = { kind: "gate", space: store } as const;
-    return { isEtcd: false, space, authMode, control, hasUsers: space === WHOLE_SPACE };
+    const control = { kind: "gate", keyspace: store } as const;
+    return { isEtcd: false, space, authMode, control, hasUsers: space === WHOLE_KEYSPACE };
   }
   const plain = {
     isEtcd: false,
@@ -90,7 +90,7 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
   return {
     ...plain,
     control: unfenced("it runs a release without mirrors"),
-    hasUsers: plain.space === WHOLE_SPACE,
+    hasUsers: plain.space === WHOLE_KEYSPACE,
     authMode: enabled ? "Require" : "Off",
   };
 }
@@ -99,8 +99,8 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
 async function tenantPrefix({ link, range }: GrpcStore): Promise<string> {
   const request = { key: range.key, countOnly: true };
   const trailers = await link.repeat(({ keys }) => keys.trailersOf(KV.Range, request));
-  const [prefix = WHOLE_SPACE] = trailers.get(TENANT_HEADER);
-  if (link.side.tenant !== "" && prefix === WHOLE_SPACE) {
+  const [prefix = WHOLE_KEYSPACE] = trailers.get(TENANT_HEADER);
+  if (link.side.tenant !== "" && prefix === WHOLE_KEYSPACE) {
     throw new MirrorProblem("SourceRefused", "the source has no tenants, so name a prefix instead");
   }
   return prefix.toString();

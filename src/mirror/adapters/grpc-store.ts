@@ -1,4 +1,4 @@
-import { toCopiedChange, toSpaceFacts } from "../../api/keyspaces/keyspace-messages.ts";
+import { toCopiedChange, toKeyspaceFacts } from "../../api/keyspaces/keyspace-messages.ts";
 import { unless } from "../../etcd-client/call-failure.ts";
 import { ARCHIVE, KV, LEASE, SPACES } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
@@ -6,12 +6,12 @@ import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { bytesOf } from "../entries.ts";
 import type { Target } from "../ports.ts";
 import type { KeyValue } from "../../model/key-value.ts";
-import type { CopiedChange, SpaceCommand, SpaceFacts } from "../../model/keyspaces.ts";
+import type { CopiedChange, KeyspaceCommand, KeyspaceFacts } from "../../model/keyspaces.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { prefixRange } from "../../etcd-client/kv-client.ts";
 import { packLeaseIds } from "../../etcd-client/lease-ids.ts";
-import { applyToSpace } from "../../etcd-client/keyspace-port.ts";
+import { applyToKeyspace } from "../../etcd-client/keyspace-port.ts";
 import type { MemberLink } from "./member-link.ts";
 
 /** etcd limits a page only by its keys, so their number is adjusted to reach about this size. */
@@ -96,12 +96,12 @@ export class GrpcStore implements Target {
     return response.leases.map((row) => new raft.v1.StateRow(row));
   }
 
-  async describe(): Promise<SpaceFacts> {
+  async describe(): Promise<KeyspaceFacts> {
     const { tenant } = this.link.side;
-    return toSpaceFacts(await this.link.read("root", SPACES.Describe, { tenant }));
+    return toKeyspaceFacts(await this.link.read("root", SPACES.Describe, { tenant }));
   }
 
-  async apply(command: SpaceCommand): Promise<number | null> {
-    return await this.link.once(({ root }) => applyToSpace(root, command));
+  async apply(command: KeyspaceCommand): Promise<number | null> {
+    return await this.link.once(({ root }) => applyToKeyspace(root, command));
   }
 }

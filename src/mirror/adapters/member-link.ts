@@ -4,7 +4,7 @@ import { EtcdError, type EtcdFailure } from "../../etcd-client/etcd-error.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { type ClientMethod, isCallError } from "../../grpc/unary-client.ts";
 import { MirrorProblem, type ProblemReason } from "../problems.ts";
-import { CLOSED_SPACE_HEADER } from "../../model/keyspaces.ts";
+import { CLOSED_KEYSPACE_HEADER } from "../../model/keyspaces.ts";
 import { OLD_REVISION } from "../../state-machine/kv/auth/auth-texts.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import { valueAt } from "../../utils/json.ts";
@@ -138,7 +138,10 @@ export class MemberLink {
       throw signal.reason;
     }
     side.firstEndpoint = options.endpoints.indexOf(connection.endpoint);
-    const root = connection.with(CLOSED_SPACE_HEADER, side.name === "Source" ? "fenced" : "target");
+    const root = connection.with(
+      CLOSED_KEYSPACE_HEADER,
+      side.name === "Source" ? "fenced" : "target",
+    );
     this.#open = { root, keys: side.tenant === "" ? root : root.with(TENANT_HEADER, side.tenant) };
     return this.#open;
   }

@@ -204,7 +204,7 @@ export interface StatusCallOptions extends AdminCallOptions {
   readonly historyBounds?: HistoryBounds;
   /**
    * True if the limits on key history in this request are defaults that the user has not chosen. A
-   * cluster with tenants (users that each have their own key space) then keeps fewer old revisions.
+   * cluster with tenants (users that each have their own keyspace) then keeps fewer old revisions.
    */
   readonly historyBoundsAreDefault?: boolean;
   /** The TLS policy that the node must enforce on its connections. */

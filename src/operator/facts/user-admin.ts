@@ -10,7 +10,7 @@ export interface ManagedUser {
   readonly name: string;
   readonly access: "Tenant" | "Root" | "Ranges";
   /**
-   * The prefix under which the keys of a tenant (a user with its own key space) are stored. It is
+   * The prefix under which the keys of a tenant (a user with its own keyspace) are stored. It is
    * empty for other users.
    */
   readonly keyPrefix: string;
@@ -57,7 +57,7 @@ export interface StoredUser {
    */
   readonly validFromMs: number;
   /**
-   * How many bytes the user stores, or null unless the user is a tenant (has its own key space)
+   * How many bytes the user stores, or null unless the user is a tenant (has its own keyspace)
    * whose bytes have been counted.
    */
   readonly storedBytes: number | null;
@@ -83,7 +83,7 @@ export interface UserAdmin {
   /** Deletes a managed user. A user of the same name that clients have created is left alone. */
   deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void>;
   /**
-   * Deletes all keys of a tenant (a user with its own key space) after the user has been deleted.
+   * Deletes all keys of a tenant (a user with its own keyspace) after the user has been deleted.
    */
   deleteKeys(target: AdminTarget, keyPrefix: string, options: AdminCallOptions): Promise<void>;
 }

@@ -3,7 +3,7 @@ import {
   FORMAT_VERSION_CHECKPOINTS,
   FORMAT_VERSION_VALUE_FILES,
 } from "../../model/format-versions.ts";
-import { WHOLE_SPACE } from "../../model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { FormatSwitch, type FormatSwitchDependencies } from "./format-switch.ts";
 
@@ -25,7 +25,8 @@ export function createCheckpointSwitch(
       version: FORMAT_VERSION_CHECKPOINTS,
       delayMs: newFormatsAfterMs,
       isNeeded: () =>
-        machine.leases().longCount > 0 && machine.auth.state.gateOf(WHOLE_SPACE).state === "open",
+        machine.leases().longCount > 0 &&
+        machine.auth.state.gateOf(WHOLE_KEYSPACE).state === "open",
       // A cluster that was restored from a backup in an older layout waits like an upgraded one,
       // because the switch would change its layout too.
       isFounder:

@@ -15,7 +15,7 @@ import {
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { FIRST_REVISION } from "../../state-machine/kv/rows/stored-state.ts";
 import { ANONYMOUS, CLUSTER } from "../../model/caller.ts";
-import { FORMAT_VERSION_SPACES } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import { isBeingRestored, RESTORE_HOLD_MINUTES } from "../../model/restore-gate.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -108,7 +108,7 @@ export class KvCompactor implements Disposable {
     bounds: HistoryBounds,
   ): RevisionRuler {
     const { machine, formatVersion } = this.#dependencies;
-    if (!isBounded(bounds) || formatVersion() < FORMAT_VERSION_SPACES) {
+    if (!isBounded(bounds) || formatVersion() < FORMAT_VERSION_KEYSPACES) {
       return consecutiveRevisions(ends);
     }
     this.#written.advance({ ...ends, changeCount: machine.changeCount() });

@@ -18,7 +18,7 @@ export interface RangeBudgetsDependencies {
   };
 }
 
-/** Creates the memory budgets from which the services reserve space for read responses. */
+/** Creates the memory budgets from which the services reserve room for read responses. */
 export function createRangeBudgets(
   shares: RangeShares,
   { fairness, metrics }: RangeBudgetsDependencies,

@@ -9,7 +9,7 @@ export interface SessionActivity {
   readonly applied: number;
   readonly repeated: number;
   readonly refused: number;
-  /** Sessions that were ended to make space for new ones. */
+  /** Sessions that were ended to make room for new ones. */
   readonly evicted: number;
 }
 

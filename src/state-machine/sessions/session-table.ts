@@ -6,7 +6,7 @@ import type { SessionRequest } from "./session-envelope.ts";
 import { decodeSessionRow, sessionRows } from "./session-rows.ts";
 
 /**
- * Limits for all sessions together. Every member must end the same session to make space for a new
+ * Limits for all sessions together. Every member must end the same session to make room for a new
  * one, so the limits are part of the format and not options. A session takes about 100 bytes of
  * memory and an unacknowledged result about 60, because the results themselves stay in the store.
  */
@@ -140,7 +140,7 @@ export class SessionDraft {
     this.#resultCount = table.resultCount;
   }
 
-  /** The number of client sessions that this batch of commands has ended to make space. */
+  /** The number of client sessions that this batch of commands has ended to make room. */
   get evictedCount(): number {
     return this.#evictedCount;
   }

@@ -23,7 +23,7 @@ const ROWS_VOLUME_SHARE = 1 / 256;
  * The largest share of the volume for one RocksDB memtable of the Raft log's column family. Two
  * memtables, which are flushed together, then hold as much as the Raft log retains. Larger ones
  * would save writes to SST files, but RocksDB's write-ahead log would be longer, and flushing the
- * column family would need more space.
+ * column family would need more memory.
  */
 const LOG_VOLUME_SHARE = 1 / 128;
 /**

@@ -86,7 +86,7 @@ describe("a client that wants all memory of a small node", () => {
         .then((answer) => refused.push(answer));
     }
 
-    // A tenth of the memory limit has space for 18 of them.
+    // A tenth of the memory limit has room for 18 of them.
     await eventually(() => expect(refused.length).toBeGreaterThanOrEqual(60 - 18));
     const answers = refused.map(({ code, sentence }) => `${code} ${sentence}`);
     expect([...new Set(answers)]).toEqual([

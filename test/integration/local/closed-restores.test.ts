@@ -10,7 +10,7 @@ import { asRoot, done, leasedKeys, pausingAfter } from "./tenant-helpers.ts";
 const { v1 } = raft;
 const CLOSED = "not supported for learner";
 
-async function describeSpace(
+async function describeKeyspace(
   { root }: SharedNode,
   tenant: string,
 ): Promise<raft.v1.DescribeSpaceResponse> {
@@ -18,14 +18,16 @@ async function describeSpace(
   return await root.call("raft.v1.Spaces/Describe", codecs, { tenant });
 }
 
-/** Closes a space as a mirror does. The result opens it again, at least at the given revision. */
+/**
+ * Closes a keyspace as a mirror does. The result opens it again, at least at the given revision.
+ */
 async function closeAsMirror(
   node: SharedNode,
   tenant: string,
   state = "target",
 ): Promise<(revision: number) => Promise<number>> {
-  const { space, attempt } = await describeSpace(node, tenant);
-  const entry = { space, attempt, plan: "of a mirror" };
+  const { space: keyspace, attempt } = await describeKeyspace(node, tenant);
+  const entry = { space: keyspace, attempt, plan: "of a mirror" };
   await node.root.call("raft.v1.Spaces/Close", [v1.CloseSpaceRequest, v1.SpaceChangeResponse], {
     ...entry,
     state,
@@ -115,13 +117,13 @@ describe("a restore that closes its tenant", () => {
   it("can only be repeated once the earlier keys are compacted", async () => {
     const { run } = await asRoot(shared);
     const { tenant, file } = await killRestore("bob");
-    const { revision, attempt, step } = await describeSpace(shared, "bob");
+    const { revision, attempt, step } = await describeKeyspace(shared, "bob");
     await shared.root.compact(revision);
 
     expect(await run("tenant", "restore", "bob", "--cancel")).toMatchObject(
       failure(78, "have been compacted"),
     );
-    expect(await describeSpace(shared, "bob")).toMatchObject({ revision, attempt, step });
+    expect(await describeKeyspace(shared, "bob")).toMatchObject({ revision, attempt, step });
     const result = await done(run("tenant", "restore", "bob", file, "--yes", "--json"));
 
     expect(JSON.parse(result)).toMatchObject({ keys: 4, written: 2, deleted: 0 });
@@ -141,19 +143,19 @@ describe("a restore that closes its tenant", () => {
     const file = join(raftctl.root, "saved");
     await done(run("tenant", "save", "cat", file));
 
-    for (const [space, state, argument] of [
+    for (const [keyspace, state, argument] of [
       ["cat", "target", "--cancel"],
       ["cat", "fenced", file],
       ["", "target", file],
     ] as const) {
-      const open = await closeAsMirror(shared, space, state);
+      const open = await closeAsMirror(shared, keyspace, state);
       expect(await run("tenant", "restore", "cat", argument)).toMatchObject(
         failure(78, "a mirror has closed cat"),
       );
       await open(0);
     }
     await done(run("tenant", "restore", "cat", file));
-    expect(await describeSpace(shared, "cat")).toMatchObject({
+    expect(await describeKeyspace(shared, "cat")).toMatchObject({
       state: "open",
       plan: "of a mirror",
     });

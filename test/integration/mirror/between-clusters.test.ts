@@ -86,13 +86,13 @@ describe("a mirror of a RaftCluster", () => {
     const { root } = cluster.shared;
     const tenant = await cluster.shared.add({ name: "t" });
     const { CloseSpaceRequest, CopyToSpaceRequest, SpaceChangeResponse } = raft.v1;
-    const space = "tenants/t/";
+    const keyspace = "tenants/t/";
     await root.call("raft.v1.Spaces/Close", [CloseSpaceRequest, SpaceChangeResponse], {
-      space,
+      space: keyspace,
       state: "target",
     });
     await root.call("raft.v1.Spaces/Copy", [CopyToSpaceRequest, SpaceChangeResponse], {
-      space,
+      space: keyspace,
       attempt: 1,
       part: "whole",
       leases: [{ ID: 5, ttl: 1 }],

@@ -70,12 +70,12 @@ describe("the client etcd3 of npm", () => {
 
   it("has transactions, and namespaces", async () => {
     const client = connect();
-    const space = client.namespace("space/");
+    const prefixed = client.namespace("space/");
     const create = (value: string): Promise<{ readonly succeeded: boolean }> =>
-      space
+      prefixed
         .if("key", "Create", "==", 0)
-        .then(space.put("key").value(value))
-        .else(space.get("key"))
+        .then(prefixed.put("key").value(value))
+        .else(prefixed.get("key"))
         .commit();
 
     expect(await create("first")).toMatchObject({ succeeded: true });
@@ -84,7 +84,7 @@ describe("the client etcd3 of npm", () => {
       responses: [{ response_range: { kvs: [{ value: Buffer.from("first") }] } }],
     });
     expect(await client.get("space/key")).toBe("first");
-    expect(await space.getAll().keys()).toEqual(["key"]);
+    expect(await prefixed.getAll().keys()).toEqual(["key"]);
   });
 
   it("counts right in software transactions that collide", async () => {

@@ -262,8 +262,8 @@ describe("a tenant", { sequential: true }, () => {
   });
 
   it("is refused by every other method, or gets an answer that no neighbour changes", async () => {
-    const paths = (space: protobuf.NamespaceBase): readonly string[] =>
-      space.nestedArray.flatMap((inner) => {
+    const paths = (namespace: protobuf.NamespaceBase): readonly string[] =>
+      namespace.nestedArray.flatMap((inner) => {
         if (inner instanceof protobuf.Service) {
           return inner.methodsArray.map(({ name }) => `${inner.fullName.slice(1)}/${name}`);
         }

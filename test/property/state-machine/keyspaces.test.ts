@@ -1,7 +1,11 @@
 import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
 import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
-import { type CopiedChange, type SpaceCommand, WHOLE_SPACE } from "../../../src/model/keyspaces.ts";
+import {
+  type CopiedChange,
+  type KeyspaceCommand,
+  WHOLE_KEYSPACE,
+} from "../../../src/model/keyspaces.ts";
 import { fromByteString } from "../../../src/state-machine/bytes.ts";
 import { tenantLeaseId } from "../../../src/state-machine/kv/auth/tenants.ts";
 import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
@@ -20,7 +24,7 @@ import {
 } from "../../support/keyspace-commands.ts";
 import { sized } from "../../support/test-size.ts";
 
-const RUNS = Number(process.env["SPACE_RUNS"] ?? sized({ short: 4, full: 40 }));
+const RUNS = Number(process.env["KEYSPACE_RUNS"] ?? sized({ short: 4, full: 40 }));
 const SEEDS = Array.from({ length: RUNS }, (_, at) => at + 1);
 const TENANT = { prefix: "t/", secret: 64 };
 const KEYS = ["a", "b", "t/a", "t/b", "t/c"];
@@ -35,8 +39,10 @@ interface Log {
   readonly states: ReadonlyMap<number, readonly string[]>;
 }
 
-function randomChanges(random: Random, kv: KvDriver, space: string): readonly CopiedChange[] {
-  const keys = KEYS.filter((key) => key.startsWith(space)).map((key) => key.slice(space.length));
+function randomChanges(random: Random, kv: KvDriver, keyspace: string): readonly CopiedChange[] {
+  const keys = KEYS.filter((key) => key.startsWith(keyspace)).map((key) =>
+    key.slice(keyspace.length),
+  );
   let revision = Math.max(1, kv.machine.revision() + random.pick([-2, 0, 0, 1, 1, 1, 1, 9]));
   return Array.from({ length: random.below(5) }, () => {
     revision += random.pick([0, 0, 1, 3]);
@@ -48,16 +54,16 @@ function randomChanges(random: Random, kv: KvDriver, space: string): readonly Co
   });
 }
 
-function randomEntry(random: Random, kv: KvDriver, space: string): SpaceCommand {
-  const next = new NextEntries(kv, space);
-  if (kv.machine.auth.state.gateOf(space).state !== "target" && random.chance(70)) {
+function randomEntry(random: Random, kv: KvDriver, keyspace: string): KeyspaceCommand {
+  const next = new NextEntries(kv, keyspace);
+  if (kv.machine.auth.state.gateOf(keyspace).state !== "target" && random.chance(70)) {
     return next.close({ state: random.pick(["target", "target", "fenced"]) });
   }
   const revision = Math.max(0, kv.machine.revision() + random.between(-2, 3));
   if (random.chance(15)) {
     return next.open({ revision, hidesHistory: random.chance(20) });
   }
-  const changes = randomChanges(random, kv, space);
+  const changes = randomChanges(random, kv, keyspace);
   const ids = random.take([1, 2], random.below(3));
   return next.copy({
     changes,
@@ -68,14 +74,14 @@ function randomEntry(random: Random, kv: KvDriver, space: string): SpaceCommand 
   });
 }
 
-function randomCommand(random: Random, kv: KvDriver, space: string): KvCommand {
+function randomCommand(random: Random, kv: KvDriver, keyspace: string): KvCommand {
   const key = random.pick(KEYS);
   const revision = kv.machine.revision();
-  const isOfTenant = space !== WHOLE_SPACE && key.startsWith(space);
+  const isOfTenant = keyspace !== WHOLE_KEYSPACE && key.startsWith(keyspace);
   const id = isOfTenant ? tenantLeaseId(TENANT, random.between(1, 2)) : random.between(1, 2);
   const leases = [...kv.machine.leases().entries()].map(([id, { number }]) => ({ id, number }));
   return random.weighted<() => KvCommand>([
-    [30, () => randomEntry(random, kv, random.chance(97) ? space : TENANT.prefix)],
+    [30, () => randomEntry(random, kv, random.chance(97) ? keyspace : TENANT.prefix)],
     [20, () => put(key, `${random.below(99)}`, { lease: random.chance(30) ? id : 0 })],
     [3, () => remove(key)],
     [3, () => txnOf(put(key), put("t/d"))],
@@ -93,21 +99,22 @@ function randomCommand(random: Random, kv: KvDriver, space: string): KvCommand {
 
 async function randomLog(random: Random): Promise<Log> {
   const kv = new KvDriver();
-  const space = random.pick([WHOLE_SPACE, TENANT.prefix]);
+  const keyspace = random.pick([WHOLE_KEYSPACE, TENANT.prefix]);
   const commands = [declareTenant(TENANT.prefix, TENANT.secret)];
   const results = [...(await kv.apply(...commands))];
   const states = new Map<number, readonly string[]>();
   for (let left = random.between(30, 120); left > 0; left -= 1) {
     // An earlier command stands for a request that arrives late or twice.
     const late = random.pick(commands);
-    const command = "space" in late && random.chance(15) ? late : randomCommand(random, kv, space);
+    const command =
+      "space" in late && random.chance(15) ? late : randomCommand(random, kv, keyspace);
     const [rows, revision] = [kv.rows(), kv.machine.revision()];
     const [result] = await kv.apply(command);
     if (result?.kind === "rejected") {
       expect(kv.rows(), result.message).toEqual(rows);
     }
     expect(kv.machine.revision()).toBeGreaterThanOrEqual(revision);
-    if (command.type === "copyToSpace" && command.space === WHOLE_SPACE) {
+    if (command.type === "copyToSpace" && command.space === WHOLE_KEYSPACE) {
       // The entry may have added changes to the revision before it.
       states.delete(command.changes.some((one) => one.revision === revision) ? revision : 0);
     }
@@ -205,7 +212,7 @@ function expectEvents(kv: KvDriver): void {
   expect([...cache.values()].sort()).toEqual(kv.shown({}));
 }
 
-describe("a log that closes, fills and opens key spaces", () => {
+describe("a log that closes, fills and opens keyspaces", () => {
   it.each(SEEDS)("gives all members the same results and history, seed %i", async (seed) => {
     const random = new Random(seed);
     const log = await randomLog(random);

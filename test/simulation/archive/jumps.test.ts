@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { decodeChangeFile } from "../../../src/backup/archive/change-file.ts";
-import { FORMAT_VERSION_SPACES } from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_KEYSPACES } from "../../../src/model/format-versions.ts";
 import { restoreAndCompare, timelineIn } from "./checks.ts";
 import { createWorld, expectNewest, ROOMY, write } from "./scenes.ts";
 import { Writer } from "./writer.ts";
@@ -31,7 +31,7 @@ describe("an archive whose cluster skips revisions", () => {
     const versions = [...world.bucket]
       .flatMap(([name, bytes]) => (name.endsWith(".changes") ? decodeChangeFile(name, bytes) : []))
       .flatMap(({ last, formatVersion }) => (last > revision ? formatVersion : []));
-    expect(new Set(versions)).toEqual(new Set([FORMAT_VERSION_SPACES]));
+    expect(new Set(versions)).toEqual(new Set([FORMAT_VERSION_KEYSPACES]));
   });
 
   it.each(["compacted beside a jump", "dropped by a cluster that cannot jump"])(

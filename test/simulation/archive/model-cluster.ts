@@ -7,7 +7,10 @@ import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeLease, leaseKey } from "../../../src/state-machine/kv/rows/lease-rows.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
-import { FORMAT_VERSION_SPACES, FORMAT_VERSION_USERS } from "../../../src/model/format-versions.ts";
+import {
+  FORMAT_VERSION_KEYSPACES,
+  FORMAT_VERSION_USERS,
+} from "../../../src/model/format-versions.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
 import { KvDriver, put, remove } from "../../support/kv-driver.ts";
@@ -193,7 +196,7 @@ export class ModelCluster {
   async #jump(revision: number, key: string | null): Promise<void> {
     const record = { createRevision: revision - 1, version: 7, lease: 0, value: Buffer.from("c") };
     const changes = key === null ? [] : [{ revision, key: Buffer.from(key), record }];
-    this.#formatVersion = FORMAT_VERSION_SPACES;
+    this.#formatVersion = FORMAT_VERSION_KEYSPACES;
     await copyAndOpen(this.#driver, { revision, changes });
     this.#commit(key === null ? [] : [[key, record]], revision);
   }

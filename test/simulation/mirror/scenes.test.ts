@@ -5,7 +5,7 @@ import { Administrator } from "../../suites/simulator/mirror/administrator.ts";
 import { Checks } from "../../suites/simulator/mirror/checks.ts";
 import { Pods, type Route } from "../../suites/simulator/mirror/pods.ts";
 import type { Call } from "../../suites/simulator/mirror/process.ts";
-import { SimSpace, type SpaceKind } from "../../suites/simulator/mirror/keyspace.ts";
+import { SimKeyspace, type KeyspaceKind } from "../../suites/simulator/mirror/keyspace.ts";
 import { World } from "../../suites/simulator/mirror/world.ts";
 import { put } from "../../support/kv-driver.ts";
 import { copied, declareTenant, largeDeletion, txnOf } from "../../support/keyspace-commands.ts";
@@ -14,12 +14,12 @@ import { copied, declareTenant, largeDeletion, txnOf } from "../../support/keysp
 class Scene implements Route {
   readonly world: World;
   readonly name: string;
-  readonly source: SimSpace;
-  readonly target: SimSpace;
+  readonly source: SimKeyspace;
+  readonly target: SimKeyspace;
   readonly pods: Pods;
   readonly administrator: Administrator;
 
-  constructor(world: World, source: SimSpace, target: SimSpace) {
+  constructor(world: World, source: SimKeyspace, target: SimKeyspace) {
     this.world = world;
     this.name = `from-${source.cluster.id}`;
     this.source = source;
@@ -63,12 +63,12 @@ class Scene implements Route {
 }
 
 async function play(
-  [from, to]: readonly [SpaceKind, SpaceKind],
+  [from, to]: readonly [KeyspaceKind, KeyspaceKind],
   script: (scene: Scene) => Promise<void>,
 ): Promise<void> {
   const world = new World(1);
-  const source = await SimSpace.create(world, from, 1);
-  const target = await SimSpace.create(world, to, 2);
+  const source = await SimKeyspace.create(world, from, 1);
+  const target = await SimKeyspace.create(world, to, 2);
   await source.cluster.write(put(`${source.name}a`, "1"));
   await world.play(() => script(new Scene(world, source, target)));
   expect(world.violation).toBeNull();
@@ -251,7 +251,7 @@ describe("a promoted mirror", () => {
       const { world, source, pods } = scene;
       await scene.promote();
       await source.discard();
-      await new Scene(world, await SimSpace.create(world, "etcd", 3), source).promote();
+      await new Scene(world, await SimKeyspace.create(world, "etcd", 3), source).promote();
       await world.time.sleep(5000);
 
       expect(source.isWritable).toBe(true);
@@ -295,7 +295,7 @@ describe("a source that must not be followed", () => {
       await source.cluster.write(put("lost"));
       await scene.catchUp();
       scene.pods.delete();
-      const restored = await SimSpace.create(world, "etcd", source.cluster.id);
+      const restored = await SimKeyspace.create(world, "etcd", source.cluster.id);
       const again = new Scene(world, restored, target);
       await world.time.sleep(lowMs);
       for (const key of ["a", "new1", "new2"]) {
@@ -315,7 +315,7 @@ describe("a source that must not be followed", () => {
     play(["etcd", "cluster"], async (scene) => {
       const { world, name, target } = scene;
       await scene.catchUp();
-      const source = await SimSpace.create(world, "etcd", 3);
+      const source = await SimKeyspace.create(world, "etcd", 3);
       const other = new Pods(world, { name, source, target }, 2);
       await world.time.sleep(10_000);
 

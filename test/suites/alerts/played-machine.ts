@@ -22,7 +22,7 @@ const NETWORK = `127.${100 + ((process.pid >> 8) & 0x7f)}.${process.pid & 0xff}`
  * own, starts members again when they end, and reports whether they are ready.
  */
 export class PlayedMachine {
-  /** The names of clusters whose new pods have no space here. */
+  /** The names of clusters whose new pods have no room here. */
   readonly full: Set<string> = new Set();
   readonly #server: FakeApiServer;
   readonly #folder: string;

@@ -7,7 +7,7 @@ import type { RollingCluster } from "./rolling-cluster.ts";
 type Send = (cluster: RollingCluster, nodeId: number) => Promise<GrpcAnswer>;
 
 const { CloseSpaceRequest, CopyToSpaceRequest, OpenSpaceRequest } = raft.v1;
-const space = "copied/";
+const keyspace = "copied/";
 const kv = { key: Buffer.from("key"), createRevision: 2, modRevision: 50_000_000, version: 7 };
 const OPENED_AT = 60_000_000;
 
@@ -21,24 +21,25 @@ function sender(method: string, message: { finish(): Uint8Array }): Send {
   };
 }
 
-export const declareTenant: Send = (cluster, nodeId) => cluster.putTenant(nodeId, "copied", space);
+export const declareTenant: Send = (cluster, nodeId) =>
+  cluster.putTenant(nodeId, "copied", keyspace);
 export const closeTenant: Send = sender(
   "Close",
-  CloseSpaceRequest.encode({ space, state: "target" }),
+  CloseSpaceRequest.encode({ space: keyspace, state: "target" }),
 );
 export const copyToTenant: Send = sender(
   "Copy",
-  CopyToSpaceRequest.encode({ space, attempt: 1, part: "whole", changes: [{ kv }] }),
+  CopyToSpaceRequest.encode({ space: keyspace, attempt: 1, part: "whole", changes: [{ kv }] }),
 );
 export const openTenant: Send = sender(
   "Open",
-  OpenSpaceRequest.encode({ space, attempt: 1, step: 1, revision: OPENED_AT }),
+  OpenSpaceRequest.encode({ space: keyspace, attempt: 1, step: 1, revision: OPENED_AT }),
 );
 
 /** Checks that every member has the copied record, and later writes at the raised revision. */
 export async function checkCopied(cluster: RollingCluster): Promise<void> {
   for (const nodeId of cluster.members) {
-    const [row] = await cluster.read(nodeId, space);
+    const [row] = await cluster.read(nodeId, keyspace);
     if (row?.modRevision !== kv.modRevision || row.version !== kv.version) {
       throw new Error(`node ${nodeId} has this copied record: ${JSON.stringify(row)}`);
     }

@@ -32,7 +32,7 @@ class LogFile {
   #write(data: Uint8Array): number {
     const { failure } = this;
     if (failure !== null) {
-      // A pipe has space again after a moment, a disk does not.
+      // A pipe has room again after a moment, a disk does not.
       this.failure = failure === "EAGAIN" ? null : failure;
       throw Object.assign(new Error(`${failure}: write`), { code: failure });
     }

@@ -15,7 +15,7 @@ import {
   requestPromotion,
   stateWithoutSource,
 } from "../../../mirror/requests.ts";
-import type { SpaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
+import type { KeyspaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
@@ -26,7 +26,7 @@ import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { withNamedTarget } from "./named-mirror.ts";
 import { lossOf, nextStepOf, previewOf, promotedBefore, undoCommand } from "./promotion-texts.ts";
-import { WALL_CLOCK, withSpace } from "./target-side.ts";
+import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
 
 /** Writes are paused until the user switches the clients, so the outcome is polled often. */
 const POLL_MS = 25;
@@ -48,16 +48,16 @@ export async function promote(given: CommandContext): Promise<ExitCode> {
     }
   }
   const context = await withNamedTarget(given);
-  return await withSpace(context, (space) => new PromoteCommand(context, space).run());
+  return await withKeyspace(context, (keyspace) => new PromoteCommand(context, keyspace).run());
 }
 
 class PromoteCommand {
   readonly #context: CommandContext;
-  readonly #writing: SpaceWriterDependencies;
+  readonly #writing: KeyspaceWriterDependencies;
 
-  constructor(context: CommandContext, space: GrpcStore) {
+  constructor(context: CommandContext, keyspace: GrpcStore) {
     this.#context = context;
-    this.#writing = { port: space, clock: WALL_CLOCK, signal: space.link.signal };
+    this.#writing = { port: keyspace, clock: WALL_CLOCK, signal: keyspace.link.signal };
   }
 
   async run(): Promise<ExitCode> {
@@ -77,9 +77,9 @@ class PromoteCommand {
     const facts = await this.#writing.port.describe();
     const plan = mirrorPlanOf(facts.gate);
     if (plan === null) {
-      const space = facts.space === "" ? "this cluster as a whole" : "this tenant";
+      const keyspace = facts.space === "" ? "this cluster as a whole" : "this tenant";
       throw new CliError(
-        `no mirror is copying to ${space}: check the target, and the mirror's status`,
+        `no mirror is copying to ${keyspace}: check the target, and the mirror's status`,
         EXIT_CODE.unavailable,
       );
     }

@@ -2,14 +2,14 @@
 import type { MirrorPlan, Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
-import { WHOLE_SPACE } from "../../../model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { quoteWord } from "../shell/invocation.ts";
 
 export function previewOf(
   { plan, facts }: FoundMirror,
   { isFenced, invocation }: { readonly isFenced: boolean; readonly invocation: string },
 ): readonly string[] {
-  const keepsRevisions = facts.space === WHOLE_SPACE && !facts.progress.isShifted;
+  const keepsRevisions = facts.space === WHOLE_KEYSPACE && !facts.progress.isShifted;
   const fencing =
     plan.control === "alarm"
       ? "Raise the alarm CORRUPT there. This stops ALL writes to that etcd, but damages nothing."
@@ -22,7 +22,7 @@ export function previewOf(
     keepsRevisions
       ? "The target has the same revisions, so watches can resume there."
       : "The target has higher revisions, so clients will read everything again.",
-    ...(facts.space === WHOLE_SPACE && !facts.gate.copiesUsers
+    ...(facts.space === WHOLE_KEYSPACE && !facts.gate.copiesUsers
       ? [
           `The source's users are not copied. The target's authentication mode is ${facts.authMode}.`,
         ]
@@ -37,7 +37,7 @@ export function previewOf(
 
 /** Returns the command that lifts a fence by hand. */
 export function undoCommand({ control, source }: MirrorPlan, invocation: string): string {
-  const tenant = source.space === WHOLE_SPACE ? "" : ` --tenant ${quoteWord(source.space)}`;
+  const tenant = source.space === WHOLE_KEYSPACE ? "" : ` --tenant ${quoteWord(source.space)}`;
   return control === "alarm" ? "etcdctl alarm disarm" : `${invocation} reopen${tenant}`;
 }
 

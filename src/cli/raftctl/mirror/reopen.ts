@@ -2,9 +2,9 @@ import { randomUUID } from "node:crypto";
 import { entriesOf, groupsOf } from "../../../mirror/entries.ts";
 import { fencePlanOf, mirrorPlanOf, noteOf } from "../../../mirror/plans.ts";
 import { revisionAfterLoss } from "../../../mirror/requests.ts";
-import { SpaceWriter } from "../../../mirror/keyspace-writer.ts";
+import { KeyspaceWriter } from "../../../mirror/keyspace-writer.ts";
 import { HEARTBEAT_MS } from "../../../mirror/target-log.ts";
-import { type SpaceFacts, WHOLE_SPACE } from "../../../model/keyspaces.ts";
+import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { confirm } from "../shell/confirm.ts";
@@ -12,22 +12,22 @@ import type { CommandContext } from "../shell/context.ts";
 import { pause } from "../../../utils/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
-import { WALL_CLOCK, withSpace } from "./target-side.ts";
+import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
 import { isBeingRestored } from "../../../model/restore-gate.ts";
 import { undoCommand } from "./promotion-texts.ts";
 
 /** Runs `raftctl reopen`, which opens a closed cluster or tenant without a promotion. */
 export async function reopen(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
-  return await withSpace(context, async (space) => {
-    const facts = await space.describe();
-    const name = facts.space === WHOLE_SPACE ? "the cluster" : space.link.side.tenant;
+  return await withKeyspace(context, async (keyspace) => {
+    const facts = await keyspace.describe();
+    const name = facts.space === WHOLE_KEYSPACE ? "the cluster" : keyspace.link.side.tenant;
     const discards = command.flags.has("discard");
     if (facts.gate.state === "open") {
       throw new CliError(`${name} is not closed, so nothing was changed`, EXIT_CODE.failure);
     }
-    await checkAbandoned(context, space, facts);
-    const keys = await space.count(0);
+    await checkAbandoned(context, keyspace, facts);
+    const keys = await keyspace.count(0);
     terminal.note(
       discards ? `WARNING: All ${keys} keys of ${name} will be deleted.` : warningOf(facts),
     );
@@ -41,9 +41,9 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
       terminal.note("nothing was changed");
       return EXIT_CODE.failure;
     }
-    const writer = new SpaceWriter(facts, { port: space, clock: WALL_CLOCK, signal });
+    const writer = new KeyspaceWriter(facts, { port: keyspace, clock: WALL_CLOCK, signal });
     if (discards) {
-      await deleteAll(context, { space, facts, writer });
+      await deleteAll(context, { keyspace, facts, writer });
     }
     const isCopy = facts.gate.state === "target" && !discards;
     const revision = await writer.open({
@@ -64,8 +64,8 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
 
 async function checkAbandoned(
   { signal }: CommandContext,
-  space: GrpcStore,
-  { gate, progress }: SpaceFacts,
+  keyspace: GrpcStore,
+  { gate, progress }: KeyspaceFacts,
 ): Promise<void> {
   if (gate.state !== "target") {
     return;
@@ -78,12 +78,12 @@ async function checkAbandoned(
   }
   await pause(3 * HEARTBEAT_MS, signal);
   signal.throwIfAborted();
-  if ((await space.describe()).progress.step !== progress.step) {
+  if ((await keyspace.describe()).progress.step !== progress.step) {
     throw new CliError("a mirror or a restore is still at work: stop it first", EXIT_CODE.failure);
   }
 }
 
-function warningOf({ gate }: SpaceFacts): string {
+function warningOf({ gate }: KeyspaceFacts): string {
   if (isBeingRestored(gate)) {
     return "WARNING: An interrupted restore has left a mix of old and restored keys. Repeat it, or undo it with tenant restore --cancel, unless neither is possible.";
   }
@@ -95,13 +95,17 @@ function warningOf({ gate }: SpaceFacts): string {
 
 async function deleteAll(
   context: CommandContext,
-  { space, facts, writer }: { space: GrpcStore; facts: SpaceFacts; writer: SpaceWriter },
+  {
+    keyspace,
+    facts,
+    writer,
+  }: { keyspace: GrpcStore; facts: KeyspaceFacts; writer: KeyspaceWriter },
 ): Promise<void> {
   const progress = progressNotes(context);
   const note = `discard ${randomUUID()}`;
   await writer.close({ state: "target", copiesUsers: false, plan: note });
   let deleted = 0;
-  for await (const page of space.pages(0)) {
+  for await (const page of keyspace.pages(0)) {
     const deletions = page.map(({ key }) => ({ revision: 0, key, record: null }));
     for (const { changes, part } of entriesOf(deletions, facts.requestBytesMax)) {
       await writer.copy({ changes, part }, note);
@@ -109,7 +113,7 @@ async function deleteAll(
     deleted += page.length;
     progress(`deleted ${deleted} keys`);
   }
-  const ended = (await space.leaseIds()).map((id) => ({ id, ttl: 0, owner: 0 }));
+  const ended = (await keyspace.leaseIds()).map((id) => ({ id, ttl: 0, owner: 0 }));
   for (const leases of groupsOf(ended, { ...facts, sizeOf: () => 0 })) {
     await writer.copy({ leases }, note);
   }

@@ -60,12 +60,12 @@ export function sideOf(
 }
 
 /**
- * Runs a command on one key space. The connection outlives Ctrl-C, so that the command can still
+ * Runs a command on one keyspace. The connection outlives Ctrl-C, so that the command can still
  * take back what it has begun.
  */
-export async function withSpace<Result>(
+export async function withKeyspace<Result>(
   context: CommandContext,
-  use: (space: GrpcStore) => Promise<Result>,
+  use: (keyspace: GrpcStore) => Promise<Result>,
 ): Promise<Result> {
   const ended = new AbortController();
   try {

@@ -9,7 +9,7 @@ import { KV, LEASE, MAINTENANCE } from "../../../gen/methods.ts";
 import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import type { ClientMethod } from "../../../grpc/unary-client.ts";
-import { CLOSED_SPACE_HEADER } from "../../../model/keyspaces.ts";
+import { CLOSED_KEYSPACE_HEADER } from "../../../model/keyspaces.ts";
 import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -128,7 +128,7 @@ export class TenantClient implements Disposable {
       if (open !== null) {
         return open;
       }
-      member.metadata.set(CLOSED_SPACE_HEADER, "target");
+      member.metadata.set(CLOSED_KEYSPACE_HEADER, "target");
       return await TenantClient.#on(member, name);
     } catch (error) {
       member[Symbol.dispose]();
@@ -181,12 +181,12 @@ export class TenantClient implements Disposable {
 
   /** True if the tenant was closed when this client connected, or if this client has closed it. */
   get isClosed(): boolean {
-    return this.#member.metadata.get(CLOSED_SPACE_HEADER).length > 0;
+    return this.#member.metadata.get(CLOSED_KEYSPACE_HEADER).length > 0;
   }
 
   /** Lets this client read the tenant while it is closed. */
   enterClosed(): void {
-    this.#member.metadata.set(CLOSED_SPACE_HEADER, "target");
+    this.#member.metadata.set(CLOSED_KEYSPACE_HEADER, "target");
   }
 
   /** Makes a call with the caller's own rights. No other call may start meanwhile. */

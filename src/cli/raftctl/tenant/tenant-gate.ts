@@ -1,16 +1,16 @@
 import { SPACES } from "../../../gen/methods.ts";
-import { toSpaceFacts } from "../../../api/keyspaces/keyspace-messages.ts";
+import { toKeyspaceFacts } from "../../../api/keyspaces/keyspace-messages.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
 import {
   type CopyContents,
   NO_CONTENTS,
-  type SpaceCommand,
-  type SpaceFacts,
-  WHOLE_SPACE,
+  type KeyspaceCommand,
+  type KeyspaceFacts,
+  WHOLE_KEYSPACE,
 } from "../../../model/keyspaces.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { applyToSpace } from "../../../etcd-client/keyspace-port.ts";
+import { applyToKeyspace } from "../../../etcd-client/keyspace-port.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";
 import { unless } from "../../../etcd-client/call-failure.ts";
@@ -21,12 +21,12 @@ import { unless } from "../../../etcd-client/call-failure.ts";
  */
 export class TenantGate {
   /** The state of the tenant before this command changed it. */
-  readonly found: SpaceFacts;
+  readonly found: KeyspaceFacts;
   readonly #tenant: TenantClient;
   readonly #position: { readonly space: string; attempt: number; step: number };
   #mayBeClosed: boolean;
 
-  private constructor(tenant: TenantClient, found: SpaceFacts) {
+  private constructor(tenant: TenantClient, found: KeyspaceFacts) {
     this.found = found;
     this.#tenant = tenant;
     this.#position = { space: found.space, attempt: found.gate.attempt, step: found.progress.step };
@@ -40,11 +40,11 @@ export class TenantGate {
    * @throws CliError or EtcdError if a mirror has closed the tenant or its cluster.
    */
   static async find(tenant: TenantClient): Promise<TenantGate | null> {
-    const describe = async (space: string): Promise<SpaceFacts> =>
-      toSpaceFacts(await tenant.callAsOwner(SPACES.Describe, { tenant: space }));
+    const describe = async (keyspace: string): Promise<KeyspaceFacts> =>
+      toKeyspaceFacts(await tenant.callAsOwner(SPACES.Describe, { tenant: keyspace }));
     const whole = await unless(
       [RPC_CODE.UNIMPLEMENTED, RPC_CODE.PERMISSION_DENIED],
-      describe(WHOLE_SPACE),
+      describe(WHOLE_KEYSPACE),
     );
     if (whole?.isSupported !== true) {
       if (tenant.isClosed) {
@@ -96,9 +96,9 @@ export class TenantGate {
     return await this.#apply({ type: "openSpace", revision: 0, ...request });
   }
 
-  async #apply(command: SpaceCommand): Promise<number> {
+  async #apply(command: KeyspaceCommand): Promise<number> {
     const call = this.#tenant.callAsOwner.bind(this.#tenant);
-    const revision = await applyToSpace({ call }, command);
+    const revision = await applyToKeyspace({ call }, command);
     if (revision === null) {
       throw new CliError(
         `another command has changed ${this.#tenant.name} meanwhile: wait until it has ended`,

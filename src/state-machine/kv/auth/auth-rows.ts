@@ -59,13 +59,13 @@ export function storedAuth(view: KeyValueView): AuthState {
   return rows.length === 0 ? AuthState.EMPTY : new AuthState(withRows(AuthState.EMPTY, rows));
 }
 
-export function storedGate(view: KeyValueView, space: string): Gate {
-  const row = view.get(gateKey(space));
+export function storedGate(view: KeyValueView, keyspace: string): Gate {
+  const row = view.get(gateKey(keyspace));
   return row === null ? NEVER_CLOSED : decodeGate(row);
 }
 
-export function gateKey(space: string): Uint8Array {
-  return rowKey(KIND_GATE, space);
+export function gateKey(keyspace: string): Uint8Array {
+  return rowKey(KIND_GATE, keyspace);
 }
 
 /**

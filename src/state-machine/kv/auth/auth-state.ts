@@ -31,8 +31,8 @@ import {
 } from "./auth-texts.ts";
 import { managedUserAfter, prefixOf, whyNotUsePrefix, userOfTenant } from "./managed-users.ts";
 import { ALL_RIGHTS, type Rights, rightsOfAccess, rightsOfRoles } from "./rights.ts";
-import { type Gate, NEVER_CLOSED, WHOLE_SPACE } from "../../../model/keyspaces.ts";
-import { ClosedSpaces } from "./closed-keyspaces.ts";
+import { type Gate, NEVER_CLOSED, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
+import { ClosedKeyspaces } from "./closed-keyspaces.ts";
 
 /** The user and the role that may do everything, as in etcd. */
 export const ROOT = "root";
@@ -143,10 +143,10 @@ export class AuthState {
   /** The tenants by key prefix, including those whose user was deleted. */
   readonly tenants: ReadonlyMap<string, Tenant>;
   readonly defaultLimits: UserLimits;
-  /** The gates of all key spaces that have ever been closed. */
+  /** The gates of all keyspaces that have ever been closed. */
   readonly gates: ReadonlyMap<string, Gate>;
-  /** The key spaces that are closed to their clients, or null if all are open. */
-  readonly closed: ClosedSpaces | null;
+  /** The keyspaces that are closed to their clients, or null if all are open. */
+  readonly closed: ClosedKeyspaces | null;
   /**
    * Caches which keys each user may read and write. Successive `AuthState` objects share the cache,
    * since a change affects few users.
@@ -160,7 +160,7 @@ export class AuthState {
     this.tenants = parts.tenants ?? NO_TENANTS;
     this.defaultLimits = parts.defaultLimits ?? NO_LIMITS;
     this.gates = parts.gates ?? NO_GATES;
-    this.closed = ClosedSpaces.of(this.gates, this.tenants);
+    this.closed = ClosedKeyspaces.of(this.gates, this.tenants);
     this.#known = known;
   }
 
@@ -168,18 +168,18 @@ export class AuthState {
     return this.settings.mode;
   }
 
-  gateOf(space: string): Gate {
-    return this.gates.get(space) ?? NEVER_CLOSED;
+  gateOf(keyspace: string): Gate {
+    return this.gates.get(keyspace) ?? NEVER_CLOSED;
   }
 
   /** Replaces a gate. If it hides a tenant's earlier history, the tenant begins anew there. */
-  withGate(space: string, gate: Gate): AuthState {
-    const tenant = this.tenants.get(space);
+  withGate(keyspace: string, gate: Gate): AuthState {
+    const tenant = this.tenants.get(keyspace);
     const tenants =
       tenant === undefined || gate.historyFrom <= tenant.since
         ? this.tenants
-        : withItem(this.tenants, space, { ...tenant, since: gate.historyFrom });
-    return this.#with({ gates: withItem(this.gates, space, gate), tenants });
+        : withItem(this.tenants, keyspace, { ...tenant, since: gate.historyFrom });
+    return this.#with({ gates: withItem(this.gates, keyspace, gate), tenants });
   }
 
   /**
@@ -194,7 +194,7 @@ export class AuthState {
       : (this.#whyNotChangeManaged(change) ?? this.#afterChange(change));
     const changesUsers =
       after instanceof AuthState && (after.users !== this.users || after.roles !== this.roles);
-    return changesUsers && this.gateOf(WHOLE_SPACE).copiesUsers ? USERS_ARE_MIRRORED : after;
+    return changesUsers && this.gateOf(WHOLE_KEYSPACE).copiesUsers ? USERS_ARE_MIRRORED : after;
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Tenant } from "../../../model/caller.ts";
-import { type Gate, WHOLE_SPACE } from "../../../model/keyspaces.ts";
+import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import type { KvCommand, LeaseId } from "../commands/operations.ts";
 import { prefixBounds } from "../rows/key-bounds.ts";
@@ -9,32 +9,34 @@ import { KeyRanges } from "./key-ranges.ts";
 import type { Rights } from "./rights.ts";
 
 /**
- * The refusal of a call to a closed space. It is the only error after which etcd's Go client
+ * The refusal of a call to a closed keyspace. It is the only error after which etcd's Go client
  * retries even a write at its other endpoints, so the text must stay as it is.
  */
-export const SPACE_CLOSED: ProposalRefusal = {
+export const KEYSPACE_CLOSED: ProposalRefusal = {
   code: "FAILED_PRECONDITION",
   message: "etcdserver: rpc not supported for learner",
 };
 
-/** Knows which keys and leases belong to the spaces that are closed to their clients. */
-export class ClosedSpaces {
+/** Knows which keys and leases belong to the keyspaces that are closed to their clients. */
+export class ClosedKeyspaces {
   readonly #isWhole: boolean;
   /** The secret numbers of the closed tenants, which mark their leases. */
   readonly #owners: ReadonlySet<number | undefined>;
   readonly #outside: Rights;
 
-  /** Returns null if every space is open. */
+  /** Returns null if every keyspace is open. */
   static of(
     gates: ReadonlyMap<string, Gate>,
     tenants: ReadonlyMap<string, Tenant>,
-  ): ClosedSpaces | null {
-    const closed = [...gates].flatMap(([space, { state }]) => (state === "open" ? [] : [space]));
+  ): ClosedKeyspaces | null {
+    const closed = [...gates].flatMap(([keyspace, { state }]) =>
+      state === "open" ? [] : [keyspace],
+    );
     return closed.length === 0
       ? null
-      : new ClosedSpaces(
-          closed.includes(WHOLE_SPACE),
-          closed.flatMap((space) => tenants.get(space) ?? []),
+      : new ClosedKeyspaces(
+          closed.includes(WHOLE_KEYSPACE),
+          closed.flatMap((keyspace) => tenants.get(keyspace) ?? []),
         );
   }
 
@@ -49,7 +51,7 @@ export class ClosedSpaces {
     return this.#isWhole || this.#owners.has(lease?.owner);
   }
 
-  /** Returns true if a client's command would use the keys or leases of a closed space. */
+  /** Returns true if a client's command would use the keys or leases of a closed keyspace. */
   refuses(command: KvCommand, leases: { get(id: LeaseId): Lease | null }): boolean {
     const ownsLease = (id: LeaseId): boolean => !this.hasLease(leases.get(id));
     if (command.type === "deleteLargeRange" && command.endsTenant === true) {

@@ -10,7 +10,7 @@ import {
 import type { KvCommand, KvPutCommand, KvTxnCommand, KvTxnOperation } from "./operations.ts";
 import type { KvRangeRequest } from "./query.ts";
 import { writesTwice } from "./txn-writes.ts";
-import { whyNotValidSpaceCommand } from "./keyspace-commands.ts";
+import { whyNotValidKeyspaceCommand } from "./keyspace-commands.ts";
 
 /**
  * The most compares in a transaction, and the most operations in each of its branches. As in etcd,
@@ -64,7 +64,7 @@ export function whyNotValidCommand(command: KvCommand): ProposalRefusal | null {
     case "closeSpace":
     case "copyToSpace":
     case "openSpace": {
-      const reason = whyNotValidSpaceCommand(command);
+      const reason = whyNotValidKeyspaceCommand(command);
       return reason === null ? null : invalid(reason);
     }
     case "compact":

@@ -7,7 +7,7 @@ import {
   FORMAT_VERSION_LARGE_RANGES,
   FORMAT_VERSION_LARGE_TXNS,
   FORMAT_VERSION_LEASES,
-  FORMAT_VERSION_SPACES,
+  FORMAT_VERSION_KEYSPACES,
   FORMAT_VERSION_TENANTS,
   FORMAT_VERSION_USERS,
 } from "../../../model/format-versions.ts";
@@ -48,8 +48,8 @@ export const KV_FORMAT_TENANTS = 9;
  * that order lease ids as a tenant sees them, and short sweeps.
  */
 export const KV_FORMAT_COMPARES = 10;
-/** Command format 11 adds the commands that close, fill and open a key space. */
-export const KV_FORMAT_SPACES = 11;
+/** Command format 11 adds the commands that close, fill and open a keyspace. */
+export const KV_FORMAT_KEYSPACES = 11;
 /** Command format 12 adds lease checkpoints. */
 export const KV_FORMAT_CHECKPOINTS = 12;
 
@@ -72,7 +72,7 @@ const FORMAT_VERSIONS_NEEDED = new Map([
   [KV_FORMAT_USERS, FORMAT_VERSION_USERS],
   [KV_FORMAT_TENANTS, FORMAT_VERSION_TENANTS],
   [KV_FORMAT_COMPARES, FORMAT_VERSION_COMPARES],
-  [KV_FORMAT_SPACES, FORMAT_VERSION_SPACES],
+  [KV_FORMAT_KEYSPACES, FORMAT_VERSION_KEYSPACES],
   [KV_FORMAT_CHECKPOINTS, FORMAT_VERSION_CHECKPOINTS],
 ]);
 

@@ -33,8 +33,8 @@ export const TYPE_MANAGED = 14;
 export const TYPE_OWNED_LEASE_GRANT = 15;
 export const TYPE_DELETE_TENANT = 16;
 export const TYPE_SHORT_SWEEP = 17;
-/** The type byte of all commands that close, fill or open a key space, and of their result. */
-export const TYPE_SPACE = 18;
+/** The type byte of all commands that close, fill or open a keyspace, and of their result. */
+export const TYPE_KEYSPACE = 18;
 export const TYPE_LEASE_CHECKPOINT = 19;
 
 const FLAG_PREV_KV = 1;

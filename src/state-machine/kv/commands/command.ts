@@ -20,7 +20,7 @@ import {
   KV_FORMAT_FIRST,
   KV_FORMAT_LARGE_RANGES,
   KV_FORMAT_LEASES,
-  KV_FORMAT_SPACES,
+  KV_FORMAT_KEYSPACES,
   KV_FORMAT_TENANTS,
   KV_FORMAT_TXN,
   KV_FORMAT_USERS,
@@ -46,7 +46,7 @@ import {
   TYPE_OWNED_LEASE_GRANT,
   TYPE_PUT,
   TYPE_SHORT_SWEEP,
-  TYPE_SPACE,
+  TYPE_KEYSPACE,
   TYPE_SWEEP,
   TYPE_TXN,
   writeDeleteRange,
@@ -64,7 +64,7 @@ import type {
   NumberedLease,
 } from "./operations.ts";
 import { formatOfTxn, readTxn, readTxnResult, writeTxn, writeTxnResult } from "./txn-codec.ts";
-import { readSpaceCommand, writeSpaceCommand } from "./keyspace-commands.ts";
+import { readKeyspaceCommand, writeKeyspaceCommand } from "./keyspace-commands.ts";
 
 /**
  * The first bytes of every encoded command. Without them, a log entry of arbitrary bytes could be
@@ -136,7 +136,10 @@ export function encodeKvCommand(command: KvCommand): Uint8Array {
     case "closeSpace":
     case "copyToSpace":
     case "openSpace":
-      return writeSpaceCommand(commandWriter(KV_FORMAT_SPACES).byte(TYPE_SPACE), command).finish();
+      return writeKeyspaceCommand(
+        commandWriter(KV_FORMAT_KEYSPACES).byte(TYPE_KEYSPACE),
+        command,
+      ).finish();
     default:
       return assertNever(command);
   }
@@ -271,8 +274,8 @@ function readCommand(reader: ByteReader, { format, type }: Head): KvCommand {
       return readCheckpoints(reader);
     case TYPE_AUTH:
       return { type: "auth", change: readAuthChange(reader) };
-    case TYPE_SPACE:
-      return readSpaceCommand(reader);
+    case TYPE_KEYSPACE:
+      return readKeyspaceCommand(reader);
     case TYPE_MANAGED:
       return { type: "auth", change: readManagedChange(reader) };
     default:
@@ -338,7 +341,7 @@ export function encodeKvResult(result: KvResult): Uint8Array {
     case "auth":
       return writer.byte(KV_FORMAT_USERS).byte(TYPE_AUTH).varint(result.revision).finish();
     case "space":
-      return writer.byte(KV_FORMAT_SPACES).byte(TYPE_SPACE).varint(result.revision).finish();
+      return writer.byte(KV_FORMAT_KEYSPACES).byte(TYPE_KEYSPACE).varint(result.revision).finish();
     default:
       return assertNever(result);
   }
@@ -366,7 +369,7 @@ function readResult(reader: ByteReader, type: number): KvResult {
       return { type: "lease", revision: reader.varint("the revision") };
     case TYPE_AUTH:
       return { type: "auth", revision: reader.varint("the revision") };
-    case TYPE_SPACE:
+    case TYPE_KEYSPACE:
       return { type: "space", revision: reader.varint("the revision") };
     default:
       throw undecodable(`there is no result of type ${type}`);
@@ -394,7 +397,7 @@ function readHead(reader: ByteReader, what: "command" | "result"): Head {
     (type < TYPE_AUTH || format >= KV_FORMAT_USERS) &&
     (type < TYPE_MANAGED || format >= KV_FORMAT_TENANTS) &&
     (type < TYPE_SHORT_SWEEP || format >= KV_FORMAT_COMPARES) &&
-    (type < TYPE_SPACE || format >= KV_FORMAT_SPACES) &&
+    (type < TYPE_KEYSPACE || format >= KV_FORMAT_KEYSPACES) &&
     (type < TYPE_LEASE_CHECKPOINT || format >= KV_FORMAT_CHECKPOINTS);
   if (!isKnown) {
     // The type is newer than the format version that the bytes claim. Older releases, which do not

@@ -2,9 +2,9 @@ import {
   COPIED_REVISION_MAX,
   COPY_ITEMS_MAX,
   type CopiedChange,
-  type CopyToSpace,
-  type SpaceCommand,
-  WHOLE_SPACE,
+  type CopyToKeyspace,
+  type KeyspaceCommand,
+  WHOLE_KEYSPACE,
 } from "../../../model/keyspaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import type { ByteReader, ByteWriter } from "../../../utils/bytes.ts";
@@ -22,7 +22,7 @@ export const OUTDATED_ENTRY: ProposalRefusal = {
   message: "the key space has changed since this entry was prepared",
 };
 
-export function writeSpaceCommand(writer: ByteWriter, command: SpaceCommand): ByteWriter {
+export function writeKeyspaceCommand(writer: ByteWriter, command: KeyspaceCommand): ByteWriter {
   writeName(writer.byte(TYPES.indexOf(command.type)), command.space).varint(command.attempt);
   switch (command.type) {
     case "closeSpace":
@@ -59,8 +59,8 @@ export function writeCopiedChange(writer: ByteWriter, change: CopiedChange): Byt
         .bytes(record.value);
 }
 
-/** Decodes a command for a key space. Malformed bytes throw the StateMachineError UNDECODABLE. */
-export function readSpaceCommand(reader: ByteReader): SpaceCommand {
+/** Decodes a command for a keyspace. Malformed bytes throw the StateMachineError UNDECODABLE. */
+export function readKeyspaceCommand(reader: ByteReader): KeyspaceCommand {
   const type = oneOf(TYPES, reader, "the step of a key space");
   const entry = { space: readName(reader), attempt: reader.varint("the attempt") };
   switch (type) {
@@ -88,7 +88,7 @@ export function readSpaceCommand(reader: ByteReader): SpaceCommand {
   }
 }
 
-function readCopy(reader: ByteReader): Omit<CopyToSpace, "type" | "space" | "attempt"> {
+function readCopy(reader: ByteReader): Omit<CopyToKeyspace, "type" | "space" | "attempt"> {
   return {
     step: reader.varint("the step"),
     note: readName(reader),
@@ -124,14 +124,14 @@ export function readCopiedChange(reader: ByteReader): CopiedChange {
 }
 
 /** Returns what is wrong with the command, whatever the store contains, or null if it is valid. */
-export function whyNotValidSpaceCommand(command: SpaceCommand): string | null {
+export function whyNotValidKeyspaceCommand(command: KeyspaceCommand): string | null {
   const { length } = command.type === "copyToSpace" ? command.note : command.plan;
   if (length > NOTE_LENGTH_MAX) {
     return `a note has ${length} characters, but at most ${NOTE_LENGTH_MAX} are allowed`;
   }
   switch (command.type) {
     case "closeSpace":
-      return command.copiesUsers && command.space !== WHOLE_SPACE
+      return command.copiesUsers && command.space !== WHOLE_KEYSPACE
         ? "users can only be copied to a whole cluster"
         : null;
     case "copyToSpace":
@@ -143,7 +143,7 @@ export function whyNotValidSpaceCommand(command: SpaceCommand): string | null {
   }
 }
 
-function whyNotValidCopy(copy: CopyToSpace): string | null {
+function whyNotValidCopy(copy: CopyToKeyspace): string | null {
   const { users, leases, changes, part } = copy;
   const items = users.length + leases.length + changes.length;
   if (items > COPY_ITEMS_MAX) {
@@ -152,7 +152,7 @@ function whyNotValidCopy(copy: CopyToSpace): string | null {
   if (part !== "whole" && changes.length !== 1) {
     return `the ${part} of a change must be the only change of its entry`;
   }
-  if (copy.compacts && (copy.space !== WHOLE_SPACE || copy.through === 0)) {
+  if (copy.compacts && (copy.space !== WHOLE_KEYSPACE || copy.through === 0)) {
     return "a copy can only compact a whole cluster, and only at a complete revision";
   }
   if (leases.some(({ id }) => id === 0)) {

@@ -1,4 +1,4 @@
-import type { SpaceCommand } from "../../../model/keyspaces.ts";
+import type { KeyspaceCommand } from "../../../model/keyspaces.ts";
 import type { Term } from "../../../raft/types.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
@@ -207,7 +207,7 @@ export interface LeaseCheckpoint {
   /** The reading of the lease clock before which the lease must not expire. */
   readonly endMs: number;
   /**
-   * A number that changes whenever the lease's key space is closed or opened, or the cluster is
+   * A number that changes whenever the lease's keyspace is closed or opened, or the cluster is
    * recovered from a lost majority. A checkpoint with an outdated number is ignored, so these steps
    * need not rewrite the rows of all leases.
    */
@@ -243,7 +243,7 @@ export type KvCommand =
   | KvLeaseExpireCommand
   | KvLeaseCheckpointCommand
   | KvAuthCommand
-  | SpaceCommand;
+  | KeyspaceCommand;
 
 export interface KvPutResult {
   readonly type: "put";
@@ -293,8 +293,8 @@ export interface KvAuthResult {
   readonly revision: number;
 }
 
-/** The result of closing, filling or opening a key space. */
-export interface KvSpaceResult {
+/** The result of closing, filling or opening a keyspace. */
+export interface KvKeyspaceResult {
   readonly type: "space";
   readonly revision: number;
 }
@@ -306,7 +306,7 @@ export type KvResult =
   | KvCompactionResult
   | KvLeaseResult
   | KvAuthResult
-  | KvSpaceResult;
+  | KvKeyspaceResult;
 
 /** The result of a refused command. Every member refuses it in the same way and changes nothing. */
 export type KvRefusal = { readonly type: "rejected" } & ProposalRefusal;

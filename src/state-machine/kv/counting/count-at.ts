@@ -25,7 +25,7 @@ export interface CountRequest {
 
 export interface CountedRecords extends PastRecords {
   /**
-   * The number of keys in each part of the key space, kept in memory. These counts describe the
+   * The number of keys in each block of adjacent keys, kept in memory. These counts describe the
    * same state of the store as the database view that is passed with them.
    */
   readonly counts: KeyCounts;

@@ -31,7 +31,7 @@ export interface BlockOfRange extends KeyBlock {
 const SEPARATE_BLOCKS_MAX = 32_768;
 
 /**
- * An immutable partition of the key space into blocks of adjacent keys, with the number of rows in
+ * An immutable partition of all keys into blocks of adjacent keys, with the number of rows in
  * each block.
  */
 export class KeyBlocks {
@@ -143,7 +143,7 @@ export class KeyBlocksBuilder {
   readonly #starts: string[];
   readonly #counts: number[];
 
-  /** Starts a copy of the key space partition `source`, with its blocks before `index`. */
+  /** Starts a copy of the partition `source`, with its blocks before `index`. */
   constructor(source: KeyBlocks, index: number) {
     this.#source = source;
     this.#starts = source.starts.slice(0, index);

@@ -199,7 +199,7 @@ class Generation {
 
   /**
    * Adds or replaces a cache entry. Returns false if this half (generation) of the cache has no
-   * space for it.
+   * room for it.
    */
   set(key: string, hash: number, record: Uint8Array): boolean {
     this.#entries ??= this.#allocate();

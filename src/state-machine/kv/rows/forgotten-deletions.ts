@@ -37,7 +37,7 @@ export function deletedPrefix(key: Uint8Array): string {
 }
 
 /**
- * A summary, in bounded space, of the deletions whose rows were removed by sweeps (the cleanup
+ * A summary, in bounded memory, of the deletions whose rows were removed by sweeps (the cleanup
  * commands after a compaction). It keeps only common prefixes of the deleted keys, each with the
  * revision of its last deletion. It may report a deletion that never happened, but it misses none.
  *

@@ -23,8 +23,8 @@ const NO_PROGRESS: StoredProgress = {
   head: null,
 };
 
-export function progressKey(space: string): Uint8Array {
-  return Buffer.concat([PROGRESS_PREFIX, Buffer.from(space)]);
+export function progressKey(keyspace: string): Uint8Array {
+  return Buffer.concat([PROGRESS_PREFIX, Buffer.from(keyspace)]);
 }
 
 export function isProgressKey(key: Uint8Array): boolean {
@@ -32,8 +32,8 @@ export function isProgressKey(key: Uint8Array): boolean {
 }
 
 /** @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW. */
-export function storedProgress(view: KeyValueView, space: string): StoredProgress {
-  const row = view.get(progressKey(space));
+export function storedProgress(view: KeyValueView, keyspace: string): StoredProgress {
+  const row = view.get(progressKey(keyspace));
   if (row === null) {
     return NO_PROGRESS;
   }

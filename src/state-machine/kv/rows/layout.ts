@@ -12,7 +12,7 @@ import { StateMachineError } from "../../errors.ts";
  * - META, key `1, "compaction"`: the compacted revision, and how far its rows are removed. Written
  *   by compactions and sweeps.
  * - META, key `1, "lease"`: the number of the last lease. Written by each batch with a grant.
- * - META, key `1, "copy/", space`: the progress of a copy into a closed key space.
+ * - META, key `1, "copy/", keyspace`: the progress of a copy into a closed keyspace.
  * - LATEST, key `2, key`: the current record of the key. Written by a put, deleted by a delete.
  * - HISTORY, key `3, escaped key, until`: the record that was valid before revision `until`.
  *   Written by a put that replaces a record, and by a delete.
@@ -28,7 +28,7 @@ import { StateMachineError } from "../../errors.ts";
  * - ENDED_RANGES, key `8, revision`: a range that was deleted at that revision with more keys than
  *   one entry deletes, in the same way.
  * - AUTH, key `9, kind, name`: a user, a role, a tenant, the default limits, whether users are
- *   in force, or whether a key space is closed. Written by each change of them.
+ *   in force, or whether a keyspace is closed. Written by each change of them.
  * - CHECKPOINTS, key `10`: the latest reading of the lease clock. Key `10, id`: the checkpoint of a
  *   long lease, deleted when the lease ends. Backups leave this table out.
  *

@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
 import {
-  type CloseSpace,
+  type CloseKeyspace,
   type CopiedChange,
   type CopiedLease,
-  type CopyToSpace,
-  type OpenSpace,
-  type SpaceCommand,
-  WHOLE_SPACE,
+  type CopyToKeyspace,
+  type OpenKeyspace,
+  type KeyspaceCommand,
+  WHOLE_KEYSPACE,
 } from "../../../model/keyspaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
@@ -41,30 +41,30 @@ interface BatchParts {
   readonly leases: LeaseBatch;
 }
 
-interface SpaceOutcome {
+interface KeyspaceOutcome {
   readonly auth: AuthState;
   /** True if the history of the whole cluster is to be compacted up to the new revision. */
   readonly compacts: boolean;
 }
 
 /**
- * Applies a command that closes, fills or opens a key space. It reads stored rows, so no other
- * command of the same batch may have changed keys or spaces. A refused command changes nothing.
+ * Applies a command that closes, fills or opens a keyspace. It reads stored rows, so no other
+ * command of the same batch may have changed keys or keyspaces. A refused command changes nothing.
  */
-export function applyToSpace(
-  command: SpaceCommand,
+export function applyToKeyspace(
+  command: KeyspaceCommand,
   parts: BatchParts,
-): SpaceOutcome | ProposalRefusal {
-  const { space } = command;
+): KeyspaceOutcome | ProposalRefusal {
+  const { space: keyspace } = command;
   const { auth, records } = parts;
-  if (space !== WHOLE_SPACE && !auth.tenants.has(space)) {
-    return { code: "NOT_FOUND", message: `there is no tenant with the prefix ${space}` };
+  if (keyspace !== WHOLE_KEYSPACE && !auth.tenants.has(keyspace)) {
+    return { code: "NOT_FOUND", message: `there is no tenant with the prefix ${keyspace}` };
   }
-  if (space !== WHOLE_SPACE && auth.gateOf(WHOLE_SPACE).state !== "open") {
+  if (keyspace !== WHOLE_KEYSPACE && auth.gateOf(WHOLE_KEYSPACE).state !== "open") {
     return { code: "FAILED_PRECONDITION", message: "a mirror has closed the whole cluster" };
   }
-  const gate = auth.gateOf(space);
-  const progress = storedProgress(records.view(), space);
+  const gate = auth.gateOf(keyspace);
+  const progress = storedProgress(records.view(), keyspace);
   const isCurrent =
     command.attempt === gate.attempt &&
     (command.type === "closeSpace" || command.step === progress.step);
@@ -87,21 +87,21 @@ export function applyToSpace(
   }
 }
 
-function close(command: CloseSpace, { auth, writer }: BatchParts): SpaceOutcome {
-  const { space, state, copiesUsers, plan } = command;
-  const before = auth.gateOf(space);
+function close(command: CloseKeyspace, { auth, writer }: BatchParts): KeyspaceOutcome {
+  const { space: keyspace, state, copiesUsers, plan } = command;
+  const before = auth.gateOf(keyspace);
   const closedAt = before.state === "open" ? writer.revision : before.closedAt;
   const gate = { ...before, attempt: before.attempt + 1, state, copiesUsers, plan, closedAt };
-  return { auth: auth.withGate(space, gate), compacts: false };
+  return { auth: auth.withGate(keyspace, gate), compacts: false };
 }
 
-function open(command: OpenSpace, { auth, writer }: BatchParts): SpaceOutcome {
-  const { space, hidesHistory, plan } = command;
-  const before = auth.gateOf(space);
+function open(command: OpenKeyspace, { auth, writer }: BatchParts): KeyspaceOutcome {
+  const { space: keyspace, hidesHistory, plan } = command;
+  const before = auth.gateOf(keyspace);
   writer.raiseTo(
     Math.max(writer.revision, command.revision) + (hidesHistory ? HIDING_REVISIONS : 0),
   );
-  writer.remove(progressKey(space));
+  writer.remove(progressKey(keyspace));
   const gate = {
     ...before,
     state: "open",
@@ -110,17 +110,20 @@ function open(command: OpenSpace, { auth, writer }: BatchParts): SpaceOutcome {
     historyFrom: hidesHistory ? writer.revision : before.historyFrom,
     plan,
   } as const;
-  return { auth: auth.withGate(space, gate), compacts: hidesHistory && space === WHOLE_SPACE };
+  return {
+    auth: auth.withGate(keyspace, gate),
+    compacts: hidesHistory && keyspace === WHOLE_KEYSPACE,
+  };
 }
 
 function copy(
-  command: CopyToSpace,
+  command: CopyToKeyspace,
   before: StoredProgress,
   parts: BatchParts,
-): SpaceOutcome | ProposalRefusal {
-  const { space, through, compacts, note } = command;
+): KeyspaceOutcome | ProposalRefusal {
+  const { space: keyspace, through, compacts, note } = command;
   const { writer } = parts;
-  const gate = parts.auth.gateOf(space);
+  const gate = parts.auth.gateOf(keyspace);
   if (command.users.length > 0 && !gate.copiesUsers) {
     return { code: "FAILED_PRECONDITION", message: "this copy does not include the users" };
   }
@@ -143,12 +146,13 @@ function copy(
   const isShifted = written.isShifted || (through > 0 && writer.revision > through);
   writer.raiseTo(through);
   // A tenant's neighbours may write at any time, so its revisions never span entries.
-  const unfinishedChanges = through === 0 && space === WHOLE_SPACE ? written.unfinishedChanges : 0;
+  const unfinishedChanges =
+    through === 0 && keyspace === WHOLE_KEYSPACE ? written.unfinishedChanges : 0;
   const head = headAfter(command, before);
   const value = encodeProgress({ step: before.step + 1, note, isShifted, unfinishedChanges, head });
-  writer.write({ key: progressKey(space), value });
+  writer.write({ key: progressKey(keyspace), value });
   return {
-    auth: compacts ? auth.withGate(space, { ...gate, historyFrom: writer.revision + 1 }) : auth,
+    auth: compacts ? auth.withGate(keyspace, { ...gate, historyFrom: writer.revision + 1 }) : auth,
     compacts,
   };
 }
@@ -159,14 +163,17 @@ export function forgetReplacedCopies(
   after: AuthState,
   writer: ChangeWriter,
 ): void {
-  for (const [space, gate] of before.gates === after.gates ? [] : before.gates) {
-    if (after.gates.get(space) !== gate) {
-      writer.remove(progressKey(space));
+  for (const [keyspace, gate] of before.gates === after.gates ? [] : before.gates) {
+    if (after.gates.get(keyspace) !== gate) {
+      writer.remove(progressKey(keyspace));
     }
   }
 }
 
-function headAfter({ part, changes }: CopyToSpace, before: StoredProgress): StoredProgress["head"] {
+function headAfter(
+  { part, changes }: CopyToKeyspace,
+  before: StoredProgress,
+): StoredProgress["head"] {
   const [change] = changes;
   if (change === undefined) {
     return before.head;
@@ -178,13 +185,13 @@ function headAfter({ part, changes }: CopyToSpace, before: StoredProgress): Stor
 
 /** Joins a divided change, and translates a tenant's keys and lease ids to the stored ones. */
 function asStored(
-  { space, part, leases, changes }: CopyToSpace,
+  { space: keyspace, part, leases, changes }: CopyToKeyspace,
   progress: StoredProgress,
   auth: AuthState,
-): Pick<CopyToSpace, "leases" | "changes"> {
-  const tenant = auth.tenants.get(space);
+): Pick<CopyToKeyspace, "leases" | "changes"> {
+  const tenant = auth.tenants.get(keyspace);
   const head = part === "tail" ? progress.head : null;
-  const start = Buffer.concat([fromByteString(space), ...(head === null ? [] : [head.key])]);
+  const start = Buffer.concat([fromByteString(keyspace), ...(head === null ? [] : [head.key])]);
   const storedId = (id: LeaseId): LeaseId => (tenant ? tenantLeaseId(tenant, id) : id);
   return {
     leases: leases.map(({ id, ttl, owner }) => ({

@@ -72,10 +72,10 @@ import { refused, rejected } from "./refusals.ts";
 import { nextSweep } from "./sweep.ts";
 import { type TxnState, txnSteps } from "./txn-steps.ts";
 import { WrittenRecords } from "./written-records.ts";
-import { type SpaceCommand, WHOLE_SPACE } from "../../../model/keyspaces.ts";
-import { SPACE_CLOSED } from "../auth/closed-keyspaces.ts";
+import { type KeyspaceCommand, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
+import { KEYSPACE_CLOSED } from "../auth/closed-keyspaces.ts";
 import { storedProgress } from "../rows/keyspace-rows.ts";
-import { applyToSpace, forgetReplacedCopies } from "./keyspace-batch.ts";
+import { applyToKeyspace, forgetReplacedCopies } from "./keyspace-batch.ts";
 
 /**
  * A batch with this many bytes accepts no more commands, so its memory is limited to this plus the
@@ -273,13 +273,13 @@ export class KvBatch {
       case "leaseRevoke":
         return this.#leaseResult(this.#leases.revoke(command.id));
       case "leaseExpire":
-        return this.#leaseResult(this.#leases.expire(this.#ofOpenSpaces(command), term));
+        return this.#leaseResult(this.#leases.expire(this.#ofOpenKeyspaces(command), term));
       case "leaseCheckpoint":
         return this.#leaseResult(this.#leases.checkpoint(command, term));
       case "closeSpace":
       case "copyToSpace":
       case "openSpace":
-        return this.#changeSpace(command);
+        return this.#changeKeyspace(command);
       case "auth":
         return this.#changeAuth(command);
       default:
@@ -523,20 +523,20 @@ export class KvBatch {
     const isRefused =
       command.type === "compact"
         ? command.revision >= this.revision &&
-          storedProgress(this.#records.view(), WHOLE_SPACE).unfinishedChanges > 0
+          storedProgress(this.#records.view(), WHOLE_KEYSPACE).unfinishedChanges > 0
         : closed.refuses(command, this.#leases);
-    return isRefused ? SPACE_CLOSED : null;
+    return isRefused ? KEYSPACE_CLOSED : null;
   }
 
-  /** Leaves out the leases of closed spaces, because their clients cannot renew them. */
-  #ofOpenSpaces(command: KvLeaseExpireCommand): KvLeaseExpireCommand {
+  /** Leaves out the leases of closed keyspaces, because their clients cannot renew them. */
+  #ofOpenKeyspaces(command: KvLeaseExpireCommand): KvLeaseExpireCommand {
     const { closed } = this.#auth;
     const leases = command.leases.filter(({ id }) => !closed?.hasLease(this.#leases.get(id)));
     return { ...command, leases };
   }
 
-  #changeSpace(command: SpaceCommand): CommandResult {
-    const outcome = applyToSpace(command, {
+  #changeKeyspace(command: KeyspaceCommand): CommandResult {
+    const outcome = applyToKeyspace(command, {
       auth: this.#auth,
       records: this.#records,
       writer: this.#writer,
@@ -548,7 +548,7 @@ export class KvBatch {
     const { revision } = this;
     this.#auth = outcome.auth;
     this.#isComplete = true;
-    this.#hasCopied = command.type === "copyToSpace" && command.space === WHOLE_SPACE;
+    this.#hasCopied = command.type === "copyToSpace" && command.space === WHOLE_KEYSPACE;
     if (outcome.compacts && revision > this.#compaction.revision) {
       this.#compact({ type: "compact", revision });
     }

@@ -23,13 +23,13 @@ type Side = "source" | "target";
 const KEYS = 700;
 const { ACTIVATE, DEACTIVATE } = pb.AlarmRequest.AlarmAction;
 
-function spaces(method: string, text = ""): CallFilter {
+function keyspaces(method: string, text = ""): CallFilter {
   return (path, message) => path === `/raft.v1.Spaces/${method}` && message.includes(text);
 }
 
 function changesFence(method: string, action: pb.AlarmRequest.AlarmAction): CallFilter {
   return (path, message) =>
-    spaces(method)(path, message) ||
+    keyspaces(method)(path, message) ||
     (path.endsWith("/Alarm") && pb.AlarmRequest.decode(message).action === action);
 }
 
@@ -39,15 +39,15 @@ const LIFTS = changesFence("Open", DEACTIVATE);
 type Step = readonly [during: Part, moment: Moment, what: string, side: Side, filter: CallFilter];
 
 const STEPS: readonly Step[] = [
-  ["copy", "after", "closing the target", "target", spaces("Close")],
-  ["copy", "after", "copying the first keys", "target", spaces("Copy", "key/")],
-  ["copy", "after", "starting to follow", "target", spaces("Copy", '"Following"')],
-  ["promotion", "after", "starting to verify", "target", spaces("Copy", '"Verifying"')],
-  ["promotion", "after", "announcing the fence", "target", spaces("Close", '"fencing"')],
+  ["copy", "after", "closing the target", "target", keyspaces("Close")],
+  ["copy", "after", "copying the first keys", "target", keyspaces("Copy", "key/")],
+  ["copy", "after", "starting to follow", "target", keyspaces("Copy", '"Following"')],
+  ["promotion", "after", "starting to verify", "target", keyspaces("Copy", '"Verifying"')],
+  ["promotion", "after", "announcing the fence", "target", keyspaces("Close", '"fencing"')],
   ["promotion", "before", "raising the fence", "source", RAISES],
   ["promotion", "after", "raising the fence", "source", RAISES],
-  ["promotion", "before", "opening the target", "target", spaces("Open")],
-  ["promotion", "after", "opening the target", "target", spaces("Open")],
+  ["promotion", "before", "opening the target", "target", keyspaces("Open")],
+  ["promotion", "after", "opening the target", "target", keyspaces("Open")],
   ["cancellation", "before", "lifting the fence", "source", LIFTS],
   ["cancellation", "after", "lifting the fence", "source", LIFTS],
 ];
@@ -105,7 +105,7 @@ async function moveWithKill(
   const atTarget = startWriter(scene, target, "target");
 
   // The cancellation comes at the worst time, when the request to open is already on its way.
-  const opening = during === "cancellation" ? traps.target.set(spaces("Open"), "before") : null;
+  const opening = during === "cancellation" ? traps.target.set(keyspaces("Open"), "before") : null;
   const asked = during === "copy" ? [] : [mirror.ask()];
   await opening?.caught();
   const trap = closing ?? traps[side].set(filter, moment);

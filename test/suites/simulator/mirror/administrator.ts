@@ -7,7 +7,7 @@ import {
   requestPromotion,
   stateWithoutSource,
 } from "../../../../src/mirror/requests.ts";
-import type { SpaceWriterDependencies } from "../../../../src/mirror/keyspace-writer.ts";
+import type { KeyspaceWriterDependencies } from "../../../../src/mirror/keyspace-writer.ts";
 import { Connection } from "./connection.ts";
 import type { Route } from "./pods.ts";
 import { SimProcess } from "./process.ts";
@@ -17,7 +17,7 @@ import type { World } from "./world.ts";
 export class Administrator {
   readonly #world: World;
   readonly #route: Route;
-  readonly #link: SpaceWriterDependencies;
+  readonly #link: KeyspaceWriterDependencies;
   #requests = 0;
 
   constructor(world: World, route: Route) {

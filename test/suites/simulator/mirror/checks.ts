@@ -4,7 +4,7 @@ import type { CopiedChange } from "../../../../src/model/keyspaces.ts";
 import { isCopiedRow } from "../../../../src/state-machine/kv/auth/auth-rows.ts";
 import { hex } from "../../../support/kv-driver.ts";
 import type { Route } from "./pods.ts";
-import type { SimSpace } from "./keyspace.ts";
+import type { SimKeyspace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 /** Checks the promises of one mirror after every change at its source or its target. */
@@ -87,7 +87,7 @@ export class Checks implements Disposable {
     const hidesHistory = target.gate.historyFrom > position + 1;
     if (mode === "planned") {
       world.expect(!source.isWritable, "one-writable", "the target opened without a fence");
-      this.#checkSame("no-write-lost", (space) => space.records().map(recordText));
+      this.#checkSame("no-write-lost", (keyspace) => keyspace.records().map(recordText));
       this.#checkSame("leases-equal", leaseTexts);
       if (source.kind === "cluster" && target.kind === "cluster") {
         this.#checkSame("users-equal", userTexts);
@@ -130,7 +130,7 @@ export class Checks implements Disposable {
     this.#world.expect(hasLeases, "leases-equal", "the lease of a copied key is missing");
   }
 
-  #checkSame(check: string, list: (space: SimSpace) => readonly string[]): void {
+  #checkSame(check: string, list: (keyspace: SimKeyspace) => readonly string[]): void {
     const [wanted, found] = [list(this.#route.source), list(this.#route.target)];
     const longer = wanted.length > found.length ? wanted : found;
     const at = longer.findIndex((_, index) => wanted[index] !== found[index]);
@@ -143,12 +143,12 @@ function recordText({ key, record }: CopiedChange): string {
   return `${Buffer.from(key).toString()}=${hex(value)}@${createRevision}/${version}/${lease}`;
 }
 
-function leaseTexts(space: SimSpace): readonly string[] {
-  const texts = space.leases().map(({ id, ttl, owner }) => `lease ${id}/${ttl}/${owner}`);
+function leaseTexts(keyspace: SimKeyspace): readonly string[] {
+  const texts = keyspace.leases().map(({ id, ttl, owner }) => `lease ${id}/${ttl}/${owner}`);
   return texts.sort();
 }
 
-function userTexts(space: SimSpace): readonly string[] {
-  const rows = space.users().filter(({ key }) => isCopiedRow(key));
+function userTexts(keyspace: SimKeyspace): readonly string[] {
+  const rows = keyspace.users().filter(({ key }) => isCopiedRow(key));
   return rows.map(({ key, value }) => `${hex(key)}=${hex(value)}`);
 }

@@ -1,5 +1,5 @@
 import { CLUSTER } from "../../../../src/model/caller.ts";
-import { SPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-keyspaces.ts";
+import { KEYSPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-keyspaces.ts";
 import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
 import type { CommandResult, StateStore } from "../../../../src/state-machine/types.ts";
@@ -53,7 +53,7 @@ export class SimCluster {
   async apply(command: KvCommand): Promise<CommandResult> {
     // An etcd has no sweeps, so its alarms must not hold up the events of a deletion.
     if (this.alarms.size > 0 && command.type !== "sweep") {
-      return { kind: "rejected", ...SPACE_CLOSED };
+      return { kind: "rejected", ...KEYSPACE_CLOSED };
     }
     const result = await this.kv.applyAs(CLUSTER, command);
     this.#changed();

@@ -12,15 +12,15 @@ import type { KeyValue } from "../../../../src/model/key-value.ts";
 import type {
   CopiedChange,
   CopiedLease,
-  SpaceCommand,
-  SpaceFacts,
+  KeyspaceCommand,
+  KeyspaceFacts,
 } from "../../../../src/model/keyspaces.ts";
 import { compareBytes } from "../../../../src/state-machine/bytes.ts";
 import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import { OUTDATED_ENTRY } from "../../../../src/state-machine/kv/commands/keyspace-commands.ts";
 import type { Int64 } from "../../../../src/utils/bytes.ts";
 import type { Call, SimProcess } from "./process.ts";
-import { REQUEST_BYTES_MAX, type SimSpace } from "./keyspace.ts";
+import { REQUEST_BYTES_MAX, type SimKeyspace } from "./keyspace.ts";
 import { newsFrom } from "./watch-news.ts";
 import { freesSpace } from "../../../../src/state-machine/kv/commands/space-use.ts";
 
@@ -34,38 +34,38 @@ export class Connection implements Source, Target {
   readonly authMode = "Allow";
   readonly isConsecutive: boolean;
   readonly #process: SimProcess;
-  readonly #space: SimSpace;
+  readonly #keyspace: SimKeyspace;
   readonly #link: Omit<Call, "kind">;
 
-  constructor(process: SimProcess, space: SimSpace, link: Pick<Call, "side" | "signal">) {
-    const { cluster, kind } = space;
+  constructor(process: SimProcess, keyspace: SimKeyspace, link: Pick<Call, "side" | "signal">) {
+    const { cluster, kind } = keyspace;
     this.#process = process;
-    this.#space = space;
+    this.#keyspace = keyspace;
     this.#link = { ...link, cluster };
-    this.id = { clusterId: cluster.id, space: space.name, prefix: space.prefix };
+    this.id = { clusterId: cluster.id, space: keyspace.name, prefix: keyspace.prefix };
     this.text = `${kind} ${cluster.id}`;
     this.hasUsers = kind === "cluster";
     this.isConsecutive = kind === "etcd";
     const fenced: SourceControl = cluster.isEtcd
       ? { kind: "alarm", alarms: this.#alarms() }
-      : { kind: "gate", space: this };
+      : { kind: "gate", keyspace: this };
     this.control = kind === "prefix" ? { kind: "none", why: "it has neighbours" } : fenced;
   }
 
-  async describe(): Promise<SpaceFacts> {
+  async describe(): Promise<KeyspaceFacts> {
     return await this.#call(this.#link.side === "Source" ? "inspect" : "read", () =>
-      this.#space.facts(),
+      this.#keyspace.facts(),
     );
   }
 
-  async apply(command: SpaceCommand): Promise<number | null> {
+  async apply(command: KeyspaceCommand): Promise<number | null> {
     const { world, name } = this.#process;
-    const { cluster } = this.#space;
+    const { cluster } = this.#keyspace;
     const { length } = encodeKvCommand(command);
     world.expect(length <= REQUEST_BYTES_MAX, "entries-valid", `an entry has ${length} bytes`);
     return await this.#call(CALL_KINDS[command.type], async () => {
       world.note(`${name} at cluster ${cluster.id}: ${describeEntry(command)}`);
-      if (this.#space.isFull && !freesSpace(encodeKvCommand(command))) {
+      if (this.#keyspace.isFull && !freesSpace(encodeKvCommand(command))) {
         throw new MirrorProblem("TargetTooSmall", "database space exceeded");
       }
       const result = await cluster.apply(command);
@@ -79,12 +79,12 @@ export class Connection implements Source, Target {
   }
 
   async revision(): Promise<number> {
-    return await this.#read(() => this.#space.cluster.revision);
+    return await this.#read(() => this.#keyspace.cluster.revision);
   }
 
   async *pages(revision: number): AsyncGenerator<readonly CopiedChange[], void, void> {
     for (let after: Uint8Array | undefined = new Uint8Array(0); after !== undefined; ) {
-      const all = await this.#read(() => this.#space.records(revision));
+      const all = await this.#read(() => this.#keyspace.records(revision));
       const start: Uint8Array = after;
       const rest = all.filter(({ key }) => compareBytes(key, start) > 0);
       const page = rest.slice(0, 5 + this.#process.world.random.below(all.length));
@@ -94,31 +94,31 @@ export class Connection implements Source, Target {
   }
 
   async record(key: Uint8Array, revision: number): Promise<CopiedChange | null> {
-    const all = await this.#read(() => this.#space.records(revision));
+    const all = await this.#read(() => this.#keyspace.records(revision));
     return all.find((one) => compareBytes(one.key, key) === 0) ?? null;
   }
 
   async count(revision: number): Promise<number> {
-    return await this.#read(() => this.#space.records(revision).length);
+    return await this.#read(() => this.#keyspace.records(revision).length);
   }
 
   async leaseIds(): Promise<readonly Int64[]> {
-    return await this.#read(() => this.#space.leases().map(({ id }) => id));
+    return await this.#read(() => this.#keyspace.leases().map(({ id }) => id));
   }
 
   async leases(ids: readonly Int64[]): Promise<readonly CopiedLease[]> {
-    return await this.#read(() => this.#space.leases().filter(({ id }) => ids.includes(id)));
+    return await this.#read(() => this.#keyspace.leases().filter(({ id }) => ids.includes(id)));
   }
 
   async users(): Promise<readonly KeyValue[]> {
-    return await this.#read(() => this.#space.users());
+    return await this.#read(() => this.#keyspace.users());
   }
 
   watch(firstRevision: number): SourceWatch {
     let from = firstRevision;
     return {
       next: async () => {
-        const news = await this.#read(() => newsFrom(this.#process.world, this.#space, from));
+        const news = await this.#read(() => newsFrom(this.#process.world, this.#keyspace, from));
         from = news.kind === "changes" ? news.through + 1 : from;
         return news;
       },
@@ -127,7 +127,7 @@ export class Connection implements Source, Target {
   }
 
   #alarms(): AlarmPort {
-    const { cluster } = this.#space;
+    const { cluster } = this.#keyspace;
     const list = () => [...cluster.alarms].map((memberId) => ({ memberId, type: "CORRUPT" }));
     return {
       list: () => this.#call("alarms", list),
@@ -139,7 +139,7 @@ export class Connection implements Source, Target {
 
   async #read<Result>(read: () => Result): Promise<Result> {
     return await this.#call("read", () => {
-      if (this.#link.side === "Source" && this.#space.gate.state === "target") {
+      if (this.#link.side === "Source" && this.#keyspace.gate.state === "target") {
         throw new MirrorProblem("SourceClosed", `${this.text} is closed`);
       }
       return read();
@@ -151,7 +151,7 @@ export class Connection implements Source, Target {
   }
 }
 
-function describeEntry(command: SpaceCommand): string {
+function describeEntry(command: KeyspaceCommand): string {
   const start = `${command.type} in attempt ${command.attempt}`;
   if (command.type !== "copyToSpace") {
     return `${start} ${command.plan.replace(/^.*"stage":/, "")}`;

@@ -7,8 +7,8 @@ import {
   type CopiedLease,
   type CopiedRecord,
   type Gate,
-  type SpaceFacts,
-  WHOLE_SPACE,
+  type KeyspaceFacts,
+  WHOLE_KEYSPACE,
 } from "../../../../src/model/keyspaces.ts";
 import { tenantLeaseId } from "../../../../src/state-machine/kv/auth/tenants.ts";
 import type { LeaseId } from "../../../../src/state-machine/kv/commands/operations.ts";
@@ -27,34 +27,34 @@ export const CLIENT_PREFIX = "app/";
 
 export const SOURCE_KINDS = ["etcd", "prefix", "cluster", "tenant"] as const;
 export const TARGET_KINDS = ["cluster", "tenant"] as const;
-export type SpaceKind = (typeof SOURCE_KINDS)[number];
+export type KeyspaceKind = (typeof SOURCE_KINDS)[number];
 
 /** The source or target of a mirror, with the keys and lease ids that its clients see. */
-export class SimSpace {
-  readonly kind: SpaceKind;
+export class SimKeyspace {
+  readonly kind: KeyspaceKind;
   readonly cluster: SimCluster;
   readonly tenant: Pick<Tenant, "prefix" | "secret"> | null;
   readonly name: string;
   readonly prefix: string;
   readonly next: NextEntries;
-  /** Makes the space refuse a mirror's entries that need room. */
+  /** Makes the keyspace refuse a mirror's entries that need room. */
   isFull = false;
 
-  static async create(world: World, kind: SpaceKind, id: number): Promise<SimSpace> {
+  static async create(world: World, kind: KeyspaceKind, id: number): Promise<SimKeyspace> {
     const isEtcd = kind === "etcd" || kind === "prefix";
-    const space = new SimSpace(kind, new SimCluster(world, { id, isEtcd }));
-    if (space.tenant !== null) {
-      await space.cluster.write(declareTenant(space.name, space.tenant.secret));
+    const keyspace = new SimKeyspace(kind, new SimCluster(world, { id, isEtcd }));
+    if (keyspace.tenant !== null) {
+      await keyspace.cluster.write(declareTenant(keyspace.name, keyspace.tenant.secret));
     }
-    return space;
+    return keyspace;
   }
 
-  private constructor(kind: SpaceKind, cluster: SimCluster) {
+  private constructor(kind: KeyspaceKind, cluster: SimCluster) {
     const { id } = cluster;
     this.kind = kind;
     this.cluster = cluster;
     this.tenant = kind === "tenant" ? { prefix: `tenant${id}/`, secret: id * 2 ** 40 } : null;
-    this.name = this.tenant?.prefix ?? WHOLE_SPACE;
+    this.name = this.tenant?.prefix ?? WHOLE_KEYSPACE;
     this.prefix = kind === "prefix" ? CLIENT_PREFIX : "";
     this.next = new NextEntries(cluster.kv, this.name);
   }
@@ -71,14 +71,14 @@ export class SimSpace {
     return this.cluster.alarms.size === 0 && this.gate.state === "open";
   }
 
-  facts(): SpaceFacts {
+  facts(): KeyspaceFacts {
     return {
       space: this.name,
       clusterId: this.cluster.id,
       revision: this.cluster.revision,
       gate: this.gate,
       progress: this.next.progress,
-      isClusterClosed: this.cluster.kv.machine.auth.state.gateOf(WHOLE_SPACE).state !== "open",
+      isClusterClosed: this.cluster.kv.machine.auth.state.gateOf(WHOLE_KEYSPACE).state !== "open",
       isSupported: true,
       authMode: "Allow",
       requestBytesMax: REQUEST_BYTES_MAX,
@@ -138,7 +138,7 @@ export class SimSpace {
     }
   }
 
-  /** Empties the space and opens it, like `raftctl reopen --discard`. */
+  /** Empties the keyspace and opens it, like `raftctl reopen --discard`. */
   async discard(): Promise<void> {
     const { cluster, next } = this;
     await cluster.serially(async () => {

@@ -5,14 +5,14 @@ import type { CopiedChange } from "../../../../src/model/keyspaces.ts";
 import { compareBytes } from "../../../../src/state-machine/bytes.ts";
 import { Connection } from "./connection.ts";
 import { SimProcess } from "./process.ts";
-import type { SimSpace } from "./keyspace.ts";
+import type { SimKeyspace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 /** What a RaftMirror specifies. */
 export interface Route {
   readonly name: string;
-  readonly source: SimSpace;
-  readonly target: SimSpace;
+  readonly source: SimKeyspace;
+  readonly target: SimKeyspace;
 }
 
 export interface Pod {

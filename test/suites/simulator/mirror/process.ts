@@ -95,7 +95,7 @@ export class SimProcess implements MirrorClock {
     if (!world.hasFault(FAULT_PERCENT[kind])) {
       return null;
     }
-    // Only a partition leaves it unknown for long whether a space has been opened.
+    // Only a partition leaves it unknown for long whether a keyspace has been opened.
     const fault =
       kind === "open" && world.random.chance(40) ? "partition" : world.random.pick(FAULTS);
     world.note(`${this.name}: ${fault} (${kind} at the ${side})`);

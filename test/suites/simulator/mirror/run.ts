@@ -1,6 +1,6 @@
 import { put, remove } from "../../../support/kv-driver.ts";
 import { Move } from "./move.ts";
-import { CLIENT_PREFIX, SimSpace, SOURCE_KINDS, TARGET_KINDS } from "./keyspace.ts";
+import { CLIENT_PREFIX, SimKeyspace, SOURCE_KINDS, TARGET_KINDS } from "./keyspace.ts";
 import { Workload } from "./workload.ts";
 import { World } from "./world.ts";
 
@@ -20,8 +20,12 @@ export async function simulateMirrors(options: {
   const { random } = world;
   const faultRate = hasFaults ? random.pick([0.5, 1, 2]) : 0;
   const kinds = SOURCE_KINDS.length;
-  let source = await SimSpace.create(world, SOURCE_KINDS[seed % kinds]!, 1);
-  let target = await SimSpace.create(world, TARGET_KINDS[Math.floor((seed % PAIRS) / kinds)]!, 2);
+  let source = await SimKeyspace.create(world, SOURCE_KINDS[seed % kinds]!, 1);
+  let target = await SimKeyspace.create(
+    world,
+    TARGET_KINDS[Math.floor((seed % PAIRS) / kinds)]!,
+    2,
+  );
   let [oldClients, newClients] = [new Workload(world, source), new Workload(world, target)];
   oldClients.isWriting = true;
   oldClients.declaresTenants = target.kind === "cluster";

@@ -1,17 +1,17 @@
 import type { WatchNews } from "../../../../src/mirror/ports.ts";
 import { fromByteString } from "../../../../src/state-machine/bytes.ts";
 import { decodeRecord } from "../../../../src/state-machine/kv/rows/stored-record.ts";
-import type { SimSpace } from "./keyspace.ts";
+import type { SimKeyspace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 /** etcd reports a put that its own transaction deletes again, but the store does not keep it. */
 const UNDONE_PUT = { createRevision: 1, version: 1, lease: 0, value: new Uint8Array(0) };
 
 /** Returns the next response of a watch that has reached the revision `from`. */
-export function newsFrom(world: World, space: SimSpace, from: number): WatchNews {
-  const { machine } = space.cluster.kv;
+export function newsFrom(world: World, keyspace: SimKeyspace, from: number): WatchNews {
+  const { machine } = keyspace.cluster.kv;
   return machine.readChanges((reader) => {
-    if (from < Math.max(reader.firstRevision, space.gate.historyFrom)) {
+    if (from < Math.max(reader.firstRevision, keyspace.gate.historyFrom)) {
       return { kind: "lost", why: `revision ${from} is compacted` };
     }
     const settled = machine.settledRevision();
@@ -20,17 +20,19 @@ export function newsFrom(world: World, space: SimSpace, from: number): WatchNews
       return { kind: "changes", changes: [], through: from - 1 };
     }
     // Some releases of etcd lose the events of a revision.
-    const lost = space.kind === "etcd" && world.hasFault(1) ? from : 0;
+    const lost = keyspace.kind === "etcd" && world.hasFault(1) ? from : 0;
     const page = reader.read({
       from: { revision: from, sub: 0 },
       end: { revision: last + 1, sub: 0 },
     });
     const changes = page.changes
-      .filter(({ key, revision }) => revision !== lost && key.startsWith(space.name + space.prefix))
+      .filter(
+        ({ key, revision }) => revision !== lost && key.startsWith(keyspace.name + keyspace.prefix),
+      )
       .map((change) => {
         const found = reader.records(change);
         const record = found === null ? UNDONE_PUT : found.record && decodeRecord(found.record);
-        return space.changeOf(change.revision, fromByteString(change.key), record);
+        return keyspace.changeOf(change.revision, fromByteString(change.key), record);
       });
     return { kind: "changes", changes, through: page.next.revision - 1 };
   });

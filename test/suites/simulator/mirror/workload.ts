@@ -4,40 +4,40 @@ import type {
 } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { put, remove } from "../../../support/kv-driver.ts";
 import { declareTenant, largeDeletion, txnOf } from "../../../support/keyspace-commands.ts";
-import { CLIENT_PREFIX, REQUEST_BYTES_MAX, type SimSpace } from "./keyspace.ts";
+import { CLIENT_PREFIX, REQUEST_BYTES_MAX, type SimKeyspace } from "./keyspace.ts";
 import type { World } from "./world.ts";
 
 const LEASE_IDS = [1, 2, -3, 2n ** 62n];
 
-/** The clients of one space, their neighbours, and the chores of the cluster's leader. */
+/** The clients of one keyspace, their neighbours, and the chores of the cluster's leader. */
 export class Workload {
-  /** While this is false, the clients only try writes that a closed space must refuse. */
+  /** While this is false, the clients only try writes that a closed keyspace must refuse. */
   isWriting = false;
   /** A cluster with tenants can only be mirrored to a whole cluster. */
   declaresTenants = false;
   readonly #world: World;
-  readonly #space: SimSpace;
+  readonly #keyspace: SimKeyspace;
   #values = 0;
 
-  constructor(world: World, space: SimSpace) {
+  constructor(world: World, keyspace: SimKeyspace) {
     this.#world = world;
-    this.#space = space;
+    this.#keyspace = keyspace;
   }
 
   start(): void {
     const world = this.#world;
-    const { cluster } = this.#space;
+    const { cluster } = this.#keyspace;
     world.repeat(world.random.pick([150, 600]), () => this.write());
     world.repeat(400, () => cluster.serially(() => this.#doChores()));
   }
 
   async write(): Promise<void> {
-    const space = this.#space;
-    await space.cluster.serially(async () => {
-      const { isWritable } = space;
+    const keyspace = this.#keyspace;
+    await keyspace.cluster.serially(async () => {
+      const { isWritable } = keyspace;
       if (this.isWriting || !isWritable) {
         const command = this.#clientCommand();
-        const { kind } = await space.cluster.apply(command);
+        const { kind } = await keyspace.cluster.apply(command);
         const isFine = isWritable || kind === "rejected" || command.type === "auth";
         this.#world.expect(isFine, "closed-refuses", `a closed space applied a ${command.type}`);
       }
@@ -46,12 +46,12 @@ export class Workload {
 
   #clientCommand(): KvCommand {
     const { random } = this.#world;
-    const space = this.#space;
-    const at = space.name + CLIENT_PREFIX;
+    const keyspace = this.#keyspace;
+    const at = keyspace.name + CLIENT_PREFIX;
     const key = `${at}key/${random.below(8)}`;
     const number = random.below(LEASE_IDS.length);
-    const id = space.leaseId(LEASE_IDS[number]!);
-    const owner = space.tenant === null ? {} : { owner: space.tenant.secret };
+    const id = keyspace.leaseId(LEASE_IDS[number]!);
+    const owner = keyspace.tenant === null ? {} : { owner: keyspace.tenant.secret };
     const lease = random.chance(40) ? id : 0;
     const write = (to: string, bytes = 0): KvPutCommand =>
       put(to, `${(this.#values += 1)}`.padEnd(bytes, "abc"), { lease });
@@ -65,11 +65,11 @@ export class Workload {
       [3, () => write(key, REQUEST_BYTES_MAX - key.length - random.pick([0, 100, 4150, 4250]))],
       [2, () => txnOf(...bulk(random.below(80)))],
       [3, () => remove(`${at}bulk/`, `${at}bulk0`)],
-      [3, () => largeDeletion(space.cluster.kv, `${at}bulk/`)],
+      [3, () => largeDeletion(keyspace.cluster.kv, `${at}bulk/`)],
       [12, () => ({ type: "leaseGrant", id, ttl: 60 + number, ...owner })],
       [5, () => ({ type: "leaseRevoke", id })],
-      [space.kind === "etcd" ? 3 : 0, () => txnOf(write(`${at}z`), remove(`${at}z`, "\0"))],
-      [space.kind === "cluster" ? 6 : 0, () => this.#userCommand()],
+      [keyspace.kind === "etcd" ? 3 : 0, () => txnOf(write(`${at}z`), remove(`${at}z`, "\0"))],
+      [keyspace.kind === "cluster" ? 6 : 0, () => this.#userCommand()],
     ])();
   }
 
@@ -93,7 +93,7 @@ export class Workload {
   async #doChores(): Promise<void> {
     const world = this.#world;
     const { random } = world;
-    const { cluster, kind } = this.#space;
+    const { cluster, kind } = this.#keyspace;
     const { machine, term } = cluster.kv;
     if ((kind === "tenant" || kind === "prefix") && random.chance(50)) {
       const result = await cluster.apply(put(`neighbour/${random.below(3)}`));

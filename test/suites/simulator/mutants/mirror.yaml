@@ -115,7 +115,7 @@ mutants:
   - name: open-ignores-the-attempt
     group: mirror
     rule: "a cancelled promotion cannot open the target"
-    source: "applyToSpace"
+    source: "applyToKeyspace"
     killedBy: sim
     profile: mirror
     edits:
@@ -127,7 +127,7 @@ mutants:
   - name: open-ignores-the-step
     group: mirror
     rule: "the target opens with the data that the sender of the entry has seen"
-    source: "applyToSpace"
+    source: "applyToKeyspace"
     killedBy: sim
     profile: mirror
     edits:
@@ -139,7 +139,7 @@ mutants:
   - name: copy-ignores-the-attempt
     group: mirror
     rule: "a change of the plan stops the copy entries of earlier runs"
-    source: "applyToSpace"
+    source: "applyToKeyspace"
     killedBy: sim
     profile: mirror
     edits:
@@ -151,7 +151,7 @@ mutants:
   - name: copy-ignores-the-step
     group: mirror
     rule: "a late or repeated copy entry has no effect"
-    source: "applyToSpace"
+    source: "applyToKeyspace"
     killedBy: sim
     profile: mirror
     edits:

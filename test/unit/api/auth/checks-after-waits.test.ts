@@ -3,7 +3,7 @@ import { createArchiveService } from "../../../../src/api/services/archive-servi
 import { createAuthService } from "../../../../src/api/services/auth-service.ts";
 import { createClientService } from "../../../../src/api/services/client-service.ts";
 import { registration as maintenance } from "../../../../src/api/services/maintenance-service.ts";
-import { registration as spaces } from "../../../../src/api/services/keyspaces-service.ts";
+import { registration as keyspaces } from "../../../../src/api/services/keyspaces-service.ts";
 import type { ServiceEnvironment } from "../../../../src/api/service-environment.ts";
 import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { etcdserverpb as pb, raft } from "../../../../src/gen/proto.js";
@@ -84,7 +84,7 @@ async function setup() {
       { access, clock, queryBudget: null },
     ),
     createAuthService({ ...environment, access, passwords: { hash, isRight: vi.fn() } }),
-    spaces.create(environment),
+    keyspaces.create(environment),
     maintenance.create(environment),
   ];
   const call = async (name: string, request: Uint8Array, caller: Caller = admin) => {
@@ -163,7 +163,7 @@ describe("a call that has waited", () => {
   it.each([
     ["LeaseLeases", NOTHING],
     ["LeaseTimeToLive", TIME_TO_LIVE],
-  ])("gets no response to %s from a space that has been closed", async (name, request) => {
+  ])("gets no response to %s from a keyspace that has been closed", async (name, request) => {
     const { call, whileQueued } = await setup();
 
     await expect(whileQueued(() => call(name, request), FENCE)).rejects.toThrow("for learner");

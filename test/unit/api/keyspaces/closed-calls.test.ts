@@ -26,7 +26,7 @@ function closedAs(state: ClosedState): AuthState {
   return AuthState.EMPTY.withGate("", { ...NEVER_CLOSED, state });
 }
 
-describe("calls to a closed key space", () => {
+describe("calls to a closed keyspace", () => {
   it.each([
     ["Range", pb.RangeRequest.encode({ key })],
     ["Range", pb.RangeRequest.encode({ key, rangeEnd: Buffer.from("b") })],

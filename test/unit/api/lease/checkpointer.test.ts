@@ -3,9 +3,9 @@ import { type LeaseTime, Lessor, type LessorOptions } from "../../../../src/api/
 import { RaftError } from "../../../../src/core/errors.ts";
 import {
   FORMAT_VERSION_CHECKPOINTS,
-  FORMAT_VERSION_SPACES,
+  FORMAT_VERSION_KEYSPACES,
 } from "../../../../src/model/format-versions.ts";
-import { WHOLE_SPACE } from "../../../../src/model/keyspaces.ts";
+import { WHOLE_KEYSPACE } from "../../../../src/model/keyspaces.ts";
 import { decodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import { createDeferred } from "../../../../src/utils/deferred.ts";
 import { Random } from "../../../support/random.ts";
@@ -170,24 +170,27 @@ describe("a long lease that nobody renews", () => {
     expect(await members.secondsLeft(1)).toBe(TTL + 1);
   });
 
-  it.each([WHOLE_SPACE, "t/"])("gets its full TTL when the space %j is opened", async (space) => {
-    const members = new Members();
-    const { driver } = members.cluster;
-    await driver.done(declareTenant("t/", SECRET));
-    await driver.done({ type: "leaseGrant", id: 1, ttl: TTL, owner: SECRET });
-    await members.cluster.grant(2, TTL);
-    await members.cluster.wait(125);
-    const next = new NextEntries(driver, space);
-    await driver.done(next.close());
-    await driver.done(next.open());
-    members.elect();
+  it.each([WHOLE_KEYSPACE, "t/"])(
+    "gets its full TTL when the keyspace %j is opened",
+    async (keyspace) => {
+      const members = new Members();
+      const { driver } = members.cluster;
+      await driver.done(declareTenant("t/", SECRET));
+      await driver.done({ type: "leaseGrant", id: 1, ttl: TTL, owner: SECRET });
+      await members.cluster.grant(2, TTL);
+      await members.cluster.wait(125);
+      const next = new NextEntries(driver, keyspace);
+      await driver.done(next.close());
+      await driver.done(next.open());
+      members.elect();
 
-    expect(await members.secondsLeft(1)).toBe(TTL + 1);
-    expect((await members.secondsLeft(2)) > TTL).toBe(space === WHOLE_SPACE);
-    await members.cluster.wait(100);
-    members.elect();
-    expect(await members.secondsLeft(1)).toBeLessThan(TTL - 90);
-  });
+      expect(await members.secondsLeft(1)).toBe(TTL + 1);
+      expect((await members.secondsLeft(2)) > TTL).toBe(keyspace === WHOLE_KEYSPACE);
+      await members.cluster.wait(100);
+      members.elect();
+      expect(await members.secondsLeft(1)).toBeLessThan(TTL - 90);
+    },
+  );
 });
 
 describe("the renewal of a long lease", () => {
@@ -307,7 +310,7 @@ describe("the renewal of a long lease", () => {
 describe("the log entries for checkpoints", () => {
   it.each([
     { name: "without long leases", ttl: 300, format: FORMAT_VERSION_CHECKPOINTS },
-    { name: "before the cluster uses their format", ttl: TTL, format: FORMAT_VERSION_SPACES },
+    { name: "before the cluster uses their format", ttl: TTL, format: FORMAT_VERSION_KEYSPACES },
   ])("are not written $name", async ({ ttl, format }) => {
     const members = new Members();
     members.format = format;

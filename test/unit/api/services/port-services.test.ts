@@ -101,8 +101,8 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
 const namesOf = (found: readonly RpcService[]): readonly string[] =>
   found.map(({ name }) => name).sort();
 
-function serviceNames(space: protobuf.NamespaceBase): readonly string[] {
-  return space.nestedArray.flatMap((inner) =>
+function serviceNames(namespace: protobuf.NamespaceBase): readonly string[] {
+  return namespace.nestedArray.flatMap((inner) =>
     inner instanceof protobuf.Service
       ? [inner.fullName.slice(1)]
       : inner instanceof protobuf.Namespace

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { keySpaceOf, PASS_THROUGH } from "../../../../src/api/tenants/key-translation.ts";
+import { translationOf, PASS_THROUGH } from "../../../../src/api/tenants/key-translation.ts";
 import { ANONYMOUS, CLUSTER, UNPROVEN } from "../../../../src/model/caller.ts";
 import {
   formatVersionOfCommand,
@@ -18,27 +18,29 @@ const USER = { kind: "user", name: "ann", revision: 1 } as const;
 describe("keySpaceOf", () => {
   it("gives the pass-through to every caller that is not a tenant", () => {
     for (const caller of [null, ANONYMOUS, CLUSTER, UNPROVEN, USER]) {
-      expect(keySpaceOf({ caller })).toBe(PASS_THROUGH);
+      expect(translationOf({ caller })).toBe(PASS_THROUGH);
     }
   });
 
   it("prefixes the keys of a user or the cluster that acts as a tenant", () => {
     const tenant = { prefix: "t/", secret: 7, since: 1 };
     for (const caller of [USER, { kind: "cluster" } as const]) {
-      const space = keySpaceOf({ caller: { ...caller, tenant } });
-      expect(space.kind).toBe("tenant");
-      expect(space.storedKey(Buffer.from("a"))).toEqual(Buffer.from("t/a"));
+      const translation = translationOf({ caller: { ...caller, tenant } });
+      expect(translation.kind).toBe("tenant");
+      expect(translation.storedKey(Buffer.from("a"))).toEqual(Buffer.from("t/a"));
     }
   });
 });
 
 describe("a tenant's compare of a lease", () => {
   const secret = 2 ** 45 + 0x5a5a;
-  const space = keySpaceOf({ caller: { ...USER, tenant: { prefix: "t/", secret, since: 1 } } });
+  const translation = translationOf({
+    caller: { ...USER, tenant: { prefix: "t/", secret, since: 1 } },
+  });
   const txnOf = (result: KvCompareResult, number: LeaseId): KvTxnCommand => {
     const keys = { key: Buffer.from("k"), rangeEnd: Buffer.alloc(0) };
     const compares = [{ ...keys, result, operand: { target: "lease", number } } as const];
-    return space.storedTxn({ type: "txn", compares, success: [], failure: [] });
+    return translation.storedTxn({ type: "txn", compares, success: [], failure: [] });
   };
 
   it("orders the ids that the tenant sees, in the log and outside it", async () => {
@@ -46,8 +48,8 @@ describe("a tenant's compare of a lease", () => {
     const call = { signal: new AbortController().signal };
     const ids = [-(2n ** 62n), -7, -2, 0, 1, 2, 1000, 2 ** 45, secret, 2 ** 46, 2n ** 62n];
     for (const id of ids) {
-      await kv.apply({ type: "leaseGrant", id: space.lease(id), ttl: 10 });
-      await kv.done(space.storedPut(put("k", "", { lease: id })));
+      await kv.apply({ type: "leaseGrant", id: translation.lease(id), ttl: 10 });
+      await kv.done(translation.storedPut(put("k", "", { lease: id })));
       for (const other of ids) {
         const truths = [
           ["less", id < other],

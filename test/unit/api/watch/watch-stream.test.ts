@@ -65,7 +65,7 @@ async function* createWatches(
 it("drops the part of a revision whose rest was compacted, so that no other watch gets it", async () => {
   const responses = pullWritten((write) =>
     new WatchStream({
-      space: PASS_THROUGH,
+      translation: PASS_THROUGH,
       meter: null,
       hub: hubWith([
         batchOf("a", { revision: REVISION, sub: 1 }),

@@ -175,7 +175,7 @@ describe("HPACK's Huffman code", () => {
     );
   });
 
-  it("fills the code space", () => {
+  it("leaves no code unused", () => {
     const sum = HUFFMAN_CODE_BITS.reduce((total, bits) => total + 2 ** -bits, 0);
 
     expect(HUFFMAN_CODE_BITS).toHaveLength(257);

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { FORMAT_VERSION_SPACES } from "../../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_KEYSPACES } from "../../../../src/model/format-versions.ts";
 import { RESTORE_HOLD_MINUTES, RESTORE_PLAN } from "../../../../src/model/restore-gate.ts";
 import { NO_CONTENTS } from "../../../../src/model/keyspaces.ts";
 import { KvCompactor } from "../../../../src/process/chores/kv-compactor.ts";
@@ -29,7 +29,7 @@ function lead(kv: KvDriver, bounds: HistoryBounds): (seconds: number) => Promise
       },
     },
     machine,
-    formatVersion: () => FORMAT_VERSION_SPACES,
+    formatVersion: () => FORMAT_VERSION_KEYSPACES,
     bounds: () => bounds,
     clock,
     logger: SILENT_LOGGER,
@@ -82,7 +82,7 @@ describe("compaction of a history with jumps", () => {
   });
 });
 
-describe("compaction while a key space is closed", () => {
+describe("compaction while a keyspace is closed", () => {
   /** Closes the store at revision 11, and copies up to `through` one revision at a time. */
   async function closed(plan: string, through: number): Promise<KvDriver> {
     const kv = new KvDriver();

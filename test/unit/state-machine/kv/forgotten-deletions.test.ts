@@ -79,7 +79,7 @@ describe("deletions that were swept", () => {
     expect(unchanged(kv, ["ab", "ac"], 3)).toBe(false);
   });
 
-  it("need little space for very many keys, and keep what is apart from them apart", async () => {
+  it("need few bytes for very many keys, and keep what is apart from them apart", async () => {
     const view = new MemoryStateStore().view();
     let forgotten = ForgottenDeletions.load(view, NO_COMPACTION);
     forgotten = forgotten.with(new Map([["/registry/configmaps/x", 2]]));

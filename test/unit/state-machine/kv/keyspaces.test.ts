@@ -1,13 +1,13 @@
 import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
-import { FORMAT_VERSION_SPACES } from "../../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_KEYSPACES } from "../../../../src/model/format-versions.ts";
 import {
   COPIED_REVISION_MAX,
   COPY_ITEMS_MAX,
-  WHOLE_SPACE,
+  WHOLE_KEYSPACE,
 } from "../../../../src/model/keyspaces.ts";
 import { gateKey } from "../../../../src/state-machine/kv/auth/auth-rows.ts";
-import { SPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-keyspaces.ts";
+import { KEYSPACE_CLOSED } from "../../../../src/state-machine/kv/auth/closed-keyspaces.ts";
 import {
   decodeKvCommand,
   encodeKvCommand,
@@ -28,14 +28,14 @@ const TENANT = "t/";
 const SECRET = 64;
 const LEASE = { id: 1, ttl: 60, owner: 0 };
 
-async function openSpace(space: string, storesOnce = true) {
+async function openKeyspace(keyspace: string, storesOnce = true) {
   const kv = new KvDriver({ mayStoreOnce: () => storesOnce });
   await kv.done(declareTenant(TENANT, SECRET));
-  return { kv, next: new NextEntries(kv, space) };
+  return { kv, next: new NextEntries(kv, keyspace) };
 }
 
-async function target(space: string, storesOnce = true) {
-  const { kv, next } = await openSpace(space, storesOnce);
+async function target(keyspace: string, storesOnce = true) {
+  const { kv, next } = await openKeyspace(keyspace, storesOnce);
   await kv.done(next.close());
   return { kv, next };
 }
@@ -47,7 +47,7 @@ async function expectRefused(kv: KvDriver, command: KvCommand, text: string): Pr
   expect(state()).toEqual(before);
 }
 
-describe("the entries of a key space", () => {
+describe("the entries of a keyspace", () => {
   it("are decoded as they were encoded, and need their format version", async () => {
     const { next } = await target(TENANT);
     const changes = [copied(2 ** 48, "a", "1", { lease: -(2n ** 63n) }), copied(5, "b", null)];
@@ -59,12 +59,12 @@ describe("the entries of a key space", () => {
     ]) {
       const data = encodeKvCommand(command);
       expect(decodeKvCommand(data)).toEqual(command);
-      expect(formatVersionOfCommand(data)).toBe(FORMAT_VERSION_SPACES);
+      expect(formatVersionOfCommand(data)).toBe(FORMAT_VERSION_KEYSPACES);
     }
   });
 
   it("are refused unless they fit the attempt, the step and the state", async () => {
-    const { kv, next } = await target(WHOLE_SPACE);
+    const { kv, next } = await target(WHOLE_KEYSPACE);
     const changes = [copied(5, "a", "1")];
     await kv.done(next.copy());
     for (const other of [0, 2]) {
@@ -82,9 +82,9 @@ describe("the entries of a key space", () => {
   });
 
   it("change nothing if any part of them is wrong", async () => {
-    const { kv, next } = await target(WHOLE_SPACE);
+    const { kv, next } = await target(WHOLE_KEYSPACE);
     const good = copied(5, "a", "1");
-    const users = [{ key: gateKey(WHOLE_SPACE), value: Buffer.alloc(0) }];
+    const users = [{ key: gateKey(WHOLE_KEYSPACE), value: Buffer.alloc(0) }];
     for (const [fields, text] of [
       [{ changes: [good, copied(6, "b", "", { lease: 2 })] }, "lease not found"],
       [{ changes: [good, copied(6, "", "")] }, "a key is empty"],
@@ -106,15 +106,15 @@ describe("the entries of a key space", () => {
 });
 
 describe.each([
-  [WHOLE_SPACE, "target"],
-  [WHOLE_SPACE, "fenced"],
+  [WHOLE_KEYSPACE, "target"],
+  [WHOLE_KEYSPACE, "fenced"],
   [TENANT, "target"],
   [TENANT, "fenced"],
-] as const)("the space %j, closed as %s", (space, state) => {
+] as const)("the keyspace %j, closed as %s", (keyspace, state) => {
   const grant = (id: number): KvCommand => ({ type: "leaseGrant", id, ttl: 5, owner: SECRET });
 
   it("refuses every kind of write, also after a restart, until it is opened", async () => {
-    const { kv: before, next } = await openSpace(space);
+    const { kv: before, next } = await openKeyspace(keyspace);
     await before.apply(grant(1), put("t/a", "1", { lease: 1 }), next.close({ state }));
     const kv = new KvDriver({}, { before });
     const writes: readonly KvCommand[] = [
@@ -129,7 +129,7 @@ describe.each([
       { type: "leaseRevoke", id: 1 },
     ];
     for (const write of writes) {
-      await expectRefused(kv, write, SPACE_CLOSED.message);
+      await expectRefused(kv, write, KEYSPACE_CLOSED.message);
     }
     await kv.done(next.open());
     for (const write of writes) {
@@ -138,23 +138,23 @@ describe.each([
   });
 
   it("keeps its leases from expiring, and affects only what belongs to it", async () => {
-    const { kv, next } = await openSpace(space);
+    const { kv, next } = await openKeyspace(keyspace);
     await kv.apply(grant(1), { type: "leaseGrant", id: 2, ttl: 5 });
     const leases = [1, 2].map((id) => ({ id, number: id }));
     await kv.apply(next.close({ state }), { type: "leaseExpire", term: 1, leases }, put("t0"));
 
     const ids = [...kv.machine.leases().entries()].map(([id]) => id);
-    expect([ids, kv.shown({})]).toEqual(space === TENANT ? [[1], ["t0=@2/2/1"]] : [[1, 2], []]);
+    expect([ids, kv.shown({})]).toEqual(keyspace === TENANT ? [[1], ["t0=@2/2/1"]] : [[1, 2], []]);
   });
 });
 
 describe.each([true, false])("a copy (values are stored once: %s)", (storesOnce) => {
   it("continues a revision over several entries, and skips what is sent again", async () => {
-    const { kv, next } = await target(WHOLE_SPACE, storesOnce);
+    const { kv, next } = await target(WHOLE_KEYSPACE, storesOnce);
     const [a, b] = [copied(9, "a", "1"), copied(9, "b", "2")];
     await kv.done(next.copy({ changes: [a] }));
     await expectRefused(kv, next.open(), "incomplete");
-    await expectRefused(kv, { type: "compact", revision: 9 }, SPACE_CLOSED.message);
+    await expectRefused(kv, { type: "compact", revision: 9 }, KEYSPACE_CLOSED.message);
     await kv.done(next.copy({ changes: [a, b], through: 9 }));
     expect(next.progress.isShifted).toBe(false);
     await kv.apply(next.open(), put("c"));
@@ -163,7 +163,7 @@ describe.each([true, false])("a copy (values are stored once: %s)", (storesOnce)
   });
 
   it("does not skip a change that has the revision to which an earlier one was shifted", async () => {
-    const { kv, next } = await target(WHOLE_SPACE, storesOnce);
+    const { kv, next } = await target(WHOLE_KEYSPACE, storesOnce);
     await kv.done(next.copy({ through: 9 }));
     await kv.done(next.copy({ changes: [copied(9, "a", "old")] }));
     await kv.done(next.copy({ changes: [copied(10, "a", "new")], through: 10 }));
@@ -212,15 +212,15 @@ describe.each([true, false])("a copy (values are stored once: %s)", (storesOnce)
   });
 });
 
-describe("opening a space with hidden history", () => {
+describe("opening a keyspace with hidden history", () => {
   it.each([
-    [WHOLE_SPACE, 102],
+    [WHOLE_KEYSPACE, 102],
     [TENANT, 0],
-  ])("leaves no old watch of %j resumable, and compacts up to %i", async (space, compacted) => {
-    const { kv, next } = await target(space);
+  ])("leaves no old watch of %j resumable, and compacts up to %i", async (keyspace, compacted) => {
+    const { kv, next } = await target(keyspace);
     await kv.done(next.open({ revision: 100, hidesHistory: true }));
 
-    expect(kv.machine.auth.state.gateOf(space).historyFrom).toBe(102);
+    expect(kv.machine.auth.state.gateOf(keyspace).historyFrom).toBe(102);
     expect(Math.max(0, kv.machine.compaction().revision)).toBe(compacted);
   });
 });
