@@ -3,7 +3,7 @@ import { assert } from "../../utils/assert.ts";
 import { lacksDescriptors } from "../../utils/exhaustion.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { noSpaceError } from "../space/full-volume.ts";
-import { LatestGaps } from "./gaps.ts";
+import { LatestGaps } from "./tombstone-runs.ts";
 import { type ColumnName, SYNC_MARK_KEY } from "../key-layout.ts";
 import {
   type ImportBinding,

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { EMPTY_BYTES, type LogIndex } from "../../raft/types.ts";
 import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../../model/key-value.ts";
-import { type Gap, Gaps } from "../rocksdb/gaps.ts";
+import { type Gap, Gaps } from "../rocksdb/tombstone-runs.ts";
 import {
   fromRowKey,
   generationKey,

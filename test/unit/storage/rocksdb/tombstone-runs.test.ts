@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Gap, Gaps, LatestGaps } from "../../../../src/storage/rocksdb/gaps.ts";
+import { type Gap, Gaps, LatestGaps } from "../../../../src/storage/rocksdb/tombstone-runs.ts";
 import { WriteJournal } from "../../../../src/storage/rocksdb/write-journal.ts";
 
 function gap(start: string, end: string, crossingMs = 1000): Gap {
