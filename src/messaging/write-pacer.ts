@@ -1,7 +1,7 @@
 import type { Clock } from "../utils/clock.ts";
 
 /** The longest time that a write waits for others. */
-const GAP_MS = 20;
+const WAIT_MS_MAX = 20;
 /**
  * A shortage of CPU time begins and ends at these mean delays of the ticks. An idle process has
  * about 0.5 ms. The second limit is lower, because pacing itself shortens the delay.
@@ -79,7 +79,7 @@ export class WritePacer {
     const isDue = this.#areIndependent && this.#isShort && !this.#isHolding;
     if (isDue) {
       this.#isHolding = true;
-      this.#clock.after(GAP_MS, () => {
+      this.#clock.after(WAIT_MS_MAX, () => {
         this.#isHolding = false;
         this.#wake();
       });

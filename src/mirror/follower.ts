@@ -44,7 +44,7 @@ export class Follower implements Disposable {
       if (news.kind === "lost") {
         throw new HistoryLost(news.why);
       }
-      if (source.isConsecutive && hasGap(news, this.#position)) {
+      if (source.isConsecutive && skipsRevision(news, this.#position)) {
         throw new HistoryLost(`its watch has skipped a revision after ${this.#position}`);
       }
       await this.#write(lastOfEachKey(news.changes));
@@ -74,7 +74,10 @@ export class Follower implements Disposable {
   }
 }
 
-function hasGap({ changes, through }: WatchNews & { kind: "changes" }, position: number): boolean {
+function skipsRevision(
+  { changes, through }: WatchNews & { kind: "changes" },
+  position: number,
+): boolean {
   return new Set(changes.map(({ revision }) => revision)).size < through - position;
 }
 

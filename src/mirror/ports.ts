@@ -64,7 +64,7 @@ export interface Source extends Store {
   readonly hasUsers: boolean;
   /** The authentication mode of a source whose users can be copied. */
   readonly authMode: string;
-  /** True for a whole etcd, where each revision has a change, so that a gap means lost events. */
+  /** True for a whole etcd, where each revision has a change, so a jump means lost events. */
   readonly isConsecutive: boolean;
   /** Returns the record that a key had at a revision, or null if it did not exist then. */
   record(key: Uint8Array, revision: number): Promise<CopiedChange | null>;

@@ -565,7 +565,7 @@ function readAuditedPrefixes(reader: OptionReader): readonly string[] {
     return [""];
   }
   const prefixes = (text ?? "").split(",").map((prefix) => prefix.trim());
-  // A wildcard would silently match nothing, and the gap would be found only when it is too late.
+  // A wildcard would silently match nothing, and that would be noticed only when it is too late.
   if (prefixes.length > AUDITED_PREFIXES_MAX || text?.includes("*") === true) {
     reader.problems.push(
       `--audit-write-prefixes must be * alone, or up to ${AUDITED_PREFIXES_MAX} prefixes without wildcards, separated by commas, found ${JSON.stringify(text)}`,

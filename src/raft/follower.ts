@@ -194,7 +194,7 @@ function rejectAppend(raft: Raft, message: MessageOf<"append">): void {
   reject(raft, message.from, { index: message.index, hint, requestSnapshot: 0 });
 }
 
-/** True if the entries have no gap and their terms neither decrease nor exceed the leader's. */
+/** True if the entries are consecutive and their terms neither decrease nor exceed the leader's. */
 function isRun(message: MessageOf<"append">): boolean {
   let { index, logTerm: term } = message;
   for (const entry of message.entries) {

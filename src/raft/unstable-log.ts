@@ -125,7 +125,7 @@ export class UnstableLog {
     this.snapshotInProgress = false;
   }
 
-  /** Appends `entries`, which have no gaps, after removing everything from their first index on. */
+  /** Appends consecutive `entries`, after removing everything from their first index on. */
   truncateAndAppend(entries: readonly Entry[]): void {
     const first = entries[0]?.index ?? 0;
     const end = this.offset + this.#entries.length;

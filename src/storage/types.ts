@@ -102,7 +102,7 @@ export interface StagedSnapshot {
 /** The Raft state and log entries that `writeBatch` persists in one atomic batch. */
 export interface PersistOperations {
   /**
-   * The entries to append, without gaps. The same batch removes all stored entries from the index
+   * The consecutive entries to append. The same batch removes all stored entries from the index
    * of the first one on.
    */
   readonly entries: readonly Entry[];

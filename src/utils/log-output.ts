@@ -108,7 +108,7 @@ export class LogOutput {
   #next(): Uint8Array | undefined {
     if (this.#waiting.count === 0 && this.#latest.count > 0) {
       if (this.#unreportedCount > 0) {
-        // Whoever reads the audit log must be able to see where it has a gap.
+        // Whoever reads the audit log must be able to see where lines are missing.
         this.#waiting.add(this.#notice());
         this.#unreportedCount = 0;
       }

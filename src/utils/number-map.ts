@@ -20,7 +20,7 @@ const NONE = -1;
 export class NumberMap<Value extends object> {
   /**
    * The map stores its entries in slots of parallel arrays, in insertion order, and this array has
-   * each slot's key. Removing an entry leaves a gap, which is closed when the arrays are full.
+   * each slot's key. Removing an entry leaves a hole, which is closed when the arrays are full.
    */
   #keys = new Float64Array(SLOTS_AT_FIRST);
   #values: (Value | undefined)[] = createSlots(SLOTS_AT_FIRST);
@@ -142,7 +142,7 @@ export class NumberMap<Value extends object> {
   }
 
   /**
-   * Moves the map's entries together in its backing arrays, to close the gaps that removed entries
+   * Moves the map's entries together in its backing arrays, to close the holes that removed entries
    * have left. It also grows or shrinks those arrays to fit the number of entries.
    */
   #compact(): void {
@@ -162,7 +162,7 @@ export class NumberMap<Value extends object> {
     for (let slot = 0; slot < end; slot += 1) {
       const value = values[slot];
       if (value !== undefined) {
-        // Move the entry forward to close the gaps in the array. Its old slot is cleared first,
+        // Move the entry forward to close the holes in the array. Its old slot is cleared first,
         // because the new slot may be the same one.
         values[slot] = undefined;
         this.#append(keys[slot] ?? 0, value);

@@ -374,7 +374,7 @@ export function describeStorage(name: string, createHarness: () => Promise<Stora
         expect(readAll(storage, 3, 4)).toEqual([plain(entry(3, 1))]);
       });
 
-      it("refuses a gap, a falling term, the replacement of a committed entry and what is not applied", async () => {
+      it("refuses a skipped index, a falling term, the replacement of a committed entry and what is not applied", async () => {
         await append(storage, entriesOf(1, 4, 2), { term: 2, vote: 1, commit: 2 });
 
         await expect(append(storage, [entry(6, 2)])).rejects.toThrow(InvariantError);

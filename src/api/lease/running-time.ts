@@ -20,7 +20,7 @@ export class RunningTime {
 
   /**
    * The owner must call this object's `count()` method at intervals shorter than `stepMaxMs`,
-   * because a longer gap is taken for a pause of the process.
+   * because a longer interval is taken for a pause of the process.
    */
   constructor(
     { stepMaxMs }: { readonly stepMaxMs: number },

@@ -61,13 +61,13 @@ export function isPending({ next, last }: Watch): boolean {
 
 /**
  * Changes that the state machine did not report while applying them. The watches that overlap
- * `range` are matched to no event from `from` on, until the gap's reader has passed that event in
+ * `range` are matched to no event from `from` on, until the span's reader has passed that event in
  * the store. Other watches are not delayed.
  */
-interface Gap {
+interface UnknownSpan {
   readonly range: KeyRange;
   from: EventPosition;
-  /** True while the gap begins with a large deletion that cannot be read in full yet. */
+  /** True while the span begins with a large deletion that cannot be read in full yet. */
   isUnfinished: boolean;
 }
 
@@ -117,8 +117,8 @@ export class WatchHub implements ChangeListener {
   #isSettling = false;
   #lastPermit: Promise<void> = Promise.resolve();
   readonly #roundRobin = new FairQueue<() => void>();
-  #gaps: Gap[] = [];
-  #isClosingGaps = false;
+  #unknownSpans: UnknownSpan[] = [];
+  #isReadingSpans = false;
 
   constructor(options: WatchHubOptions, dependencies: WatchHubDependencies) {
     this.#options = options;
@@ -219,7 +219,7 @@ export class WatchHub implements ChangeListener {
       this.#dependencies.machine.listen(null);
       this.#history = null;
       this.#arrived = [];
-      this.#gaps = [];
+      this.#unknownSpans = [];
     }
   }
 
@@ -231,7 +231,7 @@ export class WatchHub implements ChangeListener {
     const arrivals = this.#history.advance(news);
     if (news.changes === null && news.revision > before) {
       const from = { revision: before + 1, sub: 0 };
-      this.#gaps.push({ range: ALL_KEYS, from, isUnfinished: false });
+      this.#unknownSpans.push({ range: ALL_KEYS, from, isUnfinished: false });
     }
     this.#followDeletions(this.#history);
     for (const arrival of arrivals) {
@@ -246,34 +246,34 @@ export class WatchHub implements ChangeListener {
         this.settle();
       });
     }
-    if (this.#gaps.length > 0 && !this.#isClosingGaps) {
-      void this.#closeGaps();
+    if (this.#unknownSpans.length > 0 && !this.#isReadingSpans) {
+      void this.#readSpans();
     }
   }
 
-  /** Opens a gap for each new large deletion, and lets the gaps of finished ones be read. */
+  /** Adds an unknown span for each new large deletion, and lets those of finished ones be read. */
   #followDeletions(history: EventHistory): void {
     const deletions = this.#dependencies.machine.unfinishedDeletions();
-    if (deletions.length === 0 && this.#gaps.length === 0) {
+    if (deletions.length === 0 && this.#unknownSpans.length === 0) {
       return;
     }
     const unseen = new Map(deletions.map((deletion) => [deletion.revision, deletion]));
-    for (const gap of this.#gaps) {
-      if (gap.isUnfinished && !unseen.delete(gap.from.revision)) {
-        gap.isUnfinished = false;
-        history.forget(gap.from.revision);
+    for (const span of this.#unknownSpans) {
+      if (span.isUnfinished && !unseen.delete(span.from.revision)) {
+        span.isUnfinished = false;
+        history.forget(span.from.revision);
       }
     }
     for (const { revision, start, end } of unseen.values()) {
       const range = { start, end: end ?? AFTER_ALL_KEYS };
-      this.#gaps.push({ range, from: { revision, sub: 0 }, isUnfinished: true });
+      this.#unknownSpans.push({ range, from: { revision, sub: 0 }, isUnfinished: true });
     }
   }
 
   /** Lowers `revision` to the last one up to which all events of the watch are in the store. */
   #writtenThrough(watch: Watch, revision: number): number {
-    return beforeGaps(
-      this.#gaps.filter((gap) => gap.isUnfinished),
+    return beforeSpans(
+      this.#unknownSpans.filter((span) => span.isUnfinished),
       watch,
       revision,
     );
@@ -284,13 +284,13 @@ export class WatchHub implements ChangeListener {
    * watch. A progress notification must not report a later one.
    */
   matchedThrough(watch: Watch, settled: number): number {
-    return beforeGaps(this.#gaps, watch, settled);
+    return beforeSpans(this.#unknownSpans, watch, settled);
   }
 
   /**
    * Matches all new events to the watches that want them, and marks those watches as having
    * undelivered events. Returns the revision up to which all events have now been matched, except
-   * to the watches that wait for a gap (see `matchedThrough`).
+   * to the watches that wait for an unknown span (see `matchedThrough`).
    */
   settle(): number {
     if (this.#arrived.length > 0) {
@@ -325,7 +325,7 @@ export class WatchHub implements ChangeListener {
    * Marks the watches that want this event as having undelivered events. Returns whether they need
    * it encoded with the key's previous value, without it, or both.
    */
-  #markFor(event: WatchEvent, reading: Gap | null = null): EventForms {
+  #markFor(event: WatchEvent, reading: UnknownSpan | null = null): EventForms {
     const forms = { plain: false, withPrevious: false };
     this.#index.visit(event.key, (watch) => {
       if (
@@ -343,58 +343,60 @@ export class WatchHub implements ChangeListener {
     return forms;
   }
 
-  /** True if a gap other than `reading` has yet to pass this event, and will then match it. */
-  #isHeldBack(watch: Watch, event: WatchEvent, reading: Gap | null): boolean {
+  /** True if a span other than `reading` has yet to pass this event, and will then match it. */
+  #isHeldBack(watch: Watch, event: WatchEvent, reading: UnknownSpan | null): boolean {
     return (
-      this.#gaps.length > 0 &&
-      this.#gaps.some((gap) => gap !== reading && overlaps(gap, watch) && !isAfter(gap.from, event))
+      this.#unknownSpans.length > 0 &&
+      this.#unknownSpans.some(
+        (span) => span !== reading && overlaps(span, watch) && !isAfter(span.from, event),
+      )
     );
   }
 
   /**
-   * Reads the changes of the gaps from the store, page by page, and marks the affected watches as
-   * having undelivered events. Simply marking all watches would make each of them read all those
-   * changes.
+   * Reads the changes of the unknown spans from the store, page by page, and marks the affected
+   * watches as having undelivered events. Simply marking all watches would make each of them read
+   * all those changes.
    */
-  async #closeGaps(): Promise<void> {
-    this.#isClosingGaps = true;
+  async #readSpans(): Promise<void> {
+    this.#isReadingSpans = true;
     for (;;) {
-      const gap = this.#gaps.find(({ isUnfinished }) => !isUnfinished);
+      const span = this.#unknownSpans.find(({ isUnfinished }) => !isUnfinished);
       const history = this.#history;
-      if (gap === undefined || history === null) {
+      if (span === undefined || history === null) {
         break;
       }
-      // Earlier events must be matched before those of the gap.
+      // Earlier events must be matched before those of the span.
       this.settle();
-      gap.from = this.#readGap(gap, history);
-      if (gap.from.revision > history.revision) {
-        this.#gaps = this.#gaps.filter((other) => other !== gap);
+      span.from = this.#readSpanPage(span, history);
+      if (span.from.revision > history.revision) {
+        this.#unknownSpans = this.#unknownSpans.filter((other) => other !== span);
       }
       await this.#dependencies.yieldToIo();
     }
-    this.#isClosingGaps = false;
+    this.#isReadingSpans = false;
   }
 
   /**
    * Reads the next page of changes that the state machine did not report while applying them, and
    * marks the affected watches as having undelivered events. Returns the position after that page.
    */
-  #readGap(gap: Readonly<Gap>, history: EventHistory): EventPosition {
+  #readSpanPage(span: Readonly<UnknownSpan>, history: EventHistory): EventPosition {
     try {
-      const page = history.eventsFrom(gap.from);
+      const page = history.eventsFrom(span.from);
       if ("kind" in page) {
-        this.#markAll(gap, page.firstRevision - 1);
+        this.#markAll(span, page.firstRevision - 1);
         return { revision: page.firstRevision, sub: 0 };
       }
       for (const event of page.events) {
-        this.#markFor(event, gap);
+        this.#markFor(event, span);
       }
       return page.next;
     } catch {
       // The changes could not be read from the store, so it is unknown which watches they affect.
       // Mark all watches as having undelivered events. Each watch stream then hits the same error
       // when it reads them, and tells its client.
-      this.#markAll(gap, history.revision);
+      this.#markAll(span, history.revision);
       return { revision: history.revision + 1, sub: 0 };
     }
   }
@@ -430,12 +432,12 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Marks the watches of a gap as possibly having undelivered events, for revisions whose changes
+   * Marks the watches of a span as possibly having undelivered events, for revisions whose changes
    * are not known.
    */
-  #markAll(gap: Readonly<Gap>, through: number): void {
+  #markAll(span: Readonly<UnknownSpan>, through: number): void {
     for (const watch of this.#watches) {
-      if (overlaps(gap, watch)) {
+      if (overlaps(span, watch)) {
         const after = this.matchedThrough(watch, through);
         if (!isPending(watch) && watch.next.revision <= after) {
           watch.next = { revision: after + 1, sub: 0 };
@@ -446,14 +448,14 @@ export class WatchHub implements ChangeListener {
   }
 }
 
-function overlaps({ range }: Gap, watch: Watch): boolean {
+function overlaps({ range }: UnknownSpan, watch: Watch): boolean {
   return range.start < watch.range.end && watch.range.start < range.end;
 }
 
-/** Lowers `revision` to the last one before the gaps that overlap the watch. */
-function beforeGaps(gaps: readonly Gap[], watch: Watch, revision: number): number {
-  return gaps.reduce(
-    (last, gap) => (overlaps(gap, watch) ? Math.min(last, gap.from.revision - 1) : last),
+/** Lowers `revision` to the last one before the spans that overlap the watch. */
+function beforeSpans(spans: readonly UnknownSpan[], watch: Watch, revision: number): number {
+  return spans.reduce(
+    (last, span) => (overlaps(span, watch) ? Math.min(last, span.from.revision - 1) : last),
     revision,
   );
 }

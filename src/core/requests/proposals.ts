@@ -196,7 +196,7 @@ export class Proposals {
   }
 
   /**
-   * Records that the proposals were appended to the log, in order and without a gap, starting at
+   * Records that the proposals were appended to the log, at consecutive indexes, starting at
    * `first`.
    */
   appended(batch: readonly PendingProposal[], first: EntryId): void {

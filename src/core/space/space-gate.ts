@@ -72,7 +72,7 @@ export class SpaceGate {
         }
         // The proposal is waiting for disk space. Count the consecutive checks at which no space
         // was about to be freed. A few of them are tolerated before the proposal fails, because
-        // there can be a short gap between two merges of RocksDB's files.
+        // there can be a short pause between two merges of RocksDB's files.
         idle = isOtherClientNext || refusal?.isSettling === true ? 0 : idle + 1;
         if (
           !hasPlace ||

@@ -88,8 +88,8 @@ const LOG_EVERY_FAILURES = 20;
 
 /**
  * Tracks all objects of one kind by list and watch, and never gives up: each failure is followed by
- * another attempt with backoff and jitter, and each gap by a complete list. A lost event costs only
- * latency, at most `relistMs`.
+ * another attempt with backoff and jitter, and each loss of events by a complete list. A lost event
+ * costs only latency, at most `relistMs`.
  *
  *     listing -- done --> watching
  *     watching -- server's timeout, connection lost --> watching (from the last version)

@@ -79,7 +79,7 @@ export function shownStatus(object: KubeObject): Readonly<Record<string, unknown
 
 /**
  * Registers metrics that expose the status of each RaftCluster, for alerts. Every replica of the
- * operator exports them, so that there is no gap during a failover.
+ * operator exports them, so that they are not missing during a failover.
  */
 export function registerClusterMetrics(dependencies: {
   readonly registry: Registry;

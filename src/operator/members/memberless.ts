@@ -2,7 +2,7 @@ import type { PlanFacts } from "./membership-view.ts";
 
 /**
  * Whether the pod at this ordinal runs no member of the Raft cluster and is not about to get one. A
- * StatefulSet runs a pod for every ordinal of its range, so such pods exist in the gaps between the
+ * StatefulSet runs a pod for every ordinal of its range, so such pods exist between the
  * members' ordinals: after a recovery from quorum loss, or where a member was never added or has
  * left. They cannot become ready, and nothing waits for them.
  */

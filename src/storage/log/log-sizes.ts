@@ -21,7 +21,7 @@ interface Segment {
  * which only the total size is known, so results for an index are estimates. They are wrong by at
  * most one segment: 256 entries, or 64 KiB and one entry.
  *
- * Invariant: the segments cover the indexes of the log in order, without a gap.
+ * Invariant: the segments cover the indexes of the log in order, and skip none.
  */
 export class LogSizes implements LogSizesView {
   #segments: Segment[] = [];

@@ -3,7 +3,7 @@ import { assert } from "../../utils/assert.ts";
 import { lacksDescriptors } from "../../utils/exhaustion.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { noSpaceError } from "../space/full-volume.ts";
-import { LatestGaps } from "./tombstone-runs.ts";
+import { LatestTombstoneRuns } from "./tombstone-runs.ts";
 import { type ColumnName, SYNC_MARK_KEY } from "../key-layout.ts";
 import {
   type ImportBinding,
@@ -156,7 +156,7 @@ export class RocksDb {
    */
   readonly journal: WriteJournal;
   /** The long runs of tombstones that reads have found in the state machine's column family. */
-  readonly gaps: LatestGaps;
+  readonly tombstoneRuns: LatestTombstoneRuns;
   readonly #binding: NativeBinding;
   readonly #db: Native;
   /**
@@ -192,7 +192,7 @@ export class RocksDb {
       isOpen: () => this.#isOpen,
       read: (body) => this.#run("read", { code: "READ_FAILED" }, body),
     };
-    this.gaps = new LatestGaps({ journal: this.journal });
+    this.tombstoneRuns = new LatestTombstoneRuns({ journal: this.journal });
   }
 
   /**
@@ -353,7 +353,7 @@ export class RocksDb {
       }
       const stateWrites = operations.filter(({ column }) => column === "state");
       if (stateWrites.length > 0) {
-        this.gaps.keepUp();
+        this.tombstoneRuns.keepUp();
         this.journal.record(stateWrites);
       }
       this.#binding.batch_write(this.#db, batch, { sync: options.sync });

@@ -2,10 +2,10 @@ import { Buffer } from "node:buffer";
 import type { WriteJournal } from "./write-journal.ts";
 
 /**
- * Limits on the number of remembered gaps (long runs of tombstones) and on the length of their
- * keys. They bound the memory for gaps and the time to search them.
+ * Limits on the number of remembered runs of tombstones and on the length of their
+ * keys. They bound the memory for runs and the time to search them.
  */
-const GAPS_MAX = 64;
+const RUNS_MAX = 64;
 const KEY_BYTES_MAX = 4096;
 /**
  * A long run of RocksDB tombstones is remembered, so that scans can skip it, for this many times as
@@ -50,7 +50,7 @@ export interface Span {
 }
 
 /** A key range that has no row, but so many tombstones that an iterator was slow to cross it. */
-export interface Gap extends Span {
+export interface TombstoneRun extends Span {
   readonly crossingMs: number;
   readonly foundAtMs: number;
   /**
@@ -75,32 +75,32 @@ export interface Gap extends Span {
   readonly anchored: { readonly position: number; readonly deletions: number } | null;
 }
 
-/** An immutable set of the gaps (long runs of tombstones) known in one state of the rows. */
-export class Gaps {
-  static readonly NONE: Gaps = new Gaps([]);
+/** An immutable set of the runs of tombstones known in one state of the rows. */
+export class TombstoneRuns {
+  static readonly NONE: TombstoneRuns = new TombstoneRuns([]);
 
   /** The known runs of tombstones, in key order. They do not overlap. */
-  readonly all: readonly Gap[];
+  readonly all: readonly TombstoneRun[];
 
-  private constructor(all: readonly Gap[]) {
+  private constructor(all: readonly TombstoneRun[]) {
     this.all = all;
   }
 
   /**
-   * Returns a set with `gap` (a long run of tombstones) added and merged with the gaps that it
-   * touches. If the set is full, the gaps that an iterator crosses fastest are dropped.
+   * Returns a set with `run` added and merged with the runs that it
+   * touches. If the set is full, the runs that an iterator crosses fastest are dropped.
    */
-  with(gap: Gap): Gaps {
-    if (!isKeepable(gap)) {
+  with(run: TombstoneRun): TombstoneRuns {
+    if (!isKeepable(run)) {
       return this;
     }
-    let joined = gap;
-    const others: Gap[] = [];
+    let joined = run;
+    const others: TombstoneRun[] = [];
     for (const other of this.all) {
-      if (other.end < gap.start || other.start > gap.end) {
+      if (other.end < run.start || other.start > run.end) {
         others.push(other);
       } else {
-        const isNeighbour = other.end === gap.start || other.start === gap.end;
+        const isNeighbour = other.end === run.start || other.start === run.end;
         joined = {
           ...joined,
           start: other.start < joined.start ? other.start : joined.start,
@@ -114,27 +114,27 @@ export class Gaps {
       }
     }
     const kept = others.sort((left, right) => right.crossingMs - left.crossingMs);
-    const all = [...kept.slice(0, GAPS_MAX - 1), joined];
-    return new Gaps(all.sort((left, right) => (left.start < right.start ? -1 : 1)));
+    const all = [...kept.slice(0, RUNS_MAX - 1), joined];
+    return new TombstoneRuns(all.sort((left, right) => (left.start < right.start ? -1 : 1)));
   }
 
   /** Returns the runs of tombstones that remain after these keys were put. */
-  afterPuts(keys: readonly string[]): Gaps {
+  afterPuts(keys: readonly string[]): TombstoneRuns {
     let { all } = this;
     for (const key of keys) {
       const at = firstEndingAfter(all, key);
-      const gap = all[at];
-      if (gap !== undefined && gap.start <= key) {
-        all = all.toSpliced(at, 1, ...partsAround(gap, key));
+      const run = all[at];
+      if (run !== undefined && run.start <= key) {
+        all = all.toSpliced(at, 1, ...partsAround(run, key));
       }
     }
-    return all === this.all ? this : new Gaps(all);
+    return all === this.all ? this : new TombstoneRuns(all);
   }
 
-  withoutOld(nowMs: number): Gaps {
-    const isRecent = ({ foundAtMs, crossingMs }: Gap): boolean =>
+  withoutOld(nowMs: number): TombstoneRuns {
+    const isRecent = ({ foundAtMs, crossingMs }: TombstoneRun): boolean =>
       nowMs - foundAtMs < crossingMs * KEPT_PER_CROSSING;
-    return this.all.every(isRecent) ? this : new Gaps(this.all.filter(isRecent));
+    return this.all.every(isRecent) ? this : new TombstoneRuns(this.all.filter(isRecent));
   }
 
   /**
@@ -145,12 +145,12 @@ export class Gaps {
     const parts: Span[] = [];
     let from = start;
     for (let at = firstEndingAfter(this.all, start); from < end; at += 1) {
-      const gap = this.all[at];
-      const to = gap === undefined || gap.start > end ? end : gap.start;
+      const run = this.all[at];
+      const to = run === undefined || run.start > end ? end : run.start;
       if (from < to) {
         parts.push({ start: from, end: to });
       }
-      from = gap?.end ?? end;
+      from = run?.end ?? end;
     }
     return parts;
   }
@@ -161,12 +161,12 @@ export class Gaps {
 }
 
 /**
- * Tracks the gaps (long runs of tombstones) in the latest state of a database. Each new view starts
- * with these gaps, so that a run of tombstones is crossed once, and not once by every view.
+ * Tracks the runs of tombstones in the latest state of a database. Each new view starts
+ * with these runs, so that a run of tombstones is crossed once, and not once by every view.
  */
-export class LatestGaps {
+export class LatestTombstoneRuns {
   readonly #journal: WriteJournal;
-  #gaps = Gaps.NONE;
+  #runs = TombstoneRuns.NONE;
   /**
    * The known runs of tombstones take account of all puts up to this position of the WriteJournal
    * (the in-memory record of recently written keys).
@@ -185,12 +185,12 @@ export class LatestGaps {
    * Returns the known runs of tombstones, valid for an iterator that was created just before this
    * call.
    */
-  current(): Gaps {
-    if (this.#gaps.all.length > 0) {
+  current(): TombstoneRuns {
+    if (this.#runs.all.length > 0) {
       this.#catchUp();
-      this.#gaps = this.#gaps.withoutOld(performance.now());
+      this.#runs = this.#runs.withoutOld(performance.now());
     }
-    return this.#gaps;
+    return this.#runs;
   }
 
   /**
@@ -209,27 +209,27 @@ export class LatestGaps {
     this.#catchUp();
     // Each known run of tombstones is extended backwards to the previous live row, and may then
     // merge with the run before it. So the list is processed from its end.
-    for (let at = this.#gaps.all.length - 1; at >= 0; at -= 1) {
-      const { [at]: gap, [at - 1]: before } = this.#gaps.all;
+    for (let at = this.#runs.all.length - 1; at >= 0; at -= 1) {
+      const { [at]: run, [at - 1]: before } = this.#runs.all;
       if (
-        gap === undefined ||
-        gap.start <= rows.start ||
-        gap.end > rows.end ||
-        !this.#mayBeAdrift(gap)
+        run === undefined ||
+        run.start <= rows.start ||
+        run.end > rows.end ||
+        !this.#mayBeAdrift(run)
       ) {
         continue;
       }
       const lowest = before !== undefined && before.end > rows.start ? before.end : rows.start;
       const { deletions } = this.#journal;
       const startedAtMs = performance.now();
-      const last = lastKeyWithin({ start: lowest, end: gap.start });
+      const last = lastKeyWithin({ start: lowest, end: run.start });
       if (this.#journal.recorded !== position) {
         return;
       }
       const start = last === null ? lowest : `${last}\0`;
-      const crossingMs = Math.max(gap.crossingMs, performance.now() - startedAtMs);
-      this.#gaps = this.#gaps.with({
-        ...gap,
+      const crossingMs = Math.max(run.crossingMs, performance.now() - startedAtMs);
+      this.#runs = this.#runs.with({
+        ...run,
         start,
         crossingMs,
         anchored: { position, deletions },
@@ -237,7 +237,7 @@ export class LatestGaps {
     }
   }
 
-  #mayBeAdrift({ start, wasOverrun, anchored }: Gap): boolean {
+  #mayBeAdrift({ start, wasOverrun, anchored }: TombstoneRun): boolean {
     if (!wasOverrun || anchored?.deletions === this.#journal.deletions) {
       return false;
     }
@@ -250,7 +250,7 @@ export class LatestGaps {
    * written keys overwrites those puts. Otherwise all runs would have to be forgotten.
    */
   keepUp(): void {
-    if (this.#gaps.all.length > 0 && this.#journal.isFarBehind(this.#position)) {
+    if (this.#runs.all.length > 0 && this.#journal.isFarBehind(this.#position)) {
       this.current();
     }
   }
@@ -285,44 +285,44 @@ export class LatestGaps {
   }
 
   /**
-   * Adds a gap (a long run of tombstones) that was found in a view with all writes up to `position`
-   * in the WriteJournal. The parts of the gap into which keys have been put since are left out.
+   * Adds a long run of tombstones that was found in a view with all writes up to `position`
+   * in the WriteJournal. The parts of the run into which keys have been put since are left out.
    */
-  add(gap: Gap, position: number): void {
+  add(run: TombstoneRun, position: number): void {
     this.#readsToIgnore = 0;
-    this.#boundedScans += gap.crossingMs / BOUNDED_SCAN_MS;
+    this.#boundedScans += run.crossingMs / BOUNDED_SCAN_MS;
     this.#catchUp();
-    for (const part of this.#replay(Gaps.NONE.with(gap), position, this.#position).all) {
-      this.#gaps = this.#gaps.with(part);
+    for (const part of this.#replay(TombstoneRuns.NONE.with(run), position, this.#position).all) {
+      this.#runs = this.#runs.with(part);
     }
   }
 
   #catchUp(): void {
     const { recorded } = this.#journal;
-    this.#gaps = this.#replay(this.#gaps, this.#position, recorded);
+    this.#runs = this.#replay(this.#runs, this.#position, recorded);
     this.#position = recorded;
   }
 
-  #replay(gaps: Gaps, from: number, to: number): Gaps {
-    if (from === to || gaps.all.length === 0) {
-      return gaps;
+  #replay(runs: TombstoneRuns, from: number, to: number): TombstoneRuns {
+    if (from === to || runs.all.length === 0) {
+      return runs;
     }
     const puts = this.#journal.putsBetween(from, to);
-    return puts === null ? Gaps.NONE : gaps.afterPuts(puts);
+    return puts === null ? TombstoneRuns.NONE : runs.afterPuts(puts);
   }
 }
 
-function partsAround(gap: Gap, key: string): readonly Gap[] {
-  const before: Gap = { ...gap, end: key, keeps: "start" };
-  const after: Gap = { ...gap, start: `${key}\0`, keeps: "end" };
-  if (gap.keeps === "both") {
+function partsAround(run: TombstoneRun, key: string): readonly TombstoneRun[] {
+  const before: TombstoneRun = { ...run, end: key, keeps: "start" };
+  const after: TombstoneRun = { ...run, start: `${key}\0`, keeps: "end" };
+  if (run.keeps === "both") {
     return [before, after].filter(isKeepable);
   }
   // A put has split a run of tombstones into two key ranges, and only the wider one stays
   // remembered. The range whose start and end keys share the shorter prefix counts as wider, since
   // it has room for more tombstones.
-  const narrowerBefore = sharedLength(gap.start, key) - sharedLength(key, gap.end);
-  const keepsAfter = narrowerBefore === 0 ? gap.keeps === "end" : narrowerBefore > 0;
+  const narrowerBefore = sharedLength(run.start, key) - sharedLength(key, run.end);
+  const keepsAfter = narrowerBefore === 0 ? run.keeps === "end" : narrowerBefore > 0;
   return [keepsAfter ? after : before].filter(isKeepable);
 }
 
@@ -338,11 +338,11 @@ function isKeepable({ start, end }: Span): boolean {
   return start < end && start.length <= KEY_BYTES_MAX && end.length <= KEY_BYTES_MAX;
 }
 
-function firstEndingAfter(gaps: readonly Gap[], key: string): number {
-  let [low, high] = [0, gaps.length];
+function firstEndingAfter(runs: readonly TombstoneRun[], key: string): number {
+  let [low, high] = [0, runs.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((gaps[middle]?.end ?? "") > key) {
+    if ((runs[middle]?.end ?? "") > key) {
       high = middle;
     } else {
       low = middle + 1;

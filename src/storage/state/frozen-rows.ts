@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { EMPTY_BYTES, type LogIndex } from "../../raft/types.ts";
 import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../../model/key-value.ts";
-import { type Gap, Gaps } from "../rocksdb/tombstone-runs.ts";
+import { type TombstoneRun, TombstoneRuns } from "../rocksdb/tombstone-runs.ts";
 import {
   fromRowKey,
   generationKey,
@@ -56,7 +56,7 @@ interface RowSink {
  *   database can be read instead. A get is then a point lookup. A scan opens an iterator with
  *   exactly its bounds, unless there is no sign of tombstones and the snapshot's iterator is
  *   therefore faster.
- * - Once a read has crossed a long run of tombstones, that key range is remembered as a gap. Later
+ * - Once a read has crossed a long run of tombstones, that key range is remembered. Later
  *   reads skip it, including those of later read snapshots.
  *
  * The applied index is read through the snapshot's iterator, from a record that is written with
@@ -80,7 +80,7 @@ export class FrozenRows {
    */
   readonly #frozen: RocksDbCursor;
   readonly #end: Uint8Array;
-  #gaps: Gaps;
+  #runs: TombstoneRuns;
   #isClosed = false;
 
   constructor({ generation }: { readonly generation: number }, { db }: { readonly db: RocksDb }) {
@@ -93,7 +93,7 @@ export class FrozenRows {
     });
     try {
       this.appliedIndex = readAppliedIndex(this.#frozen, generation);
-      this.#gaps = this.#inheritGaps();
+      this.#runs = this.#inheritRuns();
     } catch (error) {
       this.#frozen.close();
       throw error;
@@ -171,26 +171,26 @@ export class FrozenRows {
     return rows;
   }
 
-  #inheritGaps(): Gaps {
-    const { gaps } = this.#db;
-    if (gaps.current().all.length === 0) {
-      return Gaps.NONE;
+  #inheritRuns(): TombstoneRuns {
+    const { tombstoneRuns } = this.#db;
+    if (tombstoneRuns.current().all.length === 0) {
+      return TombstoneRuns.NONE;
     }
     const rows = { start: toText(rowKey(this.#generation, EMPTY_BYTES)), end: toText(this.#end) };
-    gaps.anchor({ rows, position: this.#position }, ({ start, end }) => {
+    tombstoneRuns.anchor({ rows, position: this.#position }, ({ start, end }) => {
       const range = stateRange(fromText(start), fromText(end));
       const [last] = this.#db.query(range, { limit: 1, reverse: true });
       return last === undefined ? null : toText(last.key);
     });
-    return gaps.current();
+    return tombstoneRuns.current();
   }
 
   /** Returns the parts of the range that are outside the known long runs of tombstones. */
   #partsOf(range: KeyRange): readonly KeyRange[] {
-    if (this.#gaps.all.length === 0) {
+    if (this.#runs.all.length === 0) {
       return Buffer.compare(range.start, range.end) < 0 ? [range] : [];
     }
-    return this.#gaps
+    return this.#runs
       .partsOf({ start: toText(range.start), end: toText(range.end) })
       .map(({ start, end }) => stateRange(fromText(start), fromText(end)));
   }
@@ -198,8 +198,8 @@ export class FrozenRows {
   #readPart(part: KeyRange, { reverse }: { readonly reverse: boolean }, sink: RowSink): void {
     const needsBounds =
       reverse ||
-      this.#db.gaps.takeBoundedScan() ||
-      (sink.wanted > 1 && this.#hasLongGapAfter(part));
+      this.#db.tombstoneRuns.takeBoundedScan() ||
+      (sink.wanted > 1 && this.#hasLongRunAfter(part));
     const startedAtMs = performance.now();
     const bounded = needsBounds ? this.#openIfUnchanged(part, { reverse }) : null;
     try {
@@ -215,8 +215,8 @@ export class FrozenRows {
     }
   }
 
-  #hasLongGapAfter({ start }: KeyRange): boolean {
-    return this.#gaps.all.length > 0 && this.#gaps.hasLongOneAfter(toText(start));
+  #hasLongRunAfter({ start }: KeyRange): boolean {
+    return this.#runs.all.length > 0 && this.#runs.hasLongOneAfter(toText(start));
   }
 
   /**
@@ -255,7 +255,7 @@ export class FrozenRows {
     // The cursor that acts as the read snapshot does not stop at the end of the wanted range. If a
     // long run of tombstones lies ahead, it is moved one row at a time, so that the read can stop
     // before running into them.
-    const countMax = isFrozen && this.#hasLongGapAfter(part) ? 1 : ROWS_PER_READ_MAX;
+    const countMax = isFrozen && this.#hasLongRunAfter(part) ? 1 : ROWS_PER_READ_MAX;
     if (isFrozen) {
       cursor.seek(part.start);
     }
@@ -351,7 +351,7 @@ export class FrozenRows {
   }
 
   #shouldExamine(elapsedMs: number, rows: readonly StoredRow[]): boolean {
-    return isSlow(elapsedMs, rows) && this.#db.gaps.shouldExamine(elapsedMs);
+    return isSlow(elapsedMs, rows) && this.#db.tombstoneRuns.shouldExamine(elapsedMs);
   }
 
   /**
@@ -398,7 +398,7 @@ export class FrozenRows {
     { start, end }: KeyRange,
     { crossingMs, part }: { readonly crossingMs: number; readonly part: KeyRange },
   ): void {
-    const gap: Gap = {
+    const run: TombstoneRun = {
       start: toText(start),
       end: toText(end),
       crossingMs,
@@ -407,8 +407,8 @@ export class FrozenRows {
       wasOverrun: Buffer.compare(end, part.end) > 0,
       anchored: null,
     };
-    this.#gaps = this.#gaps.with(gap);
-    this.#db.gaps.add(gap, this.#position);
+    this.#runs = this.#runs.with(run);
+    this.#db.tombstoneRuns.add(run, this.#position);
   }
 
   #checkOpen(): void {

@@ -17,7 +17,7 @@ export type TailRun = readonly [Tail, ...Tail[]];
  * They are not directly adjacent, because the file has the rest of each log entry, such as its key,
  * between them.
  */
-export const RUN_GAP_BYTES_MAX = 4096;
+export const RUN_SKIP_BYTES_MAX = 4096;
 /**
  * From this size on, reading adjacent large values by one call in the thread pool costs less than
  * reading them one by one in the main thread.
@@ -56,6 +56,6 @@ function endOf(run: TailRun): number {
 }
 
 function follows({ file, offset }: ValuePlace, run: TailRun): boolean {
-  const gapBytes = offset - endOf(run);
-  return file === run[0].place.file && gapBytes >= 0 && gapBytes <= RUN_GAP_BYTES_MAX;
+  const skippedBytes = offset - endOf(run);
+  return file === run[0].place.file && skippedBytes >= 0 && skippedBytes <= RUN_SKIP_BYTES_MAX;
 }

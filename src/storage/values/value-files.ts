@@ -14,7 +14,7 @@ import { StorageError } from "../types.ts";
 import { type FilePin, FilePins } from "./file-pins.ts";
 import { DamageReports, valueIdOf } from "./damage-reports.ts";
 import { readsMaxFor, type TailFiles, TailReader } from "./tail-reader.ts";
-import { RUN_GAP_BYTES_MAX, type TailRun } from "./tail-runs.ts";
+import { RUN_SKIP_BYTES_MAX, type TailRun } from "./tail-runs.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /**
@@ -43,7 +43,7 @@ const PROCESS_FILES_USUAL = 1024;
  * When one `readv` call reads several large values from a file, the unneeded bytes between them go
  * into this scratch buffer. Nobody looks at its content, so all reads can share it.
  */
-const GAP = Buffer.allocUnsafeSlow(RUN_GAP_BYTES_MAX);
+const SKIPPED = Buffer.allocUnsafeSlow(RUN_SKIP_BYTES_MAX);
 
 interface KnownBytes {
   readonly start: number;
@@ -465,8 +465,8 @@ export class ValueFiles implements TailFiles {
 function targetsOf(run: TailRun): Uint8Array[] {
   let at = run[0].place.offset;
   return run.flatMap(({ target, place }) => {
-    const gapBytes = place.offset - at;
+    const skippedBytes = place.offset - at;
     at = place.offset + place.length;
-    return gapBytes === 0 ? [target] : [GAP.subarray(0, gapBytes), target];
+    return skippedBytes === 0 ? [target] : [SKIPPED.subarray(0, skippedBytes), target];
   });
 }

@@ -117,8 +117,8 @@ function judgeEnd(
     const what = "a record fails its check and valid ones follow it";
     throw createWalCorruption(file, tear.offset, what);
   }
-  const gap = findGap(nextSequence, laterFiles);
-  if (gap === null) {
+  const lost = findLostWrites(nextSequence, laterFiles);
+  if (lost === null) {
     return tear === null ? "complete" : "torn";
   }
   if (wasNeverSynced(nextSequence, laterFiles)) {
@@ -130,7 +130,7 @@ function judgeEnd(
     // order, so a file in between may be gone.
     return "complete";
   }
-  const what = `it breaks off, and ${gap.missing} writes are missing before ${gap.before}`;
+  const what = `it breaks off, and ${lost.missing} writes are missing before ${lost.before}`;
   throw createWalCorruption(file, tear.offset, what);
 }
 
@@ -139,7 +139,7 @@ function judgeEnd(
  * `nextSequence`. If not, it returns how many writes are missing, and the file that follows them.
  * Otherwise it returns null.
  */
-function findGap(
+function findLostWrites(
   nextSequence: number | null,
   laterFiles: readonly WalFile[],
 ): { readonly before: string; readonly missing: number } | null {

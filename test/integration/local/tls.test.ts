@@ -120,7 +120,7 @@ fullOnly?.it(
     const reader = new KvClient({ endpoints: addresses, timeoutMs: 60_000, signal });
     expect(await countLost(reader, writers.counts, () => undefined)).toBe(0);
     note(
-      `${meter.acknowledged} writes; the longest gap was ${Math.round(meter.longestGapMs(meter.lastMs ?? 0))} ms`,
+      `${meter.acknowledged} writes; the longest gap was ${Math.round(meter.longestPauseMs(meter.lastMs ?? 0))} ms`,
     );
   },
 );

@@ -78,7 +78,10 @@ function keysOf(rows: FrozenRows, range: Partial<ScanRange> = {}): readonly stri
     .map(({ key }) => Buffer.from(key).toString());
 }
 
-/** With this clock, the given share of all reads seems slow, so that gaps are found everywhere. */
+/**
+ * With this clock, the given share of all reads seems slow, so that runs of tombstones are found
+ * everywhere.
+ */
 function slowDownReads(random: Random, percent: number): void {
   let nowMs = 0;
   const now = (): number => {
@@ -207,11 +210,11 @@ describe("frozen rows", () => {
     expect(keysOf(rows, { reverse: true })).toEqual(["b", "a"]);
   });
 
-  it("find a key that was put into a gap, even if the journal has lost that put", () => {
+  it("find a key that was put into a run of tombstones, even if the journal has lost that put", () => {
     slowDownReads(new Random(1), 100);
     write(put("a"), put("z"));
     expect(keysOf(freeze())).toEqual(["a", "z"]);
-    expect(db.gaps.current().all).not.toEqual([]);
+    expect(db.tombstoneRuns.current().all).not.toEqual([]);
 
     const long = put("z".repeat(100_000));
     write(put("m"), ...Array.from({ length: 10 }, () => long), { op: "delete", key: long.key });

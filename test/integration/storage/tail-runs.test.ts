@@ -13,7 +13,7 @@ const VALUE_BYTES = 5000;
 const VALUES = 1300;
 const CONTENT = randomBytes(VALUES * (VALUE_BYTES + 20));
 
-/** Every second value follows its predecessor directly, and the others after a gap. */
+/** Every second value follows its predecessor directly, and the others after unused bytes. */
 function placeOf(at: number): ValuePlace {
   const offset = at * VALUE_BYTES + Math.floor(at / 2) * 40;
   const checksum = crc32(CONTENT.subarray(offset, offset + VALUE_BYTES));

@@ -181,7 +181,7 @@ describe("a peer's port", () => {
 
   it.each<[string, (target: GrpcPeer) => Uint8Array, RegExp]>([
     ["a frame twice", () => frame(1), /frame number must be 2, found 1/],
-    ["a gap between frames", () => frame(3), /frame number must be 2, found 3/],
+    ["a skipped frame", () => frame(3), /frame number must be 2, found 3/],
     [
       "a message of another member",
       () => frame(2, heartbeat(3, 2, 1)),

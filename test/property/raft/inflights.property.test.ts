@@ -7,12 +7,12 @@ describe("the window of append messages", () => {
     const step = fc.oneof(
       fc.record({
         kind: fc.constant("add" as const),
-        gap: fc.integer({ min: 1, max: 3 }),
+        advance: fc.integer({ min: 1, max: 3 }),
         bytes: fc.nat(50),
       }),
       fc.record({
         kind: fc.constant("extend" as const),
-        gap: fc.integer({ min: 1, max: 3 }),
+        advance: fc.integer({ min: 1, max: 3 }),
         bytes: fc.nat(50),
       }),
       fc.record({
@@ -32,11 +32,11 @@ describe("the window of append messages", () => {
           let last = 0;
           for (const action of steps) {
             if (action.kind === "add" && !window.isFull()) {
-              last += action.gap;
+              last += action.advance;
               window.add(last, action.bytes);
               model.push({ index: last, bytes: action.bytes });
             } else if (action.kind === "extend" && model.length > 0) {
-              last += action.gap;
+              last += action.advance;
               window.extendNewest(last, action.bytes);
               const newest = model.pop() ?? { index: 0, bytes: 0 };
               model.push({ index: last, bytes: newest.bytes + action.bytes });

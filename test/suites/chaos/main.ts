@@ -149,7 +149,7 @@ function printResult(settings: Settings, result: ChaosResult): void {
       `kills ${counts.kills}, of them of the leader ${counts.leaderKills}`,
       `learners added ${membership.added}, members replaced ${membership.replaced}, removed ${membership.removed}`,
       `writes acknowledged ${workload.acknowledgedWrites}, of unknown outcome ${workload.unknownWrites}; reads ${workload.acknowledgedReads}`,
-      `longest gap between two acknowledged writes ${(workload.longestGapMs / 1000).toFixed(1)} s`,
+      `longest gap between two acknowledged writes ${(workload.longestPauseMs / 1000).toFixed(1)} s`,
       `${result.checkedRequests} requests linearizable, checked in ${(result.checkMs / 1000).toFixed(1)} s`,
       ...(witnesses === null ? [] : describeWitnesses(witnesses)),
       `all members hold the same at index ${state.index}: ${state.hash.slice(0, 16)}`,

@@ -28,7 +28,7 @@ export interface WorkloadResult {
   readonly acknowledgedReads: number;
   readonly unknownWrites: number;
   readonly refused: ReadonlyMap<string, number>;
-  readonly longestGapMs: number;
+  readonly longestPauseMs: number;
 }
 
 export type RegisterOperation = Operation<RegisterInput, RegisterOutput>;
@@ -56,7 +56,7 @@ export class RegisterHistory {
   #acknowledgedReads = 0;
   #unknownWrites = 0;
   #lastAcknowledgedMs = performance.now();
-  #longestGapMs = 0;
+  #longestPauseMs = 0;
 
   constructor(
     options: RegisterOptions,
@@ -84,7 +84,7 @@ export class RegisterHistory {
       acknowledgedReads: this.#acknowledgedReads,
       unknownWrites: this.#unknownWrites,
       refused: this.#refused,
-      longestGapMs: this.#longestGapMs,
+      longestPauseMs: this.#longestPauseMs,
     };
   }
 
@@ -163,7 +163,7 @@ export class RegisterHistory {
     }
     const nowMs = performance.now();
     this.#acknowledgedWrites += 1;
-    this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - this.#lastAcknowledgedMs);
+    this.#longestPauseMs = Math.max(this.#longestPauseMs, nowMs - this.#lastAcknowledgedMs);
     this.#lastAcknowledgedMs = nowMs;
   }
 }

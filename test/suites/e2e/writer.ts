@@ -37,7 +37,7 @@ export interface WriterResult {
    */
   readonly wrong: readonly string[];
   readonly wrongCount: number;
-  readonly gaps: readonly { readonly endedAtMs: number; readonly ms: number }[];
+  readonly pauses: readonly { readonly endedAtMs: number; readonly ms: number }[];
   readonly errors: readonly string[];
   /** In the order of their indexes. */
   readonly configurations: readonly SeenConfiguration[];
@@ -158,18 +158,18 @@ export class Writer {
  * The longest pause between two acknowledged writes that ended in the given time; 0 if none was
  * long enough to be listed.
  */
-export function longestGapMs(
+export function longestPauseMs(
   result: WriterResult,
   window: { readonly fromMs: number; readonly toMs: number } = { fromMs: 0, toMs: Infinity },
 ): number {
-  return result.gaps
+  return result.pauses
     .filter(({ endedAtMs }) => endedAtMs >= window.fromMs && endedAtMs <= window.toMs)
     .reduce((longest, { ms }) => Math.max(longest, ms), 0);
 }
 
 function tell(result: WriterResult): void {
   const { acknowledged, seconds } = result;
-  const longest = longestGapMs(result);
+  const longest = longestPauseMs(result);
   console.log(
     `             ${acknowledged} writes acknowledged in ${seconds.toFixed(0)} s, ${result.wrongCount} wrong; longest gap ${longest === 0 ? "below 0.3" : (longest / 1000).toFixed(1)} s`,
   );

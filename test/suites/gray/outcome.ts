@@ -60,15 +60,15 @@ export function summarize(observations: Observations): ClientOutcome {
     leases,
     leasesKept,
     watchDelayMs: delaysMs.reduce((longest, ms) => Math.max(longest, ms), 0),
-    watchSilenceMs: Math.max(...watches.map((events) => longestGapMs(events, endMs))),
+    watchSilenceMs: Math.max(...watches.map((events) => longestPauseMs(events, endMs))),
     brokenWatches: watches.filter(isBroken).length,
-    writePauseMs: longestGapMs(writes, endMs),
+    writePauseMs: longestPauseMs(writes, endMs),
     writes: writes.length,
     failedWrites,
   };
 }
 
-function longestGapMs(sightings: readonly Sighting[], endMs: number): number {
+function longestPauseMs(sightings: readonly Sighting[], endMs: number): number {
   const timesMs = sightings.length === 0 ? [0] : sightings.map(({ atMs }) => atMs);
   return Math.max(0, ...timesMs.map((atMs, at) => (timesMs[at + 1] ?? endMs) - atMs));
 }

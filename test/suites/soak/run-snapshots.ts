@@ -44,7 +44,7 @@ function formatCatchUp(catchUp: CatchUp): string {
     nodeId === leader ? " (leader)" : nodeId === receiver ? " (receiver)" : "";
   return [
     `  ${who}: caught up in ${seconds.toFixed(1)} s, ${(snapshotBytes / MIB).toFixed(0)} MiB in ${snapshots === 1 ? "one snapshot" : `${snapshots} snapshots`}, ${(snapshotBytes / MIB / seconds).toFixed(0)} MiB/s;`,
-    `    ${writes.acknowledged} writes acknowledged meanwhile, longest gap ${(writes.longestGapMs / 1000).toFixed(1)} s;`,
+    `    ${writes.acknowledged} writes acknowledged meanwhile, longest gap ${(writes.longestPauseMs / 1000).toFixed(1)} s;`,
     `    ${formatPeaks(peakMib, roles)}`,
   ].join("\n");
 }

@@ -7,7 +7,7 @@ const RECONNECT_PAUSE_MS = 50;
 
 export interface WriteFigures {
   readonly acknowledged: number;
-  readonly longestGapMs: number;
+  readonly longestPauseMs: number;
 }
 
 /**
@@ -22,7 +22,7 @@ export class SnapshotWriters {
   #next = 0;
   #acknowledged = 0;
   #lastMs = performance.now();
-  #longestGapMs = 0;
+  #longestPauseMs = 0;
 
   constructor(
     options: { readonly valueBytes: number },
@@ -40,10 +40,10 @@ export class SnapshotWriters {
 
   /** What was done since the last call of this. */
   takeFigures(): WriteFigures {
-    this.#noteGap();
-    const figures = { acknowledged: this.#acknowledged, longestGapMs: this.#longestGapMs };
+    this.#notePause();
+    const figures = { acknowledged: this.#acknowledged, longestPauseMs: this.#longestPauseMs };
     this.#acknowledged = 0;
-    this.#longestGapMs = 0;
+    this.#longestPauseMs = 0;
     return figures;
   }
 
@@ -87,7 +87,7 @@ export class SnapshotWriters {
       if (await open.put(keyOf(number), value)) {
         this.#unknown.delete(number);
         this.#acknowledged += 1;
-        this.#noteGap();
+        this.#notePause();
         return open;
       }
       open.close();
@@ -102,9 +102,9 @@ export class SnapshotWriters {
     return new LargeValueClient({ address: this.#cluster.node(leader).addresses.client });
   }
 
-  #noteGap(): void {
+  #notePause(): void {
     const nowMs = performance.now();
-    this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - this.#lastMs);
+    this.#longestPauseMs = Math.max(this.#longestPauseMs, nowMs - this.#lastMs);
     this.#lastMs = nowMs;
   }
 }

@@ -61,7 +61,7 @@ describe("the unstable log", () => {
     expect([log.offset, log.lastIndex()]).toEqual([5, 6]);
   });
 
-  it("has no gaps", () => {
+  it("skips no index", () => {
     expect(() => createLog().truncateAndAppend([entry(9, 1)])).toThrow(InvariantError);
   });
 });

@@ -258,7 +258,7 @@ describe("the link to a peer", () => {
     link.close();
   });
 
-  it("puts all that is sent in one iteration into one frame, and numbers frames without a gap", async () => {
+  it("puts all that is sent in one iteration into one frame, and numbers frames consecutively", async () => {
     const { link, dialer } = createLink();
     dialer.last.accept();
 

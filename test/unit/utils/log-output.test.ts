@@ -73,7 +73,7 @@ describe("a log that cannot be written", () => {
     },
   );
 
-  it("reports every gap of a reader that stays too slow", () => {
+  it("reports every loss of lines if the reader stays too slow", () => {
     const log = new Log();
     for (let round = 0; round < 50; round += 1) {
       log.room = 100_001;

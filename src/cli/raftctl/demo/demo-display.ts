@@ -14,7 +14,7 @@ export interface DemoStep {
 export interface DemoFigures {
   readonly acknowledged: number;
   readonly perSecond: number;
-  readonly longestGapMs: number;
+  readonly longestPauseMs: number;
 }
 
 /** Everything that `raftctl demo` shows at a given moment. */
@@ -72,8 +72,8 @@ export function drawStep({ title, state, seconds, outcome }: DemoStep): string {
   return `${MARKS[state]} ${title}${took}${outcome === "" ? "" : `  ${outcome}`}`;
 }
 
-export function drawFigures({ acknowledged, perSecond, longestGapMs }: DemoFigures): string {
-  return `writes acknowledged ${acknowledged}, ${Math.round(perSecond)} a second, longest gap ${Math.round(longestGapMs)} ms`;
+export function drawFigures({ acknowledged, perSecond, longestPauseMs }: DemoFigures): string {
+  return `writes acknowledged ${acknowledged}, ${Math.round(perSecond)} a second, longest gap ${Math.round(longestPauseMs)} ms`;
 }
 
 /** Redraws the screen in place. */

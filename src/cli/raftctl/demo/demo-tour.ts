@@ -197,7 +197,7 @@ export class DemoTour {
       seconds: rounded(this.#seconds()),
       acknowledged: counts.reduce((sum, count) => sum + count, 0),
       lost: this.#lost,
-      longestGapMs: Math.round(meter.longestGapMs(meter.lastMs ?? 0)),
+      longestGapMs: Math.round(meter.longestPauseMs(meter.lastMs ?? 0)),
       repeated,
       steps: this.#shownSteps().map((step) => ({
         ...step,
@@ -376,7 +376,7 @@ export class DemoTour {
       figures: {
         acknowledged: meter.acknowledged,
         perSecond: meter.perSecond(nowMs),
-        longestGapMs: meter.longestGapMs(this.#writers.stopped ? (meter.lastMs ?? 0) : nowMs),
+        longestPauseMs: meter.longestPauseMs(this.#writers.stopped ? (meter.lastMs ?? 0) : nowMs),
       },
     });
   }

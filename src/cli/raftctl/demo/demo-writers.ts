@@ -83,7 +83,7 @@ export class DemoWriters {
 
   /**
    * True once the demo's writing clients have been told to stop. The time after that does not count
-   * as a gap between writes.
+   * as a pause between writes.
    */
   get stopped(): boolean {
     return this.#stop.signal.aborted;

@@ -7,7 +7,7 @@ const BUCKET_MS = 250;
  */
 export class WriteMeter {
   #acknowledged = 0;
-  #longestGapMs = 0;
+  #longestPauseMs = 0;
   #lastMs: number | null = null;
   #firstMs: number | null = null;
   #buckets: { readonly startMs: number; count: number }[] = [];
@@ -22,7 +22,7 @@ export class WriteMeter {
   }
 
   count(nowMs: number): void {
-    this.#longestGapMs = this.longestGapMs(nowMs);
+    this.#longestPauseMs = this.longestPauseMs(nowMs);
     this.#lastMs = nowMs;
     this.#firstMs ??= nowMs;
     this.#acknowledged += 1;
@@ -36,8 +36,8 @@ export class WriteMeter {
   }
 
   /** The longest time between two acknowledged writes, including the time since the last one. */
-  longestGapMs(nowMs: number): number {
-    return Math.max(this.#longestGapMs, this.#lastMs === null ? 0 : nowMs - this.#lastMs);
+  longestPauseMs(nowMs: number): number {
+    return Math.max(this.#longestPauseMs, this.#lastMs === null ? 0 : nowMs - this.#lastMs);
   }
 
   /** Returns the average number of acknowledged writes per second over the last three seconds. */

@@ -1,7 +1,7 @@
 /** Beside a term, a description needs at least this many columns. Otherwise it goes below. */
 const DESCRIPTION_COLUMNS_MIN = 32;
 const INDENT = "  ";
-const GAP = "  ";
+const GUTTER = "  ";
 /** The indentation of a description that stands below its term. */
 const BELOW = " ".repeat(8);
 
@@ -40,14 +40,14 @@ export function definitions(
   layout: { readonly width: number; readonly termWidth?: number },
 ): readonly string[] {
   const { width, termWidth = Math.max(...rows.map(([term]) => term.length)) } = layout;
-  const beside = " ".repeat(INDENT.length + termWidth + GAP.length);
+  const beside = " ".repeat(INDENT.length + termWidth + GUTTER.length);
   const hasColumns = width - beside.length >= DESCRIPTION_COLUMNS_MIN;
   const margin = hasColumns ? beside : BELOW;
   return rows.flatMap(([term, description]) => {
     const [first = "", ...rest] = wrapText(description, width - margin.length);
     const head =
       hasColumns && term.length <= termWidth
-        ? [`${INDENT}${term.padEnd(termWidth)}${GAP}${first}`]
+        ? [`${INDENT}${term.padEnd(termWidth)}${GUTTER}${first}`]
         : [`${INDENT}${term}`, `${margin}${first}`];
     return [...head, ...rest.map((part) => `${margin}${part}`)];
   });

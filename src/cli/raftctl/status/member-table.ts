@@ -36,7 +36,7 @@ const COLUMNS: readonly Column[] = [
  */
 const VOLUME: Column = { head: "DISK", widthMin: 4, alignRight: true, cell: volumeCell };
 
-const GAP = "  ";
+const GUTTER = "  ";
 const POD_AT = 1;
 const POD_WIDTH_MIN = 8;
 /**
@@ -58,7 +58,7 @@ export function drawMembers(
   const widths = widthsOf(shown, rows, options.columns);
   const line = (cells: readonly string[], last: string): string =>
     fit(
-      [...cells.map((cell, at) => pad(cell, widths[at] ?? 0, shown[at])), last].join(GAP),
+      [...cells.map((cell, at) => pad(cell, widths[at] ?? 0, shown[at])), last].join(GUTTER),
       options.columns,
     );
   const paint = (text: string, style: string | null): string =>
@@ -109,7 +109,7 @@ function widthsOf(
   const widths = shown.map(({ widthMin, head }, at) =>
     Math.max(widthMin, head.length, ...rows.map((row) => row[at]?.length ?? 0)),
   );
-  const used = widths.reduce((sum, width) => sum + width + GAP.length, 0);
+  const used = widths.reduce((sum, width) => sum + width + GUTTER.length, 0);
   const missing = columns === null ? 0 : used + NOTE_WIDTH_MIN - columns;
   if (missing > 0) {
     widths[POD_AT] = Math.max(POD_WIDTH_MIN, (widths[POD_AT] ?? 0) - missing);

@@ -1,7 +1,7 @@
 import { fit } from "../status/member-table.ts";
 import type { UsageTable } from "./usage-tables.ts";
 
-const GAP = "  ";
+const GUTTER = "  ";
 /** Names are shortened to make room for the numbers, but not below this width. */
 const NAME_WIDTH_MIN = 24;
 /** The columns that a narrow terminal loses, in this order. */
@@ -18,7 +18,7 @@ export function drawTable(
     size: Math.max(...all.map((row) => row[at]?.length ?? 0)),
   }));
   const excess = (): number =>
-    columns.reduce((sum, { size }) => sum + size + GAP.length, -GAP.length) - width;
+    columns.reduce((sum, { size }) => sum + size + GUTTER.length, -GUTTER.length) - width;
   for (const column of columns.slice(0, nameColumns)) {
     column.size -= Math.max(0, Math.min(excess(), column.size - NAME_WIDTH_MIN));
   }
@@ -33,7 +33,7 @@ export function drawTable(
         const text = row[at] ?? "";
         return at < nameColumns ? fit(text, size).padEnd(size) : text.padStart(size);
       })
-      .join(GAP),
+      .join(GUTTER),
   );
   const more = omitted === 0 ? null : `and ${omitted} more (see --limit, --sort and --tenant)`;
   return [...lines, more, note].filter((line) => line !== null);

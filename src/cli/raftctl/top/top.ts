@@ -14,7 +14,7 @@ import { UsageReader, type UsageRequest } from "./usage-reader.ts";
 import { usageTables } from "./usage-tables.ts";
 
 const PRINTED_ROWS = 20;
-/** The lines of a screen that hold no rows: the title, headings, notes and gaps. */
+/** The lines of a screen that hold no rows: the title, headings, notes and empty lines. */
 const OTHER_LINES = 9;
 const PROGRESS_MS = 2000;
 

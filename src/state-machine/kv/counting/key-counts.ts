@@ -308,7 +308,7 @@ function readFirstRows(
   };
 }
 
-/** Appends `range` to `ranges`, or extends the last element if `range` follows it without a gap. */
+/** Appends `range` to `ranges`, or extends the last element if `range` directly follows it. */
 function appendRange(ranges: StringBounds[], range: StringBounds): void {
   const last = ranges.at(-1);
   if (last?.end === range.start) {

@@ -80,7 +80,7 @@ export class ListedRows {
         const cached: Page | undefined = this.#overlapping({ start, end }).find((next) =>
           isValid(next, revision),
         );
-        start = yield* this.#readGap({ start, end: cached?.start ?? end }, scan);
+        start = yield* this.#readUncached({ start, end: cached?.start ?? end }, scan);
       } else {
         this.#use(page);
         yield rowsWithin(page, { start, end });
@@ -137,12 +137,12 @@ export class ListedRows {
   }
 
   /** Reads rows that are not cached and caches them. Returns the key at which to continue. */
-  *#readGap(
-    gap: StringBounds,
+  *#readUncached(
+    uncached: StringBounds,
     scan: Omit<RowsScan, "bounds"> & { readonly number: number },
   ): Generator<Rows, string | null, void> {
-    let { start } = gap;
-    for (const rows of scan.read(toKeyBounds(gap))) {
+    let { start } = uncached;
+    for (const rows of scan.read(toKeyBounds(uncached))) {
       const last = rows.at(-1);
       if (last !== undefined) {
         const end = `${toByteString(last.key)}\0`;
@@ -155,7 +155,7 @@ export class ListedRows {
         return start;
       }
     }
-    return gap.end;
+    return uncached.end;
   }
 
   #add(rows: Rows, place: Pick<Page, "start" | "end" | "since">, scanNumber: number): void {

@@ -39,7 +39,7 @@ import { StateMachineError } from "../../errors.ts";
  * To find the record of a key at revision R, seek its first HISTORY row with `until` above R. If
  * there is none, the LATEST row is the record. A record with a mod revision above R means that the
  * key did not exist at R. HISTORY is sorted by the end of each record's validity, so that a
- * deletion needs no tombstone row: it leaves a gap between two records.
+ * deletion needs no tombstone row: it leaves uncovered revisions between two records.
  *
  * CHANGES lists all changes in order, as watches report them. For a change at revision N, HISTORY
  * (key, N) is the previous record. After a compaction at revision C, sweeps go through CHANGES up

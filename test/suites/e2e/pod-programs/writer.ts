@@ -19,7 +19,7 @@ const PAUSE_MS = 15;
 const ATTEMPT_MS = 2000;
 const SAMPLE_MS = 250;
 /** Only longer pauses between two acknowledged writes are listed. */
-const GAP_TOLD_MS = 300;
+const PAUSE_TOLD_MS = 300;
 const VERIFY_MS = 120_000;
 const PAGE = 1000;
 
@@ -100,15 +100,15 @@ function call(
 }
 
 const errorCounts = new Map<string, number>();
-const gaps: { readonly endedAtMs: number; readonly ms: number }[] = [];
+const pauses: { readonly endedAtMs: number; readonly ms: number }[] = [];
 let acknowledged = 0;
 let lastAcknowledgedAt = performance.now();
 
 function countAcknowledged(): void {
   const now = performance.now();
   const ms = Math.round(now - lastAcknowledgedAt);
-  if (acknowledged > 0 && ms > GAP_TOLD_MS) {
-    gaps.push({ endedAtMs: Date.now(), ms });
+  if (acknowledged > 0 && ms > PAUSE_TOLD_MS) {
+    pauses.push({ endedAtMs: Date.now(), ms });
   }
   lastAcknowledgedAt = now;
   acknowledged += 1;
@@ -304,7 +304,7 @@ const result: WriterResult = {
   seconds,
   wrong: wrong.slice(0, 20),
   wrongCount: wrong.length,
-  gaps,
+  pauses,
   errors: [...errorCounts].map(([text, count]) => `${count} x ${text}`),
   configurations: [...configurations.values()].sort((a, b) => a.index - b.index),
   conflicts: conflicts.slice(0, 5),

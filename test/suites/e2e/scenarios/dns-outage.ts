@@ -1,11 +1,11 @@
 import { raftCluster, scale, waitReady } from "../clients.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { check, type Scenario } from "../scenario.ts";
-import { longestGapMs, Writer } from "../writer.ts";
+import { longestPauseMs, Writer } from "../writer.ts";
 
 const OUTAGE_MS = 60_000;
 /** Far below the pauses of 13 to 23 s that an election or a stalled leader brought. */
-const GAP_MAX_MS = 3000;
+const PAUSE_MAX_MS = 3000;
 
 export const DNS_OUTAGE: Scenario = {
   name: "cluster DNS is down while a cluster runs and scales",
@@ -48,8 +48,8 @@ export const DNS_OUTAGE: Scenario = {
     await writer.acknowledges();
     const toMs = Date.now();
     await step("every acknowledged write read back", async () => {
-      const gapMs = longestGapMs(await writer.stop(), { fromMs, toMs });
-      check(gapMs <= GAP_MAX_MS, `no write was acknowledged for ${gapMs} ms`);
+      const pauseMs = longestPauseMs(await writer.stop(), { fromMs, toMs });
+      check(pauseMs <= PAUSE_MAX_MS, `no write was acknowledged for ${pauseMs} ms`);
     });
     check(leaders.size === 1, `the leaders were ${[...leaders].join(", ")}`);
     const seen = [...initialized].join(", ");

@@ -6,11 +6,11 @@ import { PodWatch } from "../pod-watch.ts";
 import { untilAllPodsAreNew } from "../roll.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import type { TestCluster } from "../test-cluster.ts";
-import { longestGapMs, Writer } from "../writer.ts";
+import { longestPauseMs, Writer } from "../writer.ts";
 
 const CONTROLLERS = "controller-manager";
 /** A member that leads hands over before it stops; two that are away stop all writes for longer. */
-const GAP_MS_MAX = 10_000;
+const PAUSE_MAX_MS = 10_000;
 const MEMBERS = 3;
 
 /**
@@ -70,8 +70,8 @@ export const EVICTIONS: Scenario = {
     });
     await step("every acknowledged write read back", async () => {
       await waitReady(context, cluster, 180_000);
-      const gapMs = longestGapMs(await writer.stop());
-      check(gapMs <= GAP_MS_MAX, `no write was acknowledged for ${gapMs} ms`);
+      const pauseMs = longestPauseMs(await writer.stop());
+      check(pauseMs <= PAUSE_MAX_MS, `no write was acknowledged for ${pauseMs} ms`);
     });
     check(watch.most.length <= 1, `away at the same time: ${watch.most.join(", ")}`);
   },

@@ -4,7 +4,7 @@ import { waitFor } from "../kubernetes.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";
 import { rollAllPods, untilAllPodsAreNew } from "../roll.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
-import { longestGapMs, type WriterResult, Writer } from "../writer.ts";
+import { longestPauseMs, type WriterResult, Writer } from "../writer.ts";
 
 /**
  * What a cluster of three can lose without losing an acknowledged write. With CLUSTER_DNS_TTL=30 in
@@ -64,9 +64,9 @@ function tellWindows(
   windows: readonly { readonly what: string; readonly fromMs: number; readonly toMs: number }[],
 ): void {
   for (const window of windows) {
-    const gap = longestGapMs(result, window);
+    const pauseMs = longestPauseMs(result, window);
     console.log(
-      `             longest gap, ${window.what}: ${gap === 0 ? "below 0.3" : (gap / 1000).toFixed(1)} s`,
+      `             longest gap, ${window.what}: ${pauseMs === 0 ? "below 0.3" : (pauseMs / 1000).toFixed(1)} s`,
     );
   }
 }

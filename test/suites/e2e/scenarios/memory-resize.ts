@@ -3,11 +3,11 @@ import { type ClusterRef, raftCluster, waitReady } from "../clients.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
-import { Writer, longestGapMs } from "../writer.ts";
+import { Writer, longestPauseMs } from "../writer.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
 const ORDINALS = [0, 1, 2];
-const GAP_MAX_MS = 10_000;
+const PAUSE_MAX_MS = 10_000;
 
 /** The limits with which the node's process has planned, one for each of its starts. */
 async function plannedMib(
@@ -70,8 +70,8 @@ export const MEMORY_RESIZE: Scenario = {
         },
       );
     }
-    await step("in the same containers, and without a long gap between writes", async () => {
-      check(longestGapMs(await writer.stop()) < GAP_MAX_MS, "writes stopped for too long");
+    await step("in the same containers, and without a long pause between writes", async () => {
+      check(longestPauseMs(await writer.stop()) < PAUSE_MAX_MS, "writes stopped for too long");
       const after = await podsOf(context, cluster);
       check(
         after.every(({ uid }) => before.some((pod) => pod.uid === uid)),

@@ -8,7 +8,7 @@ import {
   type PodIdentity,
 } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
-import { longestGapMs, Writer } from "../writer.ts";
+import { longestPauseMs, Writer } from "../writer.ts";
 
 /** For the short run: one scale-out, one scale-in and the loss of the leader, all under writes. */
 export const SCALE_AND_BACK: Scenario = {
@@ -73,9 +73,9 @@ async function underWrites(
     await step("every acknowledged write read back", async () => {
       const result = await writer.stop();
       for (const window of windows) {
-        const gap = longestGapMs(result, window);
+        const pauseMs = longestPauseMs(result, window);
         console.log(
-          `             longest gap of ${window.what}: ${gap === 0 ? "below 0.3" : (gap / 1000).toFixed(1)} s`,
+          `             longest gap of ${window.what}: ${pauseMs === 0 ? "below 0.3" : (pauseMs / 1000).toFixed(1)} s`,
         );
       }
       checkConfigurations(result.configurations);

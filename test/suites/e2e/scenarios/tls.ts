@@ -9,9 +9,9 @@ import { type ClusterRef, patchSpec, raftCluster, runInPod, waitReady } from "..
 import { conditionOf, type KubernetesObject, waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
-import { longestGapMs, Writer } from "../writer.ts";
+import { longestPauseMs, Writer } from "../writer.ts";
 
-const GAP_MAX_MS = 10_000;
+const PAUSE_MAX_MS = 10_000;
 /** The kubelet brings changed Secrets into pods within a minute or two. */
 const IN_FORCE_MAX_MS = 300_000;
 
@@ -133,9 +133,9 @@ export const TLS: Scenario = {
       });
       await untilEncrypted(context, cluster, "members require TLS of each other");
     });
-    await step("no write is lost, and no gap is long", async () => {
-      const longest = longestGapMs(await writer.stop());
-      check(longest < GAP_MAX_MS, `writes stopped for ${Math.round(longest)} ms`);
+    await step("no write is lost, and no pause is long", async () => {
+      const longest = longestPauseMs(await writer.stop());
+      check(longest < PAUSE_MAX_MS, `writes stopped for ${Math.round(longest)} ms`);
     });
     await step("clients must use TLS, from one moment to the next", async () => {
       await patchSpec(context, cluster, { tls: { client: { mode: "Require" } } });

@@ -9,10 +9,10 @@ import { type ClusterRef, patchSpec, raftCluster, runInPod, scale, waitReady } f
 import { conditionOf, type KubernetesObject, waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { LivePage } from "../../page/live-page.ts";
-import { longestGapMs, Writer } from "../writer.ts";
+import { longestPauseMs, Writer } from "../writer.ts";
 import { checkKey } from "./live-page.ts";
 
-const GAP_MAX_MS = 10_000;
+const PAUSE_MAX_MS = 10_000;
 const IN_FORCE_MAX_MS = 300_000;
 /** It may write the keys of the writer. */
 const USER = "app";
@@ -174,9 +174,9 @@ export const USERS: Scenario = {
       await setMode(context, cluster, "Off");
       check((await asNobody("get", "--print-value-only", "other")) === "1", "a key is not there");
     });
-    await step("no write is lost, and no gap is long", async () => {
-      const longest = longestGapMs(await writer.stop());
-      check(longest < GAP_MAX_MS, `writes stopped for ${Math.round(longest)} ms`);
+    await step("no write is lost, and no pause is long", async () => {
+      const longest = longestPauseMs(await writer.stop());
+      check(longest < PAUSE_MAX_MS, `writes stopped for ${Math.round(longest)} ms`);
     });
   },
 };

@@ -182,14 +182,14 @@ export class OperatorDriver implements MembershipDriver {
       .sort((left, right) => left - right);
     const replicas = cluster?.spec.replicas ?? 0;
     const first = firstOrdinalOf(set);
-    const hasGaps =
+    const skipsPlaces =
       !this.api.hasStartOrdinals && (cluster?.status?.abandoned?.volumes.length ?? 0) > 0;
-    const wanted = hasGaps ? places : Array.from({ length: replicas }, (_, at) => first + at);
+    const wanted = skipsPlaces ? places : Array.from({ length: replicas }, (_, at) => first + at);
     const isRight = places.length === replicas && places.join(" ") === wanted.join(" ");
     if (!isRight || learners.length > 0) {
       return `the voters are at places ${places.join(", ")} with ${learners.length} learners, asked for are ${replicas} of ${KEY.name}`;
     }
-    const size = hasGaps ? Math.max(...places) + 1 : replicas;
+    const size = skipsPlaces ? Math.max(...places) + 1 : replicas;
     return set?.size === size && pods.size === size
       ? null
       : `the StatefulSet has ${set?.size} and there are ${pods.size} pods, needed are ${size}`;

@@ -209,7 +209,9 @@ describe.each(Object.keys(CHANGES) as ChangeName[])("a %s", (name) => {
   );
 });
 
-/** From each gap, what the next operator does first: it goes on and begins nothing anew. */
+/**
+ * From each interruption, what the next operator does first: it goes on and begins nothing anew.
+ */
 describe("after a crash, the next operator goes on", () => {
   const cases: readonly (readonly [ChangeName, string, readonly string[]])[] = [
     ["scale out", "operator-after-reserve-addition", ["amend-operation", "join"]],

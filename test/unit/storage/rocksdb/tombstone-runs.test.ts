@@ -1,8 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { type Gap, Gaps, LatestGaps } from "../../../../src/storage/rocksdb/tombstone-runs.ts";
+import {
+  type TombstoneRun,
+  TombstoneRuns,
+  LatestTombstoneRuns,
+} from "../../../../src/storage/rocksdb/tombstone-runs.ts";
 import { WriteJournal } from "../../../../src/storage/rocksdb/write-journal.ts";
 
-function gap(start: string, end: string, crossingMs = 1000): Gap {
+function run(start: string, end: string, crossingMs = 1000): TombstoneRun {
   return {
     start,
     end,
@@ -14,17 +18,17 @@ function gap(start: string, end: string, crossingMs = 1000): Gap {
   };
 }
 
-function spans({ all }: Gaps): readonly string[] {
+function spans({ all }: TombstoneRuns): readonly string[] {
   return all.map(({ start, end }) => `${start}..${end}`);
 }
 
 function createLatest(): {
   readonly journal: WriteJournal;
-  readonly latest: LatestGaps;
+  readonly latest: LatestTombstoneRuns;
   readonly write: (key: string, value: string | null) => void;
 } {
   const journal = new WriteJournal(new SharedArrayBuffer(WriteJournal.BYTES), 0);
-  const latest = new LatestGaps({ journal });
+  const latest = new LatestTombstoneRuns({ journal });
   const write = (key: string, value: string | null): void => {
     latest.keepUp();
     journal.record([{ key: Buffer.from(key), value }]);
@@ -33,43 +37,49 @@ function createLatest(): {
   return { journal, latest, write };
 }
 
-describe("gaps", () => {
+describe("runs of tombstones", () => {
   it("keep the part with the tombstones while keys are put at both of its ends", () => {
-    const gaps = Gaps.NONE.with(gap("a/1", "c/9")).afterPuts(["a/2", "c/8", "a/3", "c/7", "a/4"]);
+    const runs = TombstoneRuns.NONE.with(run("a/1", "c/9")).afterPuts([
+      "a/2",
+      "c/8",
+      "a/3",
+      "c/7",
+      "a/4",
+    ]);
 
-    expect(spans(gaps)).toEqual(["a/1..a/2", "a/4\0..c/7"]);
+    expect(spans(runs)).toEqual(["a/1..a/2", "a/4\0..c/7"]);
   });
 
   it("are limited in number, and the slowest ones remain", () => {
-    let gaps = Gaps.NONE.with(gap("a", "b"));
+    let runs = TombstoneRuns.NONE.with(run("a", "b"));
     for (let number = 100; number < 300; number += 1) {
-      gaps = gaps.with(gap(`c${number}a`, `c${number}b`, 1));
+      runs = runs.with(run(`c${number}a`, `c${number}b`, 1));
     }
 
-    expect(gaps.all).toHaveLength(64);
-    expect(spans(gaps)[0]).toBe("a..b");
+    expect(runs.all).toHaveLength(64);
+    expect(spans(runs)[0]).toBe("a..b");
   });
 
   it("are forgotten the sooner, the faster they were crossed", () => {
-    const gaps = Gaps.NONE.with(gap("a", "b", 1)).with(gap("c", "d", 100));
+    const runs = TombstoneRuns.NONE.with(run("a", "b", 1)).with(run("c", "d", 100));
 
-    expect(spans(gaps.withoutOld(performance.now() + 60_000))).toEqual(["c..d"]);
+    expect(spans(runs.withoutOld(performance.now() + 60_000))).toEqual(["c..d"]);
   });
 });
 
-describe("the latest gaps", () => {
-  it("take account of the puts since the view in which a gap was found", () => {
+describe("the latest runs", () => {
+  it("take account of the puts since the view in which a run was found", () => {
     const { journal, latest, write } = createLatest();
     const position = journal.settled;
     write("m", "v");
-    latest.add(gap("a", "z"), position);
+    latest.add(run("a", "z"), position);
 
     expect(spans(latest.current())).toEqual(["a..m", "m\0..z"]);
   });
 
   it("outlast many laps of the journal's ring", () => {
     const { journal, latest, write } = createLatest();
-    latest.add(gap("a", "y"), journal.settled);
+    latest.add(run("a", "y"), journal.settled);
     for (let count = 0; count < 300; count += 1) {
       write("z".repeat(10_001), "v");
     }
@@ -82,7 +92,7 @@ describe("the latest gaps", () => {
     const { journal, latest, write } = createLatest();
     const anchor = (lastKey: () => string): void =>
       latest.anchor({ rows: { start: "", end: "z" }, position: journal.settled }, lastKey);
-    latest.add(gap("m", "y"), journal.settled);
+    latest.add(run("m", "y"), journal.settled);
     anchor(() => "k");
     expect(spans(latest.current())).toEqual(["k\0..y"]);
 

@@ -76,21 +76,21 @@ describe("reading back", () => {
 });
 
 describe("the meter of writes", () => {
-  it("has the rate of the last seconds and the longest gap, the open one included", () => {
+  it("has the rate of the last seconds and the longest pause, the open one included", () => {
     const meter = new WriteMeter();
-    expect([meter.longestGapMs(500), meter.perSecond(500)]).toEqual([0, 0]);
+    expect([meter.longestPauseMs(500), meter.perSecond(500)]).toEqual([0, 0]);
     for (let ms = 1000; ms < 5000; ms += 10) {
       meter.count(ms);
     }
 
     expect(meter.acknowledged).toBe(400);
-    expect(meter.longestGapMs(4995)).toBe(10);
+    expect(meter.longestPauseMs(4995)).toBe(10);
     expect(meter.perSecond(4995)).toBeGreaterThan(95);
     expect(meter.perSecond(4995)).toBeLessThan(110);
-    expect(meter.longestGapMs(6990)).toBe(2000);
+    expect(meter.longestPauseMs(6990)).toBe(2000);
     expect(meter.perSecond(9000)).toBe(0);
     meter.count(6000);
-    expect(meter.longestGapMs(6000)).toBe(1010);
+    expect(meter.longestPauseMs(6000)).toBe(1010);
   });
 });
 
@@ -100,7 +100,7 @@ const PICTURE: DemoPicture = {
   steps: [{ title: "three nodes", state: "done", seconds: 6.54, outcome: "demo-0 leads" }, STEP],
   view: view(member({ role: "Leader" })),
   notes: new Map([["demo-0", "leads in term 2"]]),
-  figures: { acknowledged: 1234, perSecond: 99.6, longestGapMs: 1050.2 },
+  figures: { acknowledged: 1234, perSecond: 99.6, longestPauseMs: 1050.2 },
 };
 
 describe("the demo's picture", () => {

@@ -13,7 +13,7 @@ describe("ranges of keys", () => {
     expect(ranges.covers({ start: "a", end: "e\0" })).toBe(false);
   });
 
-  it("do not cover a request with a gap between them", () => {
+  it("do not cover a request that includes keys between them", () => {
     const ranges = KeyRanges.of([
       { start: "a", end: "b" },
       { start: "b\0", end: "c" },
