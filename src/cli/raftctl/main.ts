@@ -9,12 +9,9 @@ import { CliError } from "./shell/cli-error.ts";
 import { helpText } from "./shell/command-help.ts";
 import { parseCommandLine } from "./shell/command-line.ts";
 import type { OwnNode } from "./shell/own-node.ts";
-import { type Terminal, withPlainText } from "./shell/terminal.ts";
+import { COLUMNS_UNKNOWN, type Terminal, withPlainText } from "./shell/terminal.ts";
 import { describeExhaustion } from "../../utils/exhaustion.ts";
 import { isDiskFull } from "../../utils/thrown.ts";
-
-/** The width of the help where the output is no terminal, and `$COLUMNS` is not set. */
-const COLUMNS = 80;
 
 export interface ProgramInput {
   /** The prefix of each message: raftctl, or kubectl raft. */
@@ -51,7 +48,8 @@ export async function run(
       return await line.command.spec.run({ ...input, command: line.command, terminal, clock });
     }
     if (line.kind === "help") {
-      const columns = terminal.screen?.columns ?? (Number(input.environment["COLUMNS"]) || COLUMNS);
+      const columns =
+        terminal.screen?.columns ?? (Number(input.environment["COLUMNS"]) || COLUMNS_UNKNOWN);
       terminal.out(helpText(line.topic, program, columns));
     } else {
       terminal.out(line.isJson ? JSON.stringify({ version: readVersion() }) : readVersion());

@@ -1,7 +1,6 @@
 import type { RaftBackupSpec, RaftBackupStatus } from "../../gen/raftbackup.d.ts";
-import { HostError } from "../crd/host-error.ts";
 import { isRecord, textAt, valueAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { type KubeObject, toResource } from "../kube-runtime/kube-object.ts";
 
 export type { RaftBackupSpec, RaftBackupStatus };
 export type Destination = RaftBackupSpec["destination"];
@@ -12,20 +11,8 @@ export interface RaftBackup extends KubeObject {
   readonly status?: RaftBackupStatus;
 }
 
-/**
- * Converts an object from the API server, which has already validated it and filled in defaults.
- *
- * @throws HostError INVALID if a field is missing, because the installed CRD is not the one that
- * this operator knows.
- */
 export function toRaftBackup(object: KubeObject): RaftBackup {
-  if (!isRaftBackup(object)) {
-    throw new HostError(
-      `RaftBackup ${object.metadata.namespace ?? ""}/${object.metadata.name} is incomplete: apply the CRD that came with this operator`,
-      { code: "INVALID", what: "spec" },
-    );
-  }
-  return object;
+  return toResource(object, "RaftBackup", isRaftBackup);
 }
 
 function isRaftBackup(object: KubeObject): object is RaftBackup {

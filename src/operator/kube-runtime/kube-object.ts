@@ -1,4 +1,5 @@
 import { isRecord, isTextMap, listAt, textAt } from "../../utils/json.ts";
+import { HostError } from "../crd/host-error.ts";
 
 /**
  * Identifies a kind of Kubernetes object, with everything that is needed to build its REST path.
@@ -120,4 +121,25 @@ export function objectPath(ref: ObjectRef): string {
 export function describeRef(ref: ObjectRef): string {
   const scope = ref.namespace === null ? "" : `${ref.namespace}/`;
   return `${qualifiedName(ref.kind)} ${scope}${ref.name}`;
+}
+
+/**
+ * Gives a custom resource its type. The API server has already validated it and filled in defaults.
+ *
+ * @throws HostError INVALID if a field is missing, because the installed CRD is not the one that
+ * this operator knows.
+ */
+export function toResource<Resource extends KubeObject>(
+  object: KubeObject,
+  kind: string,
+  isComplete: (object: KubeObject) => object is Resource,
+): Resource {
+  const { namespace = "", name } = object.metadata;
+  if (!isComplete(object)) {
+    throw new HostError(
+      `${kind} ${namespace}/${name} is incomplete: apply the CRD that came with this operator`,
+      { code: "INVALID", what: "spec" },
+    );
+  }
+  return object;
 }

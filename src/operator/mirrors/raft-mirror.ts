@@ -1,7 +1,6 @@
 import type { RaftMirrorSpec, RaftMirrorStatus } from "../../gen/raftmirror.d.ts";
 import { isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
-import { HostError } from "../crd/host-error.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { type KubeObject, toResource } from "../kube-runtime/kube-object.ts";
 
 export type { RaftMirrorStatus };
 
@@ -11,19 +10,8 @@ export interface RaftMirror extends KubeObject {
   readonly status?: RaftMirrorStatus;
 }
 
-/**
- * Converts an object from the API server, which has already validated it and filled in defaults.
- *
- * @throws HostError INVALID if the installed CRD is not the one that this operator knows.
- */
 export function toRaftMirror(object: KubeObject): RaftMirror {
-  if (!isRaftMirror(object)) {
-    throw new HostError(
-      `RaftMirror ${object.metadata.namespace ?? ""}/${object.metadata.name} is incomplete: apply the CRD that came with this operator`,
-      { code: "INVALID", what: "spec" },
-    );
-  }
-  return object;
+  return toResource(object, "RaftMirror", isRaftMirror);
 }
 
 function isRaftMirror(object: KubeObject): object is RaftMirror {

@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
 import type { RaftUserSpec, RaftUserStatus } from "../../gen/raftuser.d.ts";
 import { isRecord, textAt, valueAt } from "../../utils/json.ts";
-import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { type KubeObject, toResource } from "../kube-runtime/kube-object.ts";
 
 export type { RaftUserSpec, RaftUserStatus };
 /**
@@ -27,20 +26,8 @@ const USER_NAME_LENGTH_MAX = 64;
  */
 const HASH_DIGITS = 24;
 
-/**
- * Converts an object from the API server, which has already validated it and filled in defaults.
- *
- * @throws HostError INVALID if a field is missing, because the installed CRD is not the one that
- * this operator knows.
- */
 export function toRaftUser(object: KubeObject): RaftUser {
-  if (!isRaftUser(object)) {
-    throw new HostError(
-      `RaftUser ${object.metadata.namespace ?? ""}/${object.metadata.name} is incomplete: apply the CRD that came with this operator`,
-      { code: "INVALID", what: "spec" },
-    );
-  }
-  return object;
+  return toResource(object, "RaftUser", isRaftUser);
 }
 
 function isRaftUser(object: KubeObject): object is RaftUser {

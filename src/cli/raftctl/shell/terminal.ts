@@ -11,8 +11,8 @@ import { escapeControls } from "../../../utils/printable.ts";
 
 const HIDE_CURSOR = "\u001B[?25l";
 const SHOW_CURSOR = "\u001B[?25h";
-/** The width of a terminal that does not report its size. */
-const COLUMNS_UNKNOWN = 80;
+/** The width of output that is no terminal, or whose terminal does not report its size. */
+export const COLUMNS_UNKNOWN = 80;
 const ROWS_UNKNOWN = 24;
 /**
  * The size limit for standard input. Values and manifests are far smaller; the limit stops an
