@@ -15,7 +15,7 @@ export type Pipelines = Readonly<
  * Lists, from first to last, the steps that a call passes before it reaches its method. Unary and
  * streaming calls pass the same steps, and so do JSON calls over HTTP.
  *
- * To check something for all calls of a port, write a `CallStep` and add it to that port's list.
+ * To check something for all calls of clients, write a `CallStep` and add it to the list `client`.
  */
 export function createPipelines(
   environment: ServiceEnvironment,
@@ -32,7 +32,7 @@ export function createPipelines(
       trace("client"),
       // Set `context.caller`, and refuse a caller that may not use the method at all.
       authenticate(environment),
-      // Refuse the call if a mirror has closed the keys of the cluster or of the caller's tenant.
+      // Refuse the call while a migration or a restore has closed the cluster or the tenant.
       refuseClosed(environment),
       // Set `context.party`, and count the connection and the request's memory against it.
       chargeParty(meters),
