@@ -156,13 +156,11 @@ export class KvBatch {
     this.#writer = new ChangeWriter(options, { batch, written });
     this.#leases = new LeaseBatch(options, {
       table: dependencies.leases,
+      writer: this.#writer,
       rows: {
         view: () => this.#records.view(),
         prefetch: (keys) => this.#records.prefetch(keys),
         stored: (keyString, key) => this.#records.stored(keyString, key),
-        openRevision: () => this.#writer.openRevision(),
-        write: (row) => this.#writer.write(row),
-        remove: (key) => this.#writer.remove(key),
         deleteKey: (row, change) => {
           const isCounted = this.deletions.rangeOf(row.key, row.record) === null;
           this.#writer.writeLateDeletion(row, change, isCounted);

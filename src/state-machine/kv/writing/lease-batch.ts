@@ -1,5 +1,5 @@
 import type { Term } from "../../../raft/types.ts";
-import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../model/key-value.ts";
+import type { KeyValueView, KeyValueWrite } from "../../../model/key-value.ts";
 import type { CopiedLease } from "../../../model/keyspaces.ts";
 import { toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
@@ -48,6 +48,7 @@ import {
   leaseKeyBounds,
   leaseKeyKey,
 } from "../rows/lease-rows.ts";
+import type { ChangeWriter } from "./change-writer.ts";
 import { countLeaseKeys, type LeaseTable } from "../rows/leases.ts";
 import { scanPages } from "../rows/pages.ts";
 import { latestRows } from "../rows/records-at.ts";
@@ -59,6 +60,8 @@ import { decodeHead, recordSize } from "../rows/stored-record.ts";
  * many bytes against that limit.
  */
 const PASSED_KEY_BYTES = 512;
+
+type RowWriter = Pick<ChangeWriter, "openRevision" | "write" | "remove">;
 
 /**
  * The reads and writes that `LeaseBatch` needs from the batch of commands that is being applied.
@@ -73,9 +76,6 @@ export interface LeaseRows {
    * background removal.
    */
   stored(keyString: string, key: Uint8Array): Uint8Array | null;
-  openRevision(): number;
-  write(row: KeyValue): void;
-  remove(key: Uint8Array): void;
   /** Writes the rows for the deletion of a key, as the change at the given position. */
   deleteKey(row: LiveRow, change: ChangePosition): void;
 }
@@ -93,6 +93,7 @@ interface DeletionBudget {
 export class LeaseBatch {
   readonly #table: LeaseTable;
   readonly #rows: LeaseRows;
+  readonly #writer: RowWriter;
   readonly #changed = new Map<LeaseId, Lease | null>();
   readonly #checkpoints = new Map<LeaseId, LeaseCheckpoint | null>();
   #clock: ClockReading | null = null;
@@ -109,10 +110,15 @@ export class LeaseBatch {
 
   constructor(
     { deletions }: { readonly deletions: LargeDeletions },
-    dependencies: { readonly table: LeaseTable; readonly rows: LeaseRows },
+    dependencies: {
+      readonly table: LeaseTable;
+      readonly rows: LeaseRows;
+      readonly writer: RowWriter;
+    },
   ) {
     this.#table = dependencies.table;
     this.#rows = dependencies.rows;
+    this.#writer = dependencies.writer;
     this.#deletions = deletions;
     this.#deletionsBefore = deletions;
     this.#lastNumber = this.#table.lastNumber;
@@ -189,7 +195,7 @@ export class LeaseBatch {
     this.#lastNumber += 1;
     const lease = { number: this.#lastNumber, ttl, ...(owner === undefined ? {} : { owner }) };
     this.#changed.set(id, lease);
-    this.#rows.write({ key: leaseKey(id), value: encodeLease(lease) });
+    this.#writer.write({ key: leaseKey(id), value: encodeLease(lease) });
     return null;
   }
 
@@ -204,7 +210,7 @@ export class LeaseBatch {
     } else if (ttl > 0) {
       const lease = { ...known, ...facts };
       this.#changed.set(id, lease);
-      this.#rows.write({ key: leaseKey(id), value: encodeLease(lease) });
+      this.#writer.write({ key: leaseKey(id), value: encodeLease(lease) });
     } else if (countLeaseKeys(this.#rows.view(), known, 1) === 0) {
       this.#remove(id);
     }
@@ -249,7 +255,7 @@ export class LeaseBatch {
       };
     }
     this.#clock = { ms: command.clockMs };
-    this.#rows.write(clockRow(this.#clock));
+    this.#writer.write(clockRow(this.#clock));
     for (const { id, number, endMs, opening } of command.leases) {
       const before = this.#checkpointOf(id);
       if (
@@ -258,7 +264,7 @@ export class LeaseBatch {
       ) {
         const checkpoint = { endMs, opening };
         this.#checkpoints.set(id, checkpoint);
-        this.#rows.write(checkpointRow(id, checkpoint));
+        this.#writer.write(checkpointRow(id, checkpoint));
       }
     }
     return null;
@@ -271,10 +277,10 @@ export class LeaseBatch {
 
   #remove(id: LeaseId): void {
     this.#changed.set(id, null);
-    this.#rows.remove(leaseKey(id));
+    this.#writer.remove(leaseKey(id));
     if (this.#checkpointOf(id) !== null) {
       this.#checkpoints.set(id, null);
-      this.#rows.remove(checkpointKey(id));
+      this.#writer.remove(checkpointKey(id));
     }
   }
 
@@ -328,11 +334,11 @@ export class LeaseBatch {
     }
     const left = this.#touch(from);
     if (left !== null) {
-      this.#rows.remove(leaseKeyKey(left, key));
+      this.#writer.remove(leaseKeyKey(left, key));
     }
     const joined = this.#touch(to);
     if (joined !== null) {
-      this.#rows.write({ key: leaseKeyKey(joined, key), value: LEASE_KEY_VALUE });
+      this.#writer.write({ key: leaseKeyKey(joined, key), value: LEASE_KEY_VALUE });
       this.#noteJoined(joined, toByteString(key));
     }
   }
@@ -415,7 +421,7 @@ export class LeaseBatch {
     this.#remove(id);
     const next = this.#firstKey(number, budget);
     if (next !== null) {
-      const revision = this.#rows.openRevision();
+      const revision = this.#writer.openRevision();
       this.#deleteKeys({ kind: "lease", id, number, revision, changes: 0, next }, budget);
     }
   }
@@ -498,7 +504,7 @@ export class LeaseBatch {
 
   /** Detaches a key from an ended lease, if a range deletion had already deleted the key. */
   #pass(number: number, key: Uint8Array, budget: DeletionBudget): void {
-    this.#rows.remove(leaseKeyKey(number, key));
+    this.#writer.remove(leaseKeyKey(number, key));
     budget.bytes -= PASSED_KEY_BYTES;
   }
 
@@ -515,7 +521,7 @@ export class LeaseBatch {
     const number = deletion.kind === "lease" ? deletion.number : this.#leaseNumberOf(row.record);
     if (number !== null) {
       this.#touched.add(number);
-      this.#rows.remove(leaseKeyKey(number, row.key));
+      this.#writer.remove(leaseKeyKey(number, row.key));
     }
     this.#rows.deleteKey(row, { revision: deletion.revision, sub: deletion.changes });
   }
