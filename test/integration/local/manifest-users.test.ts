@@ -79,6 +79,17 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
   for (const [name, variables] of Object.entries({ a, b, guest, c })) {
     expect(await kv(variables, "put", "k", `of ${name}`)).toMatchObject({ code: 0 });
   }
+  // raftctl could look up the admin token, which must not override a user's certificate.
+  const { ETCDCTL_CACERT: ca = "", ETCDCTL_CERT: cert = "", ETCDCTL_KEY: key = "" } = a;
+  const files = [`--cacert=${ca}`, `--cert=${cert}`, `--key=${key}`];
+  const endpoint = `--endpoint=${a["ETCDCTL_ENDPOINTS"]}`;
+  for (const got of [
+    await kv({}, "get", "k", ...files),
+    await kv({}, "get", "k", ...files, endpoint),
+    await kv({ ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert, ETCDCTL_KEY: key }, "get", "k", endpoint),
+  ]) {
+    expect(got.stdout, got.stderr).toContain("of a");
+  }
   expect(await tenants()).toMatchObject({
     tenants: [1, 1, 1, 2].map((gib) => ({
       state: "live",

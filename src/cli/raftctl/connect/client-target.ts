@@ -77,15 +77,18 @@ export async function clientTarget(context: CommandContext): Promise<ClientTarge
 
 /**
  * Returns the credentials for a cluster whose admin token raftctl can look up itself, such as a
- * local cluster. They are the user given with `--login`, or else that token, which permits
- * everything. `$ETCDCTL_USER` is ignored, because it may be meant for another cluster.
+ * local cluster. They are the user given with `--login` or `--cert`, or else that token, which
+ * permits everything. etcdctl's variables are ignored, as they may be meant for another cluster.
  */
 async function ownerAccess(
   { command, environment }: Pick<CommandContext, "command" | "environment">,
   findToken: () => Promise<string | null>,
 ): Promise<Pick<KvClientOptions, "login" | "token">> {
   const login = command.values.has("login") ? givenLogin({ command, environment }) : null;
-  return login === null ? { token: (await findToken()) ?? undefined } : { login };
+  if (login !== null) {
+    return { login };
+  }
+  return command.values.has("cert") ? {} : { token: (await findToken()) ?? undefined };
 }
 
 /**
@@ -199,16 +202,22 @@ async function endpointsOf(
  * Returns the admin token to send to the given endpoints: the token of the local cluster that they
  * belong to, the token in `$RAFT_ADMIN_TOKEN_FILE` (set in backup pods), or the token of the member
  * in whose pod raftctl runs. Otherwise returns undefined, because a token must never be sent to any
- * other server.
+ * other server. A token overrides a client certificate, so none is looked up if one is given.
  */
 async function ownToken(
-  { environment, ownNode = null }: Pick<CommandContext, "environment" | "ownNode">,
+  {
+    command,
+    environment,
+    ownNode = null,
+  }: Pick<CommandContext, "command" | "environment" | "ownNode">,
   { endpoints, owner }: { endpoints: readonly string[]; owner: LocalCluster | undefined },
 ): Promise<string | undefined> {
+  const hasCertificate = command.values.has("cert") || Boolean(environment["ETCDCTL_CERT"]);
   if (owner !== undefined) {
-    return (await readToken(owner.folder)) ?? undefined;
+    return hasCertificate ? undefined : ((await readToken(owner.folder)) ?? undefined);
   }
-  const isOwnNode = endpoints.every((endpoint) => endpoint === ownNode?.clientAddress);
+  const isOwnNode =
+    !hasCertificate && endpoints.every((endpoint) => endpoint === ownNode?.clientAddress);
   const path = environment["RAFT_ADMIN_TOKEN_FILE"] || (isOwnNode ? ownNode?.tokenFile : undefined);
   return path === undefined ? undefined : await readTokenFile(path);
 }

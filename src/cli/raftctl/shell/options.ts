@@ -166,7 +166,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   cert: {
     placeholder: "FILE",
     topic: "login",
-    help: "use TLS with this client certificate (default $ETCDCTL_CERT)",
+    help: "use TLS, and act as the user of this client certificate (default $ETCDCTL_CERT)",
   },
   key: { placeholder: "FILE", topic: "login", help: "the key of --cert (default $ETCDCTL_KEY)" },
   "insecure-skip-tls-verify": {
