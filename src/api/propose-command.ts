@@ -8,6 +8,7 @@ import {
   encodeKvCommand,
 } from "../state-machine/kv/commands/command.ts";
 import type { KvCommand, KvResult } from "../state-machine/kv/commands/operations.ts";
+import type { Clock } from "../utils/clock.ts";
 import { stepDeadline } from "./limits/step-limit.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { AuditedWrite, CallTrace } from "../model/call-trace.ts";
@@ -104,10 +105,11 @@ export function proposeWrite(
 /** Returns one step of a long call, such as a wait for a lock, with the server's timeout. */
 export function stepOf(
   call: ProposalCall,
-  server: Parameters<typeof stepDeadline>[1],
+  { requestTimeoutMs }: { readonly requestTimeoutMs: number },
+  clock: Pick<Clock, "now">,
 ): ProposalCall {
   const { caller, peer, trace } = call;
-  return { deadlineMs: stepDeadline(call, server), caller, peer, trace };
+  return { deadlineMs: stepDeadline(call, { clock, requestTimeoutMs }), caller, peer, trace };
 }
 
 /** Records an audited write whose proposal has failed, unless it certainly had no effect. */

@@ -48,14 +48,14 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly keyAnswerBytesMax: number;
   /** The memory that one key range may take while it is read. */
   readonly rangeReadBytesMax: number;
-  readonly watchHubs: WatchHubs;
+  readonly hubs: WatchHubs;
   readonly anonymousCalls: AnonymousCalls;
   readonly meters: Pick<UserMeters, "of" | "partyOf">;
   readonly activity: Pick<Activity, "measure">;
   /** What a service needs to create a `FairBudget` of its own. */
   readonly fairness: FairBudgetDependencies;
   /** Returns the etcd release whose API all members currently support. */
-  etcdRelease(): EtcdRelease;
+  readonly etcdRelease: () => EtcdRelease;
 }
 
 /**
@@ -74,5 +74,8 @@ export interface ServiceRegistration {
    * the member has stopped serving clients, for example because it differs from the majority's.
    */
   readonly readsWithdrawn?: true;
-  readonly create: (environment: ServiceEnvironment) => RpcService;
+  /** A service declares the parts of the environment that it needs, and is given all of it. */
+  readonly create: (
+    environment: ServiceEnvironment & { readonly access: NodeAccess },
+  ) => RpcService;
 }

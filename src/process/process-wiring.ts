@@ -157,7 +157,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     streamProposalsMax: options.limits.streamProposalsMax,
     ...createRangeBudgets(shares, { fairness, metrics }),
     fairness,
-    watchHubs,
+    hubs: watchHubs,
     anonymousCalls,
     meters,
     activity,

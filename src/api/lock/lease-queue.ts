@@ -348,7 +348,7 @@ export class LeaseQueue {
   }
 
   #limit(call: QueueCall): ProposalCall {
-    return stepOf(call, { ...this.#options, ...this.#dependencies });
+    return stepOf(call, this.#options, this.#dependencies.clock);
   }
 }
 

@@ -23,7 +23,7 @@ const ID_BYTES = 8;
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (environment) => createArchiveService({ access: environment }),
+  create: createArchiveService,
 };
 
 /**

@@ -47,13 +47,7 @@ export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
   create: (environment) =>
-    createAuthService({
-      access: environment,
-      tokens: environment.tokens,
-      callers: environment.callers,
-      passwords: new Passwords(environment.fairness),
-      meters: environment.meters,
-    }),
+    createAuthService({ ...environment, passwords: new Passwords(environment.fairness) }),
 };
 
 type Header = etcdserverpb.ResponseHeader.$Shape;

@@ -161,7 +161,7 @@ function proposeStream(
       requests,
       stopping: context.stopping,
       propose: async (request) => {
-        const step = stepOf(context, { ...options, ...dependencies });
+        const step = stepOf(context, options, dependencies.clock);
         try {
           return await propose(request, step, dependencies);
         } catch (error) {

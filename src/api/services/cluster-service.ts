@@ -16,8 +16,7 @@ export interface ClusterServiceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (environment) =>
-    createClusterService({ access: environment, control: environment.control }),
+  create: createClusterService,
 };
 
 /** The service `etcdserverpb.Cluster`. */

@@ -40,13 +40,7 @@ const EXPIRED = "election: session is expired";
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (environment) =>
-    createElectionService(environment, {
-      access: environment,
-      clock: environment.clock,
-      hubs: environment.watchHubs,
-      meters: environment.meters,
-    }),
+  create: (environment) => createElectionService(environment, environment),
 };
 
 /**

@@ -97,15 +97,7 @@ export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
   readsWithdrawn: true,
-  create: (environment) =>
-    createKvService(environment, {
-      access: environment,
-      clock: environment.clock,
-      meters: environment.meters,
-      keyBudget: environment.keyBudget,
-      rangeBudget: environment.rangeBudget,
-      longRangeBudget: environment.longRangeBudget,
-    }),
+  create: (environment) => createKvService(environment, environment),
 };
 
 /** The service `etcdserverpb.KV` on the key-value state machine. */
@@ -374,7 +366,7 @@ class KvService {
   }
 
   #limitStep(context: RpcContext): ProposalCall {
-    return stepOf(context, { ...this.#options, ...this.#dependencies });
+    return stepOf(context, this.#options, this.#dependencies.clock);
   }
 
   /**

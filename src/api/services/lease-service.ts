@@ -46,13 +46,7 @@ export interface LeaseServiceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (environment) =>
-    createLeaseService(environment, {
-      access: environment,
-      clock: environment.clock,
-      rangeBudget: environment.rangeBudget,
-      meters: environment.meters,
-    }),
+  create: (environment) => createLeaseService(environment, environment),
 };
 
 /** The service `etcdserverpb.Lease` on the key-value state machine. */

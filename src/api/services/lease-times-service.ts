@@ -8,7 +8,7 @@ import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",
-  create: (environment) => createLeaseTimesService({ access: environment }),
+  create: createLeaseTimesService,
 };
 
 /**

@@ -12,13 +12,7 @@ const EXPIRED = "mutex: session is expired";
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (environment) =>
-    createLockService(environment, {
-      access: environment,
-      clock: environment.clock,
-      hubs: environment.watchHubs,
-      meters: environment.meters,
-    }),
+  create: (environment) => createLockService(environment, environment),
 };
 
 /**

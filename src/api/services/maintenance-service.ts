@@ -50,18 +50,7 @@ export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
   create: (environment) =>
-    createMaintenanceService(
-      { version: environment.version },
-      {
-        access: environment,
-        control: environment.control,
-        clock: environment.clock,
-        token: environment.adminToken,
-        etcdRelease: () => environment.etcdRelease(),
-        meters: environment.meters,
-        requestBytesMax: environment.requestBytesMax,
-      },
-    ),
+    createMaintenanceService(environment, { ...environment, token: environment.adminToken }),
 };
 
 /** The service `etcdserverpb.Maintenance`. */

@@ -35,11 +35,8 @@ export interface ManagedUsersDependencies {
 
 export const registration: ServiceRegistration = {
   port: "admin",
-  create: (environment) =>
-    createManagedUsersService({
-      access: environment,
-      passwords: new Passwords(environment.fairness),
-    }),
+  create: ({ access, fairness }) =>
+    createManagedUsersService({ access, passwords: new Passwords(fairness) }),
 };
 
 /**

@@ -15,7 +15,7 @@ import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",
-  create: (environment) => createMemberChecksService(environment),
+  create: createMemberChecksService,
 };
 
 /**

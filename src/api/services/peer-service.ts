@@ -9,7 +9,7 @@ import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",
-  create: (environment) => createPeerService({ access: environment }),
+  create: createPeerService,
 };
 
 /**

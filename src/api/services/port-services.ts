@@ -23,9 +23,13 @@ export function createPortServices(
   const on = (port: ServiceRegistration["port"]): readonly RpcService[] =>
     all
       .filter((one) => one.port === port && (one.isEtcd !== true || environment.isKv))
-      .map((one) => applySteps(one.create(environment), pipelines[port], one));
+      .map((one) =>
+        applySteps(one.create({ ...environment, access: environment }), pipelines[port], one),
+      );
   const reading = all
     .filter(({ readsWithdrawn }) => readsWithdrawn === true)
-    .map(({ create }) => applySteps(create(withdrawn), pipelines.withdrawn));
+    .map(({ create }) =>
+      applySteps(create({ ...withdrawn, access: withdrawn }), pipelines.withdrawn),
+    );
   return { client: on("client"), admin: [...on("admin"), ...reading], peer: on("peer") };
 }

@@ -28,13 +28,7 @@ export interface WatchServiceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (environment) =>
-    createWatchService({
-      access: environment,
-      clock: environment.clock,
-      hubs: environment.watchHubs,
-      meters: environment.meters,
-    }),
+  create: createWatchService,
 };
 
 /**

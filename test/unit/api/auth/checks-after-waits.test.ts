@@ -84,8 +84,8 @@ async function setup() {
       { access, clock, queryBudget: null },
     ),
     createAuthService({ ...environment, access, passwords: { hash, isRight: vi.fn() } }),
-    keyspaces.create(environment),
-    maintenance.create(environment),
+    keyspaces.create({ ...environment, access: environment }),
+    maintenance.create({ ...environment, access: environment }),
   ];
   const call = async (name: string, request: Uint8Array, caller: Caller = admin) => {
     const service = services.find(({ methods }) => methods.some((one) => one.name === name));

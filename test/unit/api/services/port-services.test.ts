@@ -78,7 +78,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     longRangeBudget: budget,
     keyAnswerBytesMax: 100,
     rangeReadBytesMax: 100,
-    watchHubs: new WatchHubs(
+    hubs: new WatchHubs(
       { historyBytesMax: 1, messagesBytesMax: 1, watchesBytesMax: 1, fragmentBytesMax: 1 },
       { fairness: fakeFairness(clock), yieldToIo },
     ),
