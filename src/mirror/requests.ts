@@ -1,5 +1,6 @@
 /** What `promote` writes to a mirror's target. Each function throws `Overtaken` on a conflict. */
 import { COPIED_REVISION_MAX, type KeyspaceFacts } from "../model/keyspaces.ts";
+import { LOST_REVISIONS } from "../model/raised-revision.ts";
 import {
   type MirrorPlan,
   noteOf,
@@ -9,9 +10,6 @@ import {
   withOutcome,
 } from "./plans.ts";
 import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
-
-/** More revisions than a lost source can have made since the mirror last caught up. */
-const LOST_REVISIONS = 1_000_000_000;
 
 /** A mirror that has not been promoted, as its target has described it. */
 export interface FoundMirror {

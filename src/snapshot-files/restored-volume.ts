@@ -80,17 +80,29 @@ async function fillVolume(
   }
 }
 
-/** Returns true if the volume was restored from this snapshot and no cluster has begun on it. */
-async function isFilledWith(path: string, snapshot: Snapshot): Promise<boolean> {
-  let origin: string;
+/**
+ * Returns the revision to which an earlier restore of `saved` into this folder was raised, or null.
+ * A Job that runs again must choose the same revision, or it would find a volume with other data.
+ */
+export async function raisedBefore(dataDir: string, saved: Snapshot): Promise<number | null> {
+  const origin = await readOrigin(dataDir);
+  const revision = Number(origin?.split(" ")[1]);
+  return origin === originOf({ ...saved, revision, raisedFrom: saved.revision }) ? revision : null;
+}
+
+async function readOrigin(path: string): Promise<string | null> {
   try {
-    origin = await readFile(join(path, ORIGIN_FILE), "utf8");
+    return await readFile(join(path, ORIGIN_FILE), "utf8");
   } catch {
     // If the file that names the restored snapshot cannot be read, the folder is not the result of
     // a finished restore: it is empty or holds other data.
-    return false;
+    return null;
   }
-  if (origin !== originOf(snapshot)) {
+}
+
+/** Returns true if the volume was restored from this snapshot and no cluster has begun on it. */
+async function isFilledWith(path: string, snapshot: Snapshot): Promise<boolean> {
+  if ((await readOrigin(path)) !== originOf(snapshot)) {
     return false;
   }
   const storage = await RocksDbStorage.open({ ...DEFAULT_ROCKSDB_STORAGE_OPTIONS, path });
@@ -105,8 +117,8 @@ async function isFilledWith(path: string, snapshot: Snapshot): Promise<boolean> 
  * Returns the text that identifies a restored snapshot. It includes the revision, because the same
  * file can be restored to different revisions.
  */
-function originOf({ sha256, revision }: Snapshot): string {
-  return `${sha256} ${revision}\n`;
+function originOf({ sha256, revision, raisedFrom }: Snapshot): string {
+  return `${sha256} ${revision}${raisedFrom === undefined ? "" : ` from ${raisedFrom}`}\n`;
 }
 
 function abortable(staged: StagedState, signal: AbortSignal): Pick<StagedState, "write"> {

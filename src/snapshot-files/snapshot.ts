@@ -18,6 +18,8 @@ export interface SnapshotFacts extends CheckedBytes {
 
 /** A file from which a new cluster can be made. */
 export interface Snapshot extends SnapshotFacts {
+  /** The saved revision, if `revision` was raised to a number that depends on the time. */
+  readonly raisedFrom?: number;
   /**
    * Writes the database rows of the snapshot's state to `stage`, which collects them, for example
    * on a new volume. It may be called again with another `stage`.

@@ -3,6 +3,7 @@ export type OptionName =
   | "file"
   | "data-dir"
   | "bump-revision"
+  | "raise-revision-above"
   | "to-revision"
   | "to-time"
   | "timeline"
@@ -123,6 +124,10 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "bump-revision": {
     placeholder: "N",
     help: "raise the restored revision by N, so that clients that saw newer revisions reload",
+  },
+  "raise-revision-above": {
+    placeholder: "N",
+    help: "continue far above revision N, the backup and its earlier restores, so that clients reload; N is the highest revision that you know, or 0",
   },
   "skip-hash-check": {
     help: "accept a file without a digest, such as a copy of etcd's member/snap/db",

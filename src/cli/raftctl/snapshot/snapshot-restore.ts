@@ -1,4 +1,6 @@
 import { resolve } from "node:path";
+import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
+import { LOST_REVISIONS, raisedRevision } from "../../../model/raised-revision.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { mergeFile } from "../../../operator/local-host/apply-file.ts";
 import {
@@ -10,7 +12,7 @@ import {
 import { LocalStore } from "../../../operator/local-host/local-store.ts";
 import { laterSnapshot } from "../../../snapshot-files/later-snapshot.ts";
 import { namingManagedUsers } from "../../../snapshot-files/restored-users.ts";
-import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
+import { raisedBefore, restoreVolume } from "../../../snapshot-files/restored-volume.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -52,13 +54,23 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     max: BUMP_REVISION_MAX,
     otherwise: 0,
   });
+  const above = integerOption(command, "raise-revision-above", {
+    min: 0,
+    max: COPIED_REVISION_MAX - LOST_REVISIONS,
+    otherwise: 0,
+  });
+  const isRaised = command.values.has("raise-revision-above");
+  if (isRaised && later !== 0) {
+    throw usage("--bump-revision and --raise-revision-above both set the revision: give only one");
+  }
   if (dataDir === undefined) {
     // Check that the new cluster's name is free before reading the backup, because a pipe can be
     // read only once and a download takes long.
     await requireNone(placeOf(context, name ?? NAME_DEFAULT));
   }
   const saved = await readState(context, path);
-  const snapshot = later === 0 ? saved : laterSnapshot(saved, { later });
+  const bumped = later === 0 ? saved : laterSnapshot(saved, { later });
+  const snapshot = isRaised ? await raisedSnapshot(saved, { above, dataDir }) : bumped;
   const { revision } = snapshot;
   if (dataDir === undefined) {
     const made = name ?? NAME_DEFAULT;
@@ -71,6 +83,20 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   const sentence = `${resolve(dataDir)} holds revision ${revision}: a new cluster on this volume starts there`;
   terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), revision }));
   return EXIT_CODE.ok;
+}
+
+async function raisedSnapshot(
+  saved: Snapshot,
+  { above, dataDir }: { readonly above: number; readonly dataDir: string | undefined },
+): Promise<Snapshot> {
+  const highestKnown = Math.max(above, saved.revision);
+  const before = dataDir === undefined ? null : await raisedBefore(dataDir, saved);
+  const revision =
+    before !== null && before >= highestKnown + LOST_REVISIONS
+      ? before
+      : raisedRevision({ highestKnown, nowMs: Date.now() });
+  const raised = laterSnapshot(saved, { later: revision - saved.revision });
+  return { ...raised, raisedFrom: saved.revision };
 }
 
 async function restoreCluster(

@@ -48,6 +48,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     arguments: { min: 1, kinds: ["path", "cluster"] },
     options: [
       ...EARLIER,
+      "raise-revision-above",
       "bump-revision",
       "data-dir",
       "skip-hash-check",

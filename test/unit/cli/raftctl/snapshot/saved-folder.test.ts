@@ -164,6 +164,31 @@ it("restores the timeline that --timeline names", async () => {
   );
 });
 
+describe("--raise-revision-above", () => {
+  const revisionIn = ([, text]: readonly [number, string]): number =>
+    Number(/holds revision (\d+):/.exec(text)?.[1]);
+
+  it("continues a billion above the given revision", async () => {
+    await save(1, 3);
+    expect(await restore(`--raise-revision-above=${26e13}`)).toEqual(restored(26e13 + 1e9));
+    expect(await restore("--raise-revision-above=0", "--bump-revision=1")).toEqual(
+      failed(64, "give only one"),
+    );
+  });
+
+  it("gives each restore its own revisions, but lets a Job repeat one on its volume", async () => {
+    await save(1, 3);
+    const same = ["snapshot", "restore", folder, `--data-dir=${join(root, "same")}`];
+    const first = revisionIn(await runRaftctl(...same, "--raise-revision-above=0"));
+
+    expect(revisionIn(await restore("--raise-revision-above=0"))).toBeGreaterThan(first);
+    expect(await runRaftctl(...same, "--raise-revision-above=0")).toEqual(restored(first));
+    expect(await runRaftctl(...same, `--raise-revision-above=${first}`)).toEqual(
+      failed(78, "is not empty"),
+    );
+  });
+});
+
 describe("compressed files in a folder", () => {
   it.each([
     "gzip -r .",
