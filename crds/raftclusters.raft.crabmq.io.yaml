@@ -218,14 +218,14 @@ spec:
                       maxProperties: 8
                       additionalProperties: *quantity
                 podTemplate:
-                  description: Additions to the pods that the operator creates. A change replaces the pods one at a time.
+                  description: Additions to the members' pods. A change replaces the pods one at a time. For the pods of backups and mirrors, see `spec.auxiliaryPods`.
                   type: object
                   properties:
                     metadata:
                       description: Labels and annotations of the pods.
                       type: object
                       properties:
-                        labels:
+                        labels: &podLabels
                           description: Labels in addition to the operator's own.
                           type: object
                           maxProperties: 32
@@ -243,7 +243,7 @@ spec:
                             - rule: ((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(key, !key.contains('/') || (key.substring(0, key.indexOf('/')).size() <= 253 && key.substring(0, key.indexOf('/')).matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')))
                               message: &prefix "must have no such key: what is before '/' must be a DNS name, of lower-case letters, digits, '-' and '.'"
                               optionalOldSelf: true
-                        annotations:
+                        annotations: &podAnnotations
                           description: Annotations in addition to the operator's own.
                           type: object
                           maxProperties: 32
@@ -632,6 +632,29 @@ spec:
                                       podAffinityTerm: *podAffinityTerm
                                       weight: *weight
                             podAntiAffinity: *podAffinity
+                auxiliaryPods:
+                  description: Settings for the pods of backups, restores, trial restores, the continuous backup and the mirrors into this cluster. A change restarts no member, but replaces the pods of the continuous backup and of mirrors. Backups that have started keep their settings.
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.labels) || ['name', 'instance', 'component', 'managed-by'].all(key, !(('app.kubernetes.io/' + key) in self.labels))"
+                      message: "spec.auxiliaryPods.labels must not set app.kubernetes.io/name, instance, component or managed-by: the operator selects the pods by them"
+                  properties:
+                    labels: *podLabels
+                    annotations: *podAnnotations
+                    resources:
+                      description: Requests and limits of cpu, memory and ephemeral-storage. Each value replaces the operator's default for that resource, and the other defaults stay. The values in a RaftMirror's own `spec.resources` take precedence.
+                      type: object
+                      properties:
+                        requests:
+                          description: What the scheduler reserves for the container, by name of the resource.
+                          type: object
+                          maxProperties: 3
+                          additionalProperties: *quantity
+                        limits:
+                          description: The most that the container may use, by name of the resource.
+                          type: object
+                          maxProperties: 3
+                          additionalProperties: *quantity
                 raft:
                   description: Timing of heartbeats and elections. A change replaces the pods one at a time.
                   type: object
@@ -1183,7 +1206,7 @@ spec:
                         - rule: self.matches('^[A-Za-z0-9.-]+:[0-9]{1,5}$')
                           message: "spec.clientService.advertisedAddress must be a host and a port, such as db.example.com:2379"
                 networkPolicy:
-                  description: Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. It only has an effect if the network of the Kubernetes cluster enforces such policies.
+                  description: Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. A second NetworkPolicy limits ingress to the pods of backups and mirrors. It only has an effect if the network of the Kubernetes cluster enforces such policies.
                   type: object
                   properties:
                     clients:
@@ -1213,7 +1236,7 @@ spec:
                                 x-kubernetes-list-type: atomic
                                 items: {type: string, minLength: 1, maxLength: 64}
                     metrics:
-                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect.
+                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too.
                       type: array
                       maxItems: 50
                       x-kubernetes-list-type: atomic

@@ -238,14 +238,14 @@ spec:
                       maxProperties: 8
                       additionalProperties: *quantity
                 podTemplate:
-                  description: Additions to the pods that the operator creates. A change replaces the pods one at a time.
+                  description: Additions to the members' pods. A change replaces the pods one at a time. For the pods of backups and mirrors, see `spec.auxiliaryPods`.
                   type: object
                   properties:
                     metadata:
                       description: Labels and annotations of the pods.
                       type: object
                       properties:
-                        labels:
+                        labels: &podLabels
                           description: Labels in addition to the operator's own.
                           type: object
                           maxProperties: 32
@@ -263,7 +263,7 @@ spec:
                             - rule: ((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(key, !key.contains('/') || (key.substring(0, key.indexOf('/')).size() <= 253 && key.substring(0, key.indexOf('/')).matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')))
                               message: &prefix "must have no such key: what is before '/' must be a DNS name, of lower-case letters, digits, '-' and '.'"
                               optionalOldSelf: true
-                        annotations:
+                        annotations: &podAnnotations
                           description: Annotations in addition to the operator's own.
                           type: object
                           maxProperties: 32
@@ -652,6 +652,29 @@ spec:
                                       podAffinityTerm: *podAffinityTerm
                                       weight: *weight
                             podAntiAffinity: *podAffinity
+                auxiliaryPods:
+                  description: Settings for the pods of backups, restores, trial restores, the continuous backup and the mirrors into this cluster. A change restarts no member, but replaces the pods of the continuous backup and of mirrors. Backups that have started keep their settings.
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.labels) || ['name', 'instance', 'component', 'managed-by'].all(key, !(('app.kubernetes.io/' + key) in self.labels))"
+                      message: "spec.auxiliaryPods.labels must not set app.kubernetes.io/name, instance, component or managed-by: the operator selects the pods by them"
+                  properties:
+                    labels: *podLabels
+                    annotations: *podAnnotations
+                    resources:
+                      description: Requests and limits of cpu, memory and ephemeral-storage. Each value replaces the operator's default for that resource, and the other defaults stay. The values in a RaftMirror's own `spec.resources` take precedence.
+                      type: object
+                      properties:
+                        requests:
+                          description: What the scheduler reserves for the container, by name of the resource.
+                          type: object
+                          maxProperties: 3
+                          additionalProperties: *quantity
+                        limits:
+                          description: The most that the container may use, by name of the resource.
+                          type: object
+                          maxProperties: 3
+                          additionalProperties: *quantity
                 raft:
                   description: Timing of heartbeats and elections. A change replaces the pods one at a time.
                   type: object
@@ -1203,7 +1226,7 @@ spec:
                         - rule: self.matches('^[A-Za-z0-9.-]+:[0-9]{1,5}$')
                           message: "spec.clientService.advertisedAddress must be a host and a port, such as db.example.com:2379"
                 networkPolicy:
-                  description: Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. It only has an effect if the network of the Kubernetes cluster enforces such policies.
+                  description: Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. A second NetworkPolicy limits ingress to the pods of backups and mirrors. It only has an effect if the network of the Kubernetes cluster enforces such policies.
                   type: object
                   properties:
                     clients:
@@ -1233,7 +1256,7 @@ spec:
                                 x-kubernetes-list-type: atomic
                                 items: {type: string, minLength: 1, maxLength: 64}
                     metrics:
-                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect.
+                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too.
                       type: array
                       maxItems: 50
                       x-kubernetes-list-type: atomic
@@ -2609,7 +2632,7 @@ spec:
                       maxLength: 253
                       x-kubernetes-validations: *dnsName
                 resources:
-                  description: Requests and limits of the pod's container. The pod takes its image, node selector, node affinity and tolerations from the cluster.
+                  description: Requests and limits of the pod's container. The pod takes its image, node selector, node affinity and tolerations from the cluster, and its labels, annotations and any other requests and limits from the cluster's `spec.auxiliaryPods`.
                   type: object
                   default:
                     requests: {cpu: 100m, memory: 256Mi}
@@ -3056,7 +3079,7 @@ spec:
         scope: "*"
   matchConditions:
     - name: changed
-      expression: oldObject == null || dyn(object).?spec.?resources.orValue({}) != dyn(oldObject).?spec.?resources.orValue({})
+      expression: oldObject == null || dyn(object).?spec.?resources.orValue({}) != dyn(oldObject).?spec.?resources.orValue({}) || dyn(object).?spec.?auxiliaryPods.?resources.orValue({}) != dyn(oldObject).?spec.?auxiliaryPods.?resources.orValue({})
   variables:
     - name: resources_requests
       expression: dyn(object).?spec.?resources.?requests.orValue({})
@@ -3064,6 +3087,12 @@ spec:
       expression: dyn(object).?spec.?resources.?limits.orValue({})
     - name: resources
       expression: dyn(object).?spec.?resources.orValue({})
+    - name: auxiliaryPods_resources_requests
+      expression: dyn(object).?spec.?auxiliaryPods.?resources.?requests.orValue({})
+    - name: auxiliaryPods_resources_limits
+      expression: dyn(object).?spec.?auxiliaryPods.?resources.?limits.orValue({})
+    - name: auxiliaryPods_resources
+      expression: dyn(object).?spec.?auxiliaryPods.?resources.orValue({})
   validations:
     - expression: variables.resources_requests.all(name, ((type(variables.resources_requests[name]) == int || type(variables.resources_requests[name]) == double || type(variables.resources_requests[name]) == string)) && isQuantity(string(variables.resources_requests[name])) && quantity(string(variables.resources_requests[name])).compareTo(quantity('0')) >= 0)
       message: spec.resources.requests must have quantities of at least 0, such as 100m, 0.5 or 256Mi
@@ -3101,6 +3130,24 @@ spec:
     - expression: "!(((has(variables.resources.requests) && variables.resources.requests.exists(name, name.startsWith('hugepages-')))) || ((has(variables.resources.limits) && variables.resources.limits.exists(name, name.startsWith('hugepages-'))))) || ((has(variables.resources.requests) && variables.resources.requests.exists(name, name.startsWith('cpu')))) || ((has(variables.resources.requests) && variables.resources.requests.exists(name, name.startsWith('memory')))) || ((has(variables.resources.limits) && variables.resources.limits.exists(name, name.startsWith('cpu')))) || ((has(variables.resources.limits) && variables.resources.limits.exists(name, name.startsWith('memory'))))"
       message: spec.resources must have cpu or memory where it has huge pages
       messageExpression: "'spec.resources must have cpu or memory where it has huge pages, found %s'.format([variables.resources])"
+    - expression: variables.auxiliaryPods_resources_requests.all(name, ((type(variables.auxiliaryPods_resources_requests[name]) == int || type(variables.auxiliaryPods_resources_requests[name]) == double || type(variables.auxiliaryPods_resources_requests[name]) == string)) && isQuantity(string(variables.auxiliaryPods_resources_requests[name])) && quantity(string(variables.auxiliaryPods_resources_requests[name])).compareTo(quantity('0')) >= 0)
+      message: spec.auxiliaryPods.resources.requests must have quantities of at least 0, such as 100m, 0.5 or 256Mi
+      messageExpression: "'spec.auxiliaryPods.resources.requests must have quantities of at least 0, such as 100m, 0.5 or 256Mi, found %s'.format([variables.auxiliaryPods_resources_requests])"
+    - expression: variables.auxiliaryPods_resources_requests.all(name, name in ['cpu', 'memory', 'ephemeral-storage'])
+      message: spec.auxiliaryPods.resources.requests must have only cpu, memory and ephemeral-storage
+      messageExpression: "'spec.auxiliaryPods.resources.requests must have only cpu, memory and ephemeral-storage, found %s'.format([variables.auxiliaryPods_resources_requests])"
+    - expression: variables.auxiliaryPods_resources_limits.all(name, ((type(variables.auxiliaryPods_resources_limits[name]) == int || type(variables.auxiliaryPods_resources_limits[name]) == double || type(variables.auxiliaryPods_resources_limits[name]) == string)) && isQuantity(string(variables.auxiliaryPods_resources_limits[name])) && quantity(string(variables.auxiliaryPods_resources_limits[name])).compareTo(quantity('0')) >= 0)
+      message: spec.auxiliaryPods.resources.limits must have quantities of at least 0, such as 100m, 0.5 or 256Mi
+      messageExpression: "'spec.auxiliaryPods.resources.limits must have quantities of at least 0, such as 100m, 0.5 or 256Mi, found %s'.format([variables.auxiliaryPods_resources_limits])"
+    - expression: variables.auxiliaryPods_resources_limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage'])
+      message: spec.auxiliaryPods.resources.limits must have only cpu, memory and ephemeral-storage
+      messageExpression: "'spec.auxiliaryPods.resources.limits must have only cpu, memory and ephemeral-storage, found %s'.format([variables.auxiliaryPods_resources_limits])"
+    - expression: "!has(variables.auxiliaryPods_resources.limits) || !('memory' in variables.auxiliaryPods_resources.limits) || quantity(string(variables.auxiliaryPods_resources.limits['memory'])).compareTo(quantity('256Mi')) >= 0"
+      message: spec.auxiliaryPods.resources.limits.memory must be at least 256Mi
+      messageExpression: "'spec.auxiliaryPods.resources.limits.memory must be at least 256Mi, found %s'.format([variables.auxiliaryPods_resources_limits])"
+    - expression: "!has(variables.auxiliaryPods_resources.limits) || !has(variables.auxiliaryPods_resources.requests) || variables.auxiliaryPods_resources.requests.all(name, !(name in variables.auxiliaryPods_resources.limits) || quantity(string(variables.auxiliaryPods_resources.requests[name])).compareTo(quantity(string(variables.auxiliaryPods_resources.limits[name]))) <= 0)"
+      message: spec.auxiliaryPods.resources.requests must not be above spec.auxiliaryPods.resources.limits
+      messageExpression: "'spec.auxiliaryPods.resources.requests must not be above spec.auxiliaryPods.resources.limits, found %s'.format([variables.auxiliaryPods_resources_requests])"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

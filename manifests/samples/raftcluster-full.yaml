@@ -167,6 +167,13 @@ spec:
   # env:
   #   - {name: NODE_EXTRA_CA_CERTS, value: /etc/ssl/company.crt}
 
+  # Labels, annotations and resources of the pods of backups, restores and mirrors. A change restarts no member.
+  # auxiliaryPods:
+  #   labels: {example.com/cost-center: "4711"}
+  #   annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "true"}
+  #   resources:
+  #     limits: {cpu: 1}
+
   # The Service for clients. If `advertisedAddress` is set, the member list shows it in place of the pods' addresses.
   # Its host name, here db.example.com, is also added to the members' certificate.
   # clientService:

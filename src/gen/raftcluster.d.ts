@@ -98,7 +98,7 @@ export interface SpecFields {
     /** The most that the container may use, by name of the resource. */
     readonly limits?: Readonly<Record<string, number | string>>;
   };
-  /** Additions to the pods that the operator creates. A change replaces the pods one at a time. */
+  /** Additions to the members' pods. A change replaces the pods one at a time. For the pods of backups and mirrors, see `spec.auxiliaryPods`. */
   readonly podTemplate?: {
     /** Labels and annotations of the pods. */
     readonly metadata?: {
@@ -380,6 +380,20 @@ export interface SpecFields {
       };
     };
   };
+  /** Settings for the pods of backups, restores, trial restores, the continuous backup and the mirrors into this cluster. A change restarts no member, but replaces the pods of the continuous backup and of mirrors. Backups that have started keep their settings. */
+  readonly auxiliaryPods?: {
+    /** Labels in addition to the operator's own. */
+    readonly labels?: Readonly<Record<string, string>>;
+    /** Annotations in addition to the operator's own. */
+    readonly annotations?: Readonly<Record<string, string>>;
+    /** Requests and limits of cpu, memory and ephemeral-storage. Each value replaces the operator's default for that resource, and the other defaults stay. The values in a RaftMirror's own `spec.resources` take precedence. */
+    readonly resources?: {
+      /** What the scheduler reserves for the container, by name of the resource. */
+      readonly requests?: Readonly<Record<string, number | string>>;
+      /** The most that the container may use, by name of the resource. */
+      readonly limits?: Readonly<Record<string, number | string>>;
+    };
+  };
   /** Timing of heartbeats and elections. A change replaces the pods one at a time. */
   readonly raft: {
     /** Length of a tick in milliseconds. */
@@ -639,7 +653,7 @@ export interface SpecFields {
     /** The address for clients outside the Kubernetes cluster, as host:port. The member list reports it instead of the pods' addresses, and its host is added to the certificate. A change replaces the pods one at a time. */
     readonly advertisedAddress?: string;
   };
-  /** Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. It only has an effect if the network of the Kubernetes cluster enforces such policies. */
+  /** Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. A second NetworkPolicy limits ingress to the pods of backups and mirrors. It only has an effect if the network of the Kubernetes cluster enforces such policies. */
   readonly networkPolicy?: {
     /** Who can connect to port 2379, as `from` of a NetworkPolicy. If unset, everybody can. */
     readonly clients?: readonly {
@@ -679,7 +693,7 @@ export interface SpecFields {
         readonly except?: readonly string[];
       };
     }[];
-    /** Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect. */
+    /** Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too. */
     readonly metrics?: readonly {
       /** Selects pods by their labels. */
       readonly podSelector?: {

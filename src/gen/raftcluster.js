@@ -1477,6 +1477,152 @@ export const RESOURCE_SCHEMA = {
       }
      }
     },
+    "auxiliaryPods": {
+     "type": "object",
+     "rules": [
+      {
+       "rule": "!has(self.labels) || ['name', 'instance', 'component', 'managed-by'].all(key, !(('app.kubernetes.io/' + key) in self.labels))",
+       "message": "spec.auxiliaryPods.labels must not set app.kubernetes.io/name, instance, component or managed-by: the operator selects the pods by them",
+       "when": "always"
+      }
+     ],
+     "properties": {
+      "labels": {
+       "type": "object",
+       "maxProperties": 32,
+       "rules": [
+        {
+         "rule": "self.all(key, !key.startsWith('raft.crabmq.io/'))",
+         "message": "must have no such key: keys under raft.crabmq.io/ are the operator's own",
+         "when": "always"
+        },
+        {
+         "rule": "self.all(key, key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))",
+         "message": "must have no such key: a key must be a name of at most 63 letters, digits, '-', '_' and '.', with a DNS prefix and '/' before it if wanted",
+         "when": "always"
+        },
+        {
+         "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(key, !key.contains('/') || (key.substring(0, key.indexOf('/')).size() <= 253 && key.substring(0, key.indexOf('/')).matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')))",
+         "message": "must have no such key: what is before '/' must be a DNS name, of lower-case letters, digits, '-' and '.'",
+         "when": "always"
+        }
+       ],
+       "additionalProperties": {
+        "type": "string",
+        "maxLength": 63,
+        "pattern": "^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$",
+        "what": "a label value, at most 63 letters, digits, '-', '_' and '.' with a letter or digit at both ends"
+       }
+      },
+      "annotations": {
+       "type": "object",
+       "maxProperties": 32,
+       "rules": [
+        {
+         "rule": "self.all(key, !key.startsWith('raft.crabmq.io/'))",
+         "message": "must have no such key: keys under raft.crabmq.io/ are the operator's own",
+         "when": "always"
+        },
+        {
+         "rule": "self.all(key, key.matches('^([A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))",
+         "message": "must have no such key: a key must be a name of at most 63 letters, digits, '-', '_' and '.', with a DNS prefix and '/' before it if wanted",
+         "when": "always"
+        },
+        {
+         "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(key, !key.contains('/') || (key.substring(0, key.indexOf('/')).lowerAscii().size() <= 253 && key.substring(0, key.indexOf('/')).lowerAscii().matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')))",
+         "message": "must have no such key: what is before '/' must be a DNS name, of lower-case letters, digits, '-' and '.'",
+         "when": "always"
+        },
+        {
+         "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.map(key, bytes(key).size() + bytes(self[key]).size()).sum() <= 262000",
+         "message": "must have at most 262000 bytes in all",
+         "when": "always"
+        },
+        {
+         "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || !('kubernetes.io/config.mirror' in self)",
+         "message": "must have no kubernetes.io/config.mirror: a kubelet sets it",
+         "when": "always"
+        },
+        {
+         "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || !('controller.kubernetes.io/pod-deletion-cost' in self) || self['controller.kubernetes.io/pod-deletion-cost'].matches('^(0|-?[0-9]{1,9}|-?[12][0-9]{9})$')",
+         "message": "must have a whole number as controller.kubernetes.io/pod-deletion-cost",
+         "when": "always"
+        },
+        {
+         "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(key, !key.startsWith('container.apparmor.security.beta.kubernetes.io/') || (key.endsWith('/node') && self[key].matches('^(|unconfined|runtime/default|localhost/.*)$')))",
+         "message": "must name, under container.apparmor.security.beta.kubernetes.io/, the container node and runtime/default, unconfined or localhost/PROFILE",
+         "when": "always"
+        },
+        {
+         "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(key, key != 'seccomp.security.alpha.kubernetes.io/pod' || self[key] in ['runtime/default', 'docker/default'])",
+         "message": "must have runtime/default as seccomp.security.alpha.kubernetes.io/pod, as the pods have",
+         "when": "always"
+        }
+       ],
+       "additionalProperties": {
+        "type": "string",
+        "maxLength": 8192
+       }
+      },
+      "resources": {
+       "type": "object",
+       "rules": [
+        {
+         "rule": "!has(self.limits) || !('memory' in self.limits) || quantity(string(self.limits['memory'])).compareTo(quantity('256Mi')) >= 0",
+         "message": "spec.auxiliaryPods.resources.limits.memory must be at least 256Mi",
+         "when": "always"
+        },
+        {
+         "rule": "!has(self.limits) || !has(self.requests) || self.requests.all(name, !(name in self.limits) || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)",
+         "message": "spec.auxiliaryPods.resources.requests must not be above spec.auxiliaryPods.resources.limits",
+         "when": "always"
+        }
+       ],
+       "properties": {
+        "requests": {
+         "type": "object",
+         "maxProperties": 3,
+         "rules": [
+          {
+           "rule": "self.all(name, ((type(self[name]) == int || type(self[name]) == double || type(self[name]) == string)) && isQuantity(string(self[name])) && quantity(string(self[name])).compareTo(quantity('0')) >= 0)",
+           "message": "must have quantities of at least 0, such as 100m, 0.5 or 256Mi",
+           "when": "always"
+          },
+          {
+           "rule": "self.all(name, name in ['cpu', 'memory', 'ephemeral-storage'])",
+           "message": "must have only cpu, memory and ephemeral-storage",
+           "when": "always"
+          }
+         ],
+         "additionalProperties": {
+          "type": "quantity",
+          "maxLength": 32
+         }
+        },
+        "limits": {
+         "type": "object",
+         "maxProperties": 3,
+         "rules": [
+          {
+           "rule": "self.all(name, ((type(self[name]) == int || type(self[name]) == double || type(self[name]) == string)) && isQuantity(string(self[name])) && quantity(string(self[name])).compareTo(quantity('0')) >= 0)",
+           "message": "must have quantities of at least 0, such as 100m, 0.5 or 256Mi",
+           "when": "always"
+          },
+          {
+           "rule": "self.all(name, name in ['cpu', 'memory', 'ephemeral-storage'])",
+           "message": "must have only cpu, memory and ephemeral-storage",
+           "when": "always"
+          }
+         ],
+         "additionalProperties": {
+          "type": "quantity",
+          "maxLength": 32
+         }
+        }
+       }
+      }
+     }
+    },
     "raft": {
      "type": "object",
      "default": {

@@ -26,7 +26,7 @@ export interface RaftMirrorSpec {
     /** The StorageClass of the volume. If unset, it is the same as for the cluster's members. */
     readonly storageClassName?: string;
   };
-  /** Requests and limits of the pod's container. The pod takes its image, node selector, node affinity and tolerations from the cluster. */
+  /** Requests and limits of the pod's container. The pod takes its image, node selector, node affinity and tolerations from the cluster, and its labels, annotations and any other requests and limits from the cluster's `spec.auxiliaryPods`. */
   readonly resources: {
     /** What the scheduler reserves for the container, by name of the resource. */
     readonly requests?: Readonly<Record<string, number | string>>;

@@ -26,7 +26,7 @@ spec:
         scope: "*"
   matchConditions:
     - name: changed
-      expression: oldObject == null || dyn(object).?spec.?resources.orValue({}) != dyn(oldObject).?spec.?resources.orValue({})
+      expression: oldObject == null || dyn(object).?spec.?resources.orValue({}) != dyn(oldObject).?spec.?resources.orValue({}) || dyn(object).?spec.?auxiliaryPods.?resources.orValue({}) != dyn(oldObject).?spec.?auxiliaryPods.?resources.orValue({})
   variables:
     - name: resources_requests
       expression: dyn(object).?spec.?resources.?requests.orValue({})
@@ -34,6 +34,12 @@ spec:
       expression: dyn(object).?spec.?resources.?limits.orValue({})
     - name: resources
       expression: dyn(object).?spec.?resources.orValue({})
+    - name: auxiliaryPods_resources_requests
+      expression: dyn(object).?spec.?auxiliaryPods.?resources.?requests.orValue({})
+    - name: auxiliaryPods_resources_limits
+      expression: dyn(object).?spec.?auxiliaryPods.?resources.?limits.orValue({})
+    - name: auxiliaryPods_resources
+      expression: dyn(object).?spec.?auxiliaryPods.?resources.orValue({})
   validations:
     - expression: variables.resources_requests.all(name, ((type(variables.resources_requests[name]) == int || type(variables.resources_requests[name]) == double || type(variables.resources_requests[name]) == string)) && isQuantity(string(variables.resources_requests[name])) && quantity(string(variables.resources_requests[name])).compareTo(quantity('0')) >= 0)
       message: spec.resources.requests must have quantities of at least 0, such as 100m, 0.5 or 256Mi
@@ -71,6 +77,24 @@ spec:
     - expression: "!(((has(variables.resources.requests) && variables.resources.requests.exists(name, name.startsWith('hugepages-')))) || ((has(variables.resources.limits) && variables.resources.limits.exists(name, name.startsWith('hugepages-'))))) || ((has(variables.resources.requests) && variables.resources.requests.exists(name, name.startsWith('cpu')))) || ((has(variables.resources.requests) && variables.resources.requests.exists(name, name.startsWith('memory')))) || ((has(variables.resources.limits) && variables.resources.limits.exists(name, name.startsWith('cpu')))) || ((has(variables.resources.limits) && variables.resources.limits.exists(name, name.startsWith('memory'))))"
       message: spec.resources must have cpu or memory where it has huge pages
       messageExpression: "'spec.resources must have cpu or memory where it has huge pages, found %s'.format([variables.resources])"
+    - expression: variables.auxiliaryPods_resources_requests.all(name, ((type(variables.auxiliaryPods_resources_requests[name]) == int || type(variables.auxiliaryPods_resources_requests[name]) == double || type(variables.auxiliaryPods_resources_requests[name]) == string)) && isQuantity(string(variables.auxiliaryPods_resources_requests[name])) && quantity(string(variables.auxiliaryPods_resources_requests[name])).compareTo(quantity('0')) >= 0)
+      message: spec.auxiliaryPods.resources.requests must have quantities of at least 0, such as 100m, 0.5 or 256Mi
+      messageExpression: "'spec.auxiliaryPods.resources.requests must have quantities of at least 0, such as 100m, 0.5 or 256Mi, found %s'.format([variables.auxiliaryPods_resources_requests])"
+    - expression: variables.auxiliaryPods_resources_requests.all(name, name in ['cpu', 'memory', 'ephemeral-storage'])
+      message: spec.auxiliaryPods.resources.requests must have only cpu, memory and ephemeral-storage
+      messageExpression: "'spec.auxiliaryPods.resources.requests must have only cpu, memory and ephemeral-storage, found %s'.format([variables.auxiliaryPods_resources_requests])"
+    - expression: variables.auxiliaryPods_resources_limits.all(name, ((type(variables.auxiliaryPods_resources_limits[name]) == int || type(variables.auxiliaryPods_resources_limits[name]) == double || type(variables.auxiliaryPods_resources_limits[name]) == string)) && isQuantity(string(variables.auxiliaryPods_resources_limits[name])) && quantity(string(variables.auxiliaryPods_resources_limits[name])).compareTo(quantity('0')) >= 0)
+      message: spec.auxiliaryPods.resources.limits must have quantities of at least 0, such as 100m, 0.5 or 256Mi
+      messageExpression: "'spec.auxiliaryPods.resources.limits must have quantities of at least 0, such as 100m, 0.5 or 256Mi, found %s'.format([variables.auxiliaryPods_resources_limits])"
+    - expression: variables.auxiliaryPods_resources_limits.all(name, name in ['cpu', 'memory', 'ephemeral-storage'])
+      message: spec.auxiliaryPods.resources.limits must have only cpu, memory and ephemeral-storage
+      messageExpression: "'spec.auxiliaryPods.resources.limits must have only cpu, memory and ephemeral-storage, found %s'.format([variables.auxiliaryPods_resources_limits])"
+    - expression: "!has(variables.auxiliaryPods_resources.limits) || !('memory' in variables.auxiliaryPods_resources.limits) || quantity(string(variables.auxiliaryPods_resources.limits['memory'])).compareTo(quantity('256Mi')) >= 0"
+      message: spec.auxiliaryPods.resources.limits.memory must be at least 256Mi
+      messageExpression: "'spec.auxiliaryPods.resources.limits.memory must be at least 256Mi, found %s'.format([variables.auxiliaryPods_resources_limits])"
+    - expression: "!has(variables.auxiliaryPods_resources.limits) || !has(variables.auxiliaryPods_resources.requests) || variables.auxiliaryPods_resources.requests.all(name, !(name in variables.auxiliaryPods_resources.limits) || quantity(string(variables.auxiliaryPods_resources.requests[name])).compareTo(quantity(string(variables.auxiliaryPods_resources.limits[name]))) <= 0)"
+      message: spec.auxiliaryPods.resources.requests must not be above spec.auxiliaryPods.resources.limits
+      messageExpression: "'spec.auxiliaryPods.resources.requests must not be above spec.auxiliaryPods.resources.limits, found %s'.format([variables.auxiliaryPods_resources_requests])"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -157,7 +157,7 @@ spec:
                       maxLength: 253
                       x-kubernetes-validations: *dnsName
                 resources:
-                  description: Requests and limits of the pod's container. The pod takes its image, node selector, node affinity and tolerations from the cluster.
+                  description: Requests and limits of the pod's container. The pod takes its image, node selector, node affinity and tolerations from the cluster, and its labels, annotations and any other requests and limits from the cluster's `spec.auxiliaryPods`.
                   type: object
                   default:
                     requests: {cpu: 100m, memory: 256Mi}

@@ -11,7 +11,8 @@ import {
 import { hashOf } from "../crd/template-hash.ts";
 import { type Manifest, ownedMeta } from "../kubernetes-host/manifests/manifest.ts";
 import { clusterAccess } from "../raftctl-pods/cluster-access.ts";
-import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import type { Resources } from "../raftctl-pods/pod-resources.ts";
+import { jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import {
   type DeploymentManifest,
   keptRunning,
@@ -33,6 +34,12 @@ const BUFFER_PATH = "/buffer";
  * that exceeds this limit.
  */
 const BUFFER_SIZE = "3Gi";
+const RESOURCES = { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "512Mi" } };
+/** The limit is set too, because a platform's default limit may be smaller than the buffer. */
+const BUFFER_RESOURCES = {
+  requests: { "ephemeral-storage": BUFFER_SIZE },
+  limits: { "ephemeral-storage": BUFFER_SIZE },
+};
 /**
  * The pod that runs the continuous backup saves a snapshot itself when the last one is this old.
  * Normally the backup schedule makes the snapshots, so this only matters if it runs rarely or its
@@ -66,42 +73,42 @@ export function buildArchiveDeployment(
 ): DeploymentManifest {
   const { name, namespace } = cluster.metadata;
   const { endpoint, env, mounts, volumes } = clusterAccess(cluster);
-  const pod = buildDestinationPod(facts.destination, cluster, {
-    image: facts.image,
-    args: [
-      "archive",
-      facts.folder,
-      `--endpoint=${endpoint}`,
-      `--keep-days=${facts.days}`,
-      `--snapshot-hours=${SNAPSHOT_HOURS}`,
-      `--buffer-dir=${BUFFER_PATH}`,
-      `--listen=:${HTTP_PORT}`,
-      "--json",
-      ...serverSideEncryptionOptions(facts.destination),
-    ],
-    encryption: facts.encryption,
-    env: [
-      ...env,
-      { name: "RAFT_ARCHIVE_PEERS", value: `${archiveName(name)}.${namespace}.svc:${PEER_PORT}` },
-      { name: "RAFT_ARCHIVE_HANDOVER", value: `[::]:${PEER_PORT}` },
-    ],
-    mounts: [...mounts, { name: "buffer", mountPath: BUFFER_PATH }],
-    volumes: [...volumes, { name: "buffer", emptyDir: { sizeLimit: BUFFER_SIZE } }],
-    container: {
+  const podWith = (defaults: readonly Resources[]): Readonly<Record<string, unknown>> =>
+    buildDestinationPod(facts.destination, cluster, {
+      image: facts.image,
+      args: [
+        "archive",
+        facts.folder,
+        `--endpoint=${endpoint}`,
+        `--keep-days=${facts.days}`,
+        `--snapshot-hours=${SNAPSHOT_HOURS}`,
+        `--buffer-dir=${BUFFER_PATH}`,
+        `--listen=:${HTTP_PORT}`,
+        "--json",
+        ...serverSideEncryptionOptions(facts.destination),
+      ],
+      encryption: facts.encryption,
+      env: [
+        ...env,
+        { name: "RAFT_ARCHIVE_PEERS", value: `${archiveName(name)}.${namespace}.svc:${PEER_PORT}` },
+        { name: "RAFT_ARCHIVE_HANDOVER", value: `[::]:${PEER_PORT}` },
+      ],
+      mounts: [...mounts, { name: "buffer", mountPath: BUFFER_PATH }],
+      volumes: [...volumes, { name: "buffer", emptyDir: { sizeLimit: BUFFER_SIZE } }],
+      resources: { defaults },
       // When the continuous backup's pod is replaced, the new pod responds only after it has copied
       // the changes that the old pod has buffered but not yet uploaded.
-      ...servingContainer({ startSecondsMax: 30 * 60 }),
-      resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "512Mi" } },
-    },
-  });
+      container: servingContainer({ startSecondsMax: 30 * 60 }),
+    });
   const selector = { [ARCHIVE_LABEL]: name };
-  const template = {
-    metadata: {
-      labels: { ...jobLabels(name, "archive"), [CLIENT_OF_LABEL]: name, ...selector },
-      annotations: { [START_SETTINGS_ANNOTATION]: present.startSettings },
-    },
-    spec: keptRunning(pod),
-  };
+  const metadata = podMetadata(cluster, {
+    labels: { ...jobLabels(name, "archive"), [CLIENT_OF_LABEL]: name, ...selector },
+    annotations: { [START_SETTINGS_ANNOTATION]: present.startSettings },
+  });
+  const template = { metadata, spec: keptRunning(podWith([RESOURCES, BUFFER_RESOURCES])) };
+  // Earlier operators requested no ephemeral storage. The hash leaves that default out, so that
+  // upgrading the operator does not replace the pod.
+  const hash = hashOf({ metadata, spec: keptRunning(podWith([RESOURCES])) });
   // When the continuous backup's pod is replaced, the old pod normally keeps working until the new
   // one is ready. But if backup encryption has just been turned on, the old pod would keep writing
   // plaintext, so it must stop even if the new one cannot start.
@@ -112,7 +119,7 @@ export function buildArchiveDeployment(
     kind: "Deployment",
     metadata: {
       ...ownedMeta(cluster, archiveName(name)),
-      annotations: { [TEMPLATE_HASH_ANNOTATION]: hashOf(template) },
+      annotations: { [TEMPLATE_HASH_ANNOTATION]: hash },
     },
     spec: {
       replicas: facts.isSuspended ? 0 : 1,

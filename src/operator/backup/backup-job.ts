@@ -3,7 +3,7 @@ import { BACKUP_LABEL, backupJobName, CLIENT_OF_LABEL } from "../crd/names.ts";
 import { apiVersionOf, type WritableObject } from "../kube-runtime/kube-object.ts";
 import { JOBS, RAFT_BACKUPS } from "../kube-runtime/kube-kinds.ts";
 import { clusterAccess, voterEndpoints } from "../raftctl-pods/cluster-access.ts";
-import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import { jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import {
   ATTEMPTS,
   buildDestinationPod,
@@ -54,7 +54,7 @@ export function buildBackupJob(
       ...ATTEMPTS,
       ttlSecondsAfterFinished: JOB_KEPT_SECONDS,
       template: {
-        metadata: { labels: { ...labels, [CLIENT_OF_LABEL]: name } },
+        metadata: podMetadata(cluster, { labels: { ...labels, [CLIENT_OF_LABEL]: name } }),
         spec: podSpec(backup, cluster, facts),
       },
     },

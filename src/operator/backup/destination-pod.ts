@@ -13,7 +13,7 @@ const FINAL_EXIT_CODES = [64, 78];
 
 /**
  * The retry settings of a Job that runs raftctl: three attempts, or only one if an argument or
- * setting is wrong.
+ * setting is wrong. A pod that is drained or preempted does not count as an attempt.
  */
 export const ATTEMPTS: Readonly<Record<string, unknown>> = {
   backoffLimit: 2,
@@ -23,6 +23,7 @@ export const ATTEMPTS: Readonly<Record<string, unknown>> = {
         action: "FailJob",
         onExitCodes: { containerName: CONTAINER_NAME, operator: "In", values: FINAL_EXIT_CODES },
       },
+      { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] },
     ],
   },
 };

@@ -56,7 +56,7 @@ export function outcomeOf(job: KubeObject, pods: readonly KubeObject[]): JobOutc
     return { kind: "complete", saved, folder: folderIn(job) };
   }
   const failures = ends.filter((end) => integerAt(end, "exitCode") !== 0);
-  const why = failures.map(lastWords).find((words) => words !== "");
+  const why = own.map(whyFailed).find((words) => words !== "");
   const failure = failureOf(job);
   if (failure !== undefined) {
     const reason = textAt(failure, "reason");
@@ -138,12 +138,22 @@ function createdAt(object: KubeObject): string {
   return object.metadata.creationTimestamp ?? "";
 }
 
+/** Returns why a pod has failed, or an empty string if it has not failed or gave no reason. */
+function whyFailed(pod: KubeObject): string {
+  // If the kubelet evicts a pod, as for exceeding its ephemeral storage, only the pod says why.
+  if (textAt(pod, "status", "reason") === "Evicted") {
+    return podProblem(pod) ?? "";
+  }
+  const end = endOf(pod);
+  return end === undefined || integerAt(end, "exitCode") === 0 ? "" : lastWords(end);
+}
+
 /**
  * Returns why a container failed: the last line that raftctl logged, without the prefix `raftctl:`.
  */
 function lastWords(terminated: unknown): string {
   if (textAt(terminated, "reason") === "OOMKilled") {
-    return "the Job needed more memory than its limit";
+    return "the Job needed more memory than its limit, which spec.auxiliaryPods.resources can raise";
   }
   const lines = (textAt(terminated, "message") ?? "").trim().split("\n");
   return withImageAdvice((lines.at(-1) ?? "").replace(/^raftctl: /, ""));

@@ -2,8 +2,9 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
 import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
 import { DATA_PATH } from "../kubernetes-host/manifests/pod-template.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { hashOf } from "../crd/template-hash.ts";
-import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import { JOB_RESOURCES, jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import { ATTEMPTS, buildDestinationPod, locationIn } from "./destination-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
@@ -13,6 +14,15 @@ import type { Destination } from "./raft-backup.ts";
  * before it is read.
  */
 const SPOOL_PATH = "/spool";
+/**
+ * The size of a downloaded file is unknown beforehand, so the pod requests etcd's default quota. It
+ * has no limit, so that a larger file can be restored too.
+ */
+const SPOOL_RESOURCES = { requests: { "ephemeral-storage": "2Gi" } };
+/** Backup folders and this product's snapshots are restored as a stream, without a download. */
+const IS_STREAMED = /(?:\/|\.snapshot)$/;
+/** An annotation with the hash of the `spec.auxiliaryPods` from which a restore Job was built. */
+const POD_SETTINGS_ANNOTATION = "raft.crabmq.io/pod-settings";
 
 /**
  * The snapshot or backup folder to restore from, and the point in time or revision to restore to.
@@ -59,11 +69,11 @@ export function buildRestoreJob(
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata,
+    metadata: { ...metadata, annotations: { [POD_SETTINGS_ANNOTATION]: settingsHash(cluster) } },
     spec: {
       ...ATTEMPTS,
       template: {
-        metadata: { labels: jobLabels(name, "restore") },
+        metadata: podMetadata(cluster, { labels: jobLabels(name, "restore") }),
         spec: buildDestinationPod(destination, cluster, {
           image,
           args: [
@@ -78,6 +88,9 @@ export function buildRestoreJob(
             ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
           ],
           encryption,
+          resources: {
+            defaults: IS_STREAMED.test(path) ? [JOB_RESOURCES] : [JOB_RESOURCES, SPOOL_RESOURCES],
+          },
           env: [{ name: "TMPDIR", value: SPOOL_PATH }],
           mounts: [
             { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },
@@ -94,4 +107,13 @@ export function buildRestoreJob(
       },
     },
   };
+}
+
+/** Whether `spec.auxiliaryPods` has changed since this restore Job was created. */
+export function hasOutdatedSettings(cluster: RaftCluster, { metadata }: KubeObject): boolean {
+  return (metadata.annotations?.[POD_SETTINGS_ANNOTATION] ?? hashOf({})) !== settingsHash(cluster);
+}
+
+function settingsHash({ spec }: RaftCluster): string {
+  return hashOf(spec.auxiliaryPods ?? {});
 }

@@ -2,7 +2,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 import { hasEnded, toRaftBackup } from "./raft-backup.ts";
-import { buildRestoreJob, type RestoreSource } from "./restore-job.ts";
+import { buildRestoreJob, hasOutdatedSettings, type RestoreSource } from "./restore-job.ts";
 import { HostError } from "../crd/host-error.ts";
 import {
   claimName,
@@ -134,6 +134,14 @@ async function fillVolume(
   const labelSelector = `batch.kubernetes.io/job-name=${name}`;
   const outcome = job === null ? null : await followJob(client, { job, labelSelector }, signal);
   const claim = claimName(cluster.metadata.name, 0);
+  const isHeldUp =
+    outcome?.kind === "failed" || (outcome?.kind === "running" && outcome.state === "starting");
+  if (job !== null && isHeldUp && hasOutdatedSettings(cluster, job)) {
+    // A Job's pod template cannot be changed. In the foreground, the Job keeps its name until its
+    // pods are gone, so the next Job never writes to the volume at the same time.
+    await client.delete(ref, { uid: job.metadata.uid, propagation: "Foreground" }, signal);
+    throw inProgress(`replacing the Job ${name}, because spec.auxiliaryPods has changed`);
+  }
   switch (outcome?.kind) {
     case "complete": {
       const annotations = { [RESTORED_ANNOTATION]: source.path };

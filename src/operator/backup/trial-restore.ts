@@ -7,7 +7,7 @@ import { JOBS } from "../kube-runtime/kube-kinds.ts";
 import { type Manifest, ownedMeta } from "../kubernetes-host/manifests/manifest.ts";
 import { dataClaim } from "../kubernetes-host/manifests/stateful-set.ts";
 import type { OwnedObjects } from "../kubernetes-host/owned-objects.ts";
-import { jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import { jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import { ATTEMPTS, buildDestinationPod } from "./destination-pod.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
@@ -145,7 +145,7 @@ function buildTrialJob(
       activeDeadlineSeconds: TRIAL_MAX_SECONDS,
       ttlSecondsAfterFinished: JOB_KEPT_SECONDS,
       template: {
-        metadata: { labels: jobLabels(name, "trial-restore") },
+        metadata: podMetadata(cluster, { labels: jobLabels(name, "trial-restore") }),
         spec: buildDestinationPod(schedule.destination, cluster, {
           image,
           args: ["snapshot", "verify", folder, `--data-dir=${SCRATCH_PATH}`, "--json"],

@@ -24,7 +24,7 @@ import {
   selectorText,
   statefulSetName,
 } from "../crd/names.ts";
-import { networkPolicyName } from "./manifests/network-policy.ts";
+import { auxiliaryPolicyName, networkPolicyName } from "./manifests/network-policy.ts";
 import type { PodDisruptionBudgetManifest } from "./manifests/pod-disruption-budget.ts";
 import { buildTokenSecret } from "./manifests/token-secret.ts";
 import type { EventRecorder } from "../kube-runtime/event-recorder.ts";
@@ -261,12 +261,22 @@ export class KubernetesHost implements Host {
     signal: AbortSignal,
   ): Promise<void> {
     const resources = buildResources(cluster, workload, this.#options.operatorNamespace);
-    const { podDisruptionBudget, networkPolicy, statefulSet } = resources;
+    const { podDisruptionBudget, statefulSet } = resources;
     const { namespace, name } = cluster.metadata;
     const budget = { kind: POD_DISRUPTION_BUDGETS, namespace, name: podDisruptionBudgetName(name) };
-    const policy = { kind: NETWORK_POLICIES, namespace, name: networkPolicyName(name) };
     const apply = (kind: ResourceKind, manifest: Manifest) => (): Promise<void> =>
       this.#objects.apply(cluster, { kind, manifest }, signal);
+    const keepPolicy =
+      (policyName: string, manifest: Manifest | null) => async (): Promise<void> => {
+        const policy = { kind: NETWORK_POLICIES, namespace, name: policyName };
+        if (manifest !== null) {
+          await apply(NETWORK_POLICIES, manifest)();
+        } else if (this.#hasSeen(policy)) {
+          // An unwanted NetworkPolicy is only deleted if a watch has seen it, because the RBAC
+          // roles of an older release do not even allow reading this kind.
+          await this.#deleteIfOurs(cluster, policy, signal);
+        }
+      };
     const writes: readonly (() => Promise<void>)[] = [
       apply(SERVICE_ACCOUNTS, resources.serviceAccount),
       () => this.#ensureToken(cluster, signal),
@@ -275,16 +285,8 @@ export class KubernetesHost implements Host {
       podDisruptionBudget === null
         ? () => this.#deleteIfOurs(cluster, budget, signal)
         : () => this.#applyBudget(cluster, podDisruptionBudget, signal),
-      networkPolicy === null
-        ? async () => {
-            // The spec asks for no NetworkPolicy, so an existing one must be deleted. That is only
-            // attempted if a watch has seen one, because the RBAC roles of an older release do not
-            // even allow reading this kind.
-            if (this.#hasSeen(policy)) {
-              await this.#deleteIfOurs(cluster, policy, signal);
-            }
-          }
-        : apply(NETWORK_POLICIES, networkPolicy),
+      keepPolicy(networkPolicyName(name), resources.networkPolicy),
+      keepPolicy(auxiliaryPolicyName(name), resources.auxiliaryPolicy),
     ];
     const writeStatefulSet = (): Promise<void> =>
       this.#statefulSets.write(cluster, { workload, manifest: statefulSet }, signal);

@@ -14,10 +14,16 @@ import {
   keptRunning,
   servingContainer,
 } from "../raftctl-pods/deployment.ts";
-import { buildRaftctlPod, jobLabels } from "../raftctl-pods/raftctl-pod.ts";
+import type { Resources } from "../raftctl-pods/pod-resources.ts";
+import { buildRaftctlPod, jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import type { RaftMirror } from "./raft-mirror.ts";
 
 const SCRATCH_PATH = "/scratch";
+/**
+ * The initial copy needs twice the source's data, whose size is unknown beforehand. The pod
+ * requests twice etcd's default quota, and has no limit, so that a larger source can be copied too.
+ */
+const SCRATCH_RESOURCES = { requests: { "ephemeral-storage": "4Gi" } };
 const SOURCE_PATH = "/etc/raft/source";
 /** A pod that is stopped during a promotion needs up to 30 seconds to lift its fence. */
 const STOP_SECONDS_MAX = 40;
@@ -43,8 +49,14 @@ export function buildMirrorDeployment(
     ...selector,
   };
   // The hash leaves the voters out, so that scaling the cluster does not interrupt a copy or a
-  // promotion. The pod reaches later members through the client Service.
-  const annotations = { [TEMPLATE_HASH_ANNOTATION]: hashOf(buildPod(mirror, target, [])) };
+  // promotion. The pod reaches later members through the client Service. It also leaves out the
+  // default for ephemeral storage, so that upgrading an operator that had none restarts nothing.
+  const hashed = {
+    ...buildPod(mirror, target, { voters: [], defaults: [] }),
+    labels: target.cluster.spec.auxiliaryPods?.labels,
+    annotations: target.cluster.spec.auxiliaryPods?.annotations,
+  };
+  const annotations = { [TEMPLATE_HASH_ANNOTATION]: hashOf(hashed) };
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -65,8 +77,11 @@ export function buildMirrorDeployment(
       strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
       selector: { matchLabels: selector },
       template: {
-        metadata: { labels, annotations },
-        spec: buildPod(mirror, target, voterEndpoints(target.cluster)),
+        metadata: podMetadata(target.cluster, { labels, annotations }),
+        spec: buildPod(mirror, target, {
+          voters: voterEndpoints(target.cluster),
+          defaults: spec.scratch === undefined ? [SCRATCH_RESOURCES] : [],
+        }),
       },
     },
   };
@@ -75,7 +90,10 @@ export function buildMirrorDeployment(
 function buildPod(
   mirror: RaftMirror,
   { cluster, image }: MirrorTarget,
-  voters: readonly string[],
+  {
+    voters,
+    defaults,
+  }: { readonly voters: readonly string[]; readonly defaults: readonly Resources[] },
 ): Readonly<Record<string, unknown>> {
   const {
     source: { secretName },
@@ -102,7 +120,8 @@ function buildPod(
         ? [{ name: "source", secret: { secretName, defaultMode: 0o400, optional: true } }]
         : []),
     ],
-    container: { ...servingContainer({ startSecondsMax: 120 }), resources },
+    resources: { defaults, own: resources },
+    container: servingContainer({ startSecondsMax: 120 }),
   });
   return { ...keptRunning(pod), terminationGracePeriodSeconds: STOP_SECONDS_MAX };
 }

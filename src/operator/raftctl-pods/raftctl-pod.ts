@@ -3,6 +3,7 @@ import { literalText } from "../kubernetes-host/manifests/literal-text.ts";
 import { CLUSTER_LABEL, CONTAINER_NAME, objectLabels } from "../crd/names.ts";
 import { buildPodTemplate } from "../kubernetes-host/manifests/pod-template.ts";
 import { valueAt } from "../../utils/json.ts";
+import { combineResources, type Resources } from "./pod-resources.ts";
 
 const SAME_AS_MEMBERS = [
   "serviceAccountName",
@@ -31,6 +32,25 @@ export function jobLabels(
   return { ...labels, "app.kubernetes.io/component": component };
 }
 
+type TextMap = Readonly<Record<string, string>>;
+
+/** Returns the metadata of a pod template: the operator's own, added to `spec.auxiliaryPods`. */
+export function podMetadata(
+  { spec: { auxiliaryPods: given } }: RaftCluster,
+  own: { readonly labels: TextMap; readonly annotations?: TextMap },
+): { readonly labels: TextMap; readonly annotations?: TextMap } {
+  const annotations = { ...given?.annotations, ...own.annotations };
+  return {
+    labels: { ...given?.labels, ...own.labels },
+    ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
+  };
+}
+
+export const JOB_RESOURCES: Resources = {
+  requests: { cpu: "100m", memory: "256Mi" },
+  limits: { memory: "512Mi" },
+};
+
 export interface Program {
   readonly image: string;
   /** The pod's container runs `raftctl` with these command-line arguments. */
@@ -38,6 +58,11 @@ export interface Program {
   readonly env?: readonly unknown[];
   readonly mounts: readonly unknown[];
   readonly volumes: readonly unknown[];
+  /**
+   * The requests and limits of the container, from the lowest precedence to the highest. The
+   * cluster's `spec.auxiliaryPods.resources` ranks between the two.
+   */
+  readonly resources?: { readonly defaults: readonly Resources[]; readonly own?: Resources };
   /** Fields that are added to the container's spec, or that replace its defaults. */
   readonly container?: Readonly<Record<string, unknown>>;
 }
@@ -55,8 +80,9 @@ const SHELL_LINE = 'exec raftctl "$@" > /dev/termination-log';
  */
 export function buildRaftctlPod(
   cluster: RaftCluster,
-  { image, args, env = [], mounts, volumes, container }: Program,
+  { image, args, env = [], mounts, volumes, resources, container }: Program,
 ): Readonly<Record<string, unknown>> {
+  const { defaults, own } = resources ?? { defaults: [JOB_RESOURCES] };
   const members = buildPodTemplate(cluster, image).spec;
   // The pod copies only the node affinity from the Raft members' pods. Copying their pod
   // anti-affinity too would keep it off all Kubernetes nodes that run a member.
@@ -77,7 +103,7 @@ export function buildRaftctlPod(
         command: ["sh", "-c", SHELL_LINE, "raftctl"],
         args: args.map(literalText),
         env,
-        resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "512Mi" } },
+        resources: combineResources([...defaults, cluster.spec.auxiliaryPods?.resources, own]),
         terminationMessagePolicy: "FallbackToLogsOnError",
         securityContext: {
           allowPrivilegeEscalation: false,

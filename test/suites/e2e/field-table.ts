@@ -37,6 +37,11 @@ export const REFUSED: readonly RefusedCase[] = [
     says: "metadata.name must start with a letter",
   },
   { what: "a name with a dot", name: "a.b", spec: {}, says: "metadata.name must start with a" },
+  {
+    what: "a label of auxiliary pods that the operator selects by",
+    spec: { auxiliaryPods: { labels: { "app.kubernetes.io/instance": "other" } } },
+    says: "spec.auxiliaryPods.labels must not set app.kubernetes.io/name, instance",
+  },
   { what: "replicas 10", spec: { replicas: 10 }, says: "spec.replicas must be from 1 to 9" },
   { what: "replicas -1", spec: { replicas: -1 }, says: "spec.replicas must be from 1 to 9" },
   { what: "replicas 1.5", spec: { replicas: 1.5 }, says: "spec.replicas" },

@@ -64,6 +64,7 @@ import { RESTORED_CLAIMS } from "./scenarios/restored-claims.ts";
 import { RETENTION } from "./scenarios/retention.ts";
 import { S3_BACKUPS } from "./scenarios/s3-backups.ts";
 import { RETURNING_MEMBERS } from "./scenarios/returning-members.ts";
+import { QUOTA } from "./scenarios/quota.ts";
 import { SAMPLE } from "./scenarios/sample.ts";
 import { SIDECARS } from "./scenarios/sidecars.ts";
 import { SLOW_WEBHOOKS } from "./scenarios/slow-webhooks.ts";
@@ -161,6 +162,7 @@ const SCENARIOS: readonly Scenario[] = [
   ARCHIVE_SUSPENSION,
   KEY_ROTATION,
   SIDECARS,
+  QUOTA,
   IDENTITY,
   BLOCKED_SCALING,
   RETENTION,

@@ -187,6 +187,11 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
       },
     },
   ],
+  auxiliaryPods: {
+    labels: { a: "b" },
+    annotations: { a: "b" },
+    resources: { requests: { cpu: "1" }, limits: { cpu: "1" } },
+  },
   clientService: {
     type: "LoadBalancer",
     annotations: { a: "b" },
@@ -448,6 +453,11 @@ describe("the definition of RaftCluster", () => {
       "must have no such key: a key must be a name of at ",
       "must have no such key: keys under raft.crabmq.io/ ",
       "must have no such key: a key must be a name of at ",
+      "spec.auxiliaryPods.labels must not set app.kuberne",
+      "must have no such key: keys under raft.crabmq.io/ ",
+      "must have no such key: a key must be a name of at ",
+      "must have no such key: keys under raft.crabmq.io/ ",
+      "must have no such key: a key must be a name of at ",
       "spec.raft.electionTicks must be at least 5 times s",
       // No release has stored this field without them.
       "spec.compaction.maxAgeSeconds must be 0, which is ",
@@ -503,8 +513,9 @@ describe("the definition of RaftCluster", () => {
     expect(policy.spec.validations.length).toBeGreaterThan(10);
     for (const { expression, message } of policy.spec.validations) {
       expect(expression).not.toMatch(/\b(self|oldSelf)\b/);
-      // `whyNotMeetingPolicy` looks at no other field.
-      expect(message).toMatch(/^spec\.resources\S* must /);
+      // `whyNotMeetingPolicy` looks only at the members' resources. Where there is no policy,
+      // the API server refuses wrong resources of auxiliary pods in their Job or Deployment.
+      expect(message).toMatch(/^spec\.(auxiliaryPods\.)?resources\S* must /);
     }
   });
 

@@ -64,6 +64,7 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ["spec.resources.requests", NO_PODS],
   ["spec.resources.limits", NO_PODS],
   ["spec.podTemplate", NO_PODS],
+  ["spec.auxiliaryPods", NO_PODS],
   ["spec.podDisruptionBudget", NO_PODS],
   ["spec.env", NO_PODS],
   ["spec.clientService", NO_SERVICES],

@@ -1,6 +1,10 @@
 import type { RaftCluster } from "../../crd/api-types.ts";
 import type { WorkloadRequest } from "../../facts/host.ts";
-import { buildNetworkPolicy, type NetworkPolicyManifest } from "./network-policy.ts";
+import {
+  buildAuxiliaryPolicy,
+  buildNetworkPolicy,
+  type NetworkPolicyManifest,
+} from "./network-policy.ts";
 import {
   buildPodDisruptionBudget,
   type PodDisruptionBudgetManifest,
@@ -17,6 +21,8 @@ export interface ClusterResources {
   readonly podDisruptionBudget: PodDisruptionBudgetManifest | null;
   /** Null if the spec asks for no NetworkPolicy. An existing one must then be deleted. */
   readonly networkPolicy: NetworkPolicyManifest | null;
+  /** The NetworkPolicy of the pods of backups and mirrors. It is null if `networkPolicy` is. */
+  readonly auxiliaryPolicy: NetworkPolicyManifest | null;
   readonly statefulSet: StatefulSetManifest;
 }
 
@@ -44,6 +50,10 @@ export function buildResources(
       networkPolicy === undefined
         ? null
         : buildNetworkPolicy(cluster, networkPolicy, operatorNamespace),
+    auxiliaryPolicy:
+      networkPolicy === undefined
+        ? null
+        : buildAuxiliaryPolicy(cluster, networkPolicy, operatorNamespace),
     statefulSet: buildStatefulSet(cluster, workload),
   };
 }

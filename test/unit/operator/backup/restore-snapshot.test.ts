@@ -99,6 +99,39 @@ it("reports why a snapshot cannot be restored, and tries again with a corrected 
   expect(jobsIn(world)).toHaveLength(2);
 });
 
+it.each([
+  ["has no pod", null, true],
+  [
+    "is at work",
+    { phase: "Running", containerStatuses: [{ name: "node", state: { running: {} } }] },
+    false,
+  ],
+])(
+  "replaces only a Job that is held up when spec.auxiliaryPods changes: it %s",
+  async (_what, status, isReplaced) => {
+    await using world = await startRestoring();
+    await errorOf(ensure(world));
+    const { name } = jobOf(world);
+    const uid = world.server.get("jobs", name)?.metadata.uid;
+    if (status !== null) {
+      const labels = { "batch.kubernetes.io/job-name": name };
+      world.server.create("pods", {
+        metadata: { name, labels, ownerReferences: [{ uid }] },
+        status,
+      });
+    }
+    const auxiliaryPods = { resources: { limits: { cpu: "750m" } } };
+    world.server.change("raftclusters", KEY.name, { spec: { auxiliaryPods } });
+
+    for (let round = 0; round < 3; round += 1) {
+      expect(await errorOf(ensure(world))).toMatchObject({ progress: "Restoring" });
+    }
+
+    expect(jobsIn(world)).toHaveLength(1);
+    expect(JSON.stringify(jobsIn(world)).includes("750m")).toBe(isReplaced);
+  },
+);
+
 it("restores a second from a folder", async () => {
   await using world = await startRestoring();
   const restore = { path: "demo/id/", toRevision: null, toTime: "2026-03-10T14:31:59Z" };
@@ -167,7 +200,11 @@ it("does not try again with a wrong setting, as a backup does not", async () => 
 
   const onExitCodes = { values: [EXIT_CODE.usage, EXIT_CODE.configuration] };
   expect(jobsIn(world)).toMatchObject([
-    { spec: { podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes }] } } },
+    {
+      spec: {
+        podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes }, { action: "Ignore" }] },
+      },
+    },
   ]);
 });
 

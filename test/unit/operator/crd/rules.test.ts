@@ -63,6 +63,12 @@ const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unkno
   ["RaftCluster.metadata.namespace", "team-a", "Team"],
   ["RaftCluster.metadata.labels", { a: "b" }, { "a b": "c d" }],
   ["RaftCluster.metadata.annotations", { "A.b/c": "d" }, { "a b": "c".repeat(262_144) }],
+  [
+    `${CLUSTER}.auxiliaryPods`,
+    { labels: { a: "b" } },
+    { labels: { "app.kubernetes.io/name": "b" } },
+  ],
+  [`${CLUSTER}.auxiliaryPods.resources.limits`, { cpu: 1 }, { "example.com/gpu": 1 }],
   [`${CLUSTER}.compaction.maxAgeSeconds`, 60, 59],
   [`${CLUSTER}.compaction.maxRevisions`, 1000, 999],
   [`${CLUSTER}.integrityChecks.intervalSeconds`, 60, 59],

@@ -618,8 +618,10 @@ describe("kubernetes host: ensure", () => {
 
     await host.ensure(asked, workload(1, "i"), SIGNAL);
     expect(JSON.stringify(server.get("networkpolicies", "demo"))).toContain("raft-system");
+    expect(server.get("networkpolicies", "demo.auxiliary")).not.toBeNull();
     await host.ensure(cluster, again, SIGNAL);
     expect(server.get("networkpolicies", "demo")).toBeNull();
+    expect(server.get("networkpolicies", "demo.auxiliary")).toBeNull();
 
     server.create("networkpolicies", { metadata: { name: "demo" }, spec: { theirs: true } });
     await host.ensure(cluster, again, SIGNAL);

@@ -144,6 +144,46 @@ spec:
             matchLabels:
               raft.crabmq.io/client-of: demo
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: demo.auxiliary
+  namespace: team-a
+  labels:
+    app.kubernetes.io/name: raftcluster
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/component: node
+    app.kubernetes.io/managed-by: raft-operator
+    raft.crabmq.io/cluster: demo
+  ownerReferences:
+    - apiVersion: raft.crabmq.io/v1alpha1
+      kind: RaftCluster
+      name: demo
+      uid: 11111111-2222-3333-4444-555555555555
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/managed-by: raft-operator
+      app.kubernetes.io/instance: demo
+    matchExpressions:
+      - key: raft.crabmq.io/cluster
+        operator: DoesNotExist
+  policyTypes:
+    - Ingress
+  ingress:
+    - ports:
+        - port: 2380
+          protocol: TCP
+      from:
+        - podSelector:
+            matchLabels:
+              raft.crabmq.io/archive-of: demo
+    - ports:
+        - port: 2381
+          protocol: TCP
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

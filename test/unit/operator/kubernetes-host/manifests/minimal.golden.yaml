@@ -112,6 +112,8 @@ spec:
 ---
 null
 ---
+null
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
