@@ -35,6 +35,8 @@ export interface RecoveryRequest {
   readonly clusterId: string;
   readonly abandonedClusterId: string;
   readonly storeId: string;
+  /** If this is given, the revision is raised far above this one and the member's own. */
+  readonly raise?: { readonly highestKnown: number };
 }
 
 function invalid(message: string): RpcError {
@@ -52,13 +54,25 @@ export function checkIdentityRequest(request: IdentityRequest): IdentityRequest 
 }
 
 /** @throws RpcError INVALID_ARGUMENT naming the field. */
-export function checkRecoveryRequest(request: RecoveryRequest): RecoveryRequest {
+export function checkRecoveryRequest(
+  request: Omit<RecoveryRequest, "raise"> & {
+    readonly raise?: { readonly highestKnown?: number | null } | null;
+  },
+): RecoveryRequest {
   const clusterId = checkClusterId(request.clusterId, "cluster_id");
   const abandonedClusterId = checkClusterId(request.abandonedClusterId, "abandoned_cluster_id");
   if (clusterId === abandonedClusterId) {
     throw invalid("cluster_id must be new, found that of the abandoned cluster");
   }
-  return { clusterId, abandonedClusterId, storeId: checkStoreId(request.storeId) };
+  const checked = { clusterId, abandonedClusterId, storeId: checkStoreId(request.storeId) };
+  if (request.raise === null || request.raise === undefined) {
+    return checked;
+  }
+  const highestKnown = request.raise.highestKnown ?? 0;
+  if (!Number.isSafeInteger(highestKnown)) {
+    throw invalid(`raise.highest_known must be below 2^53, found ${highestKnown}`);
+  }
+  return { ...checked, raise: { highestKnown } };
 }
 
 /**

@@ -9831,6 +9831,9 @@ export namespace raft {
             /** StatusResponse credentials. */
             credentials?: (raft.v1.CredentialsStatus.$Properties|null);
 
+            /** StatusResponse canRaiseRevision. */
+            canRaiseRevision: boolean;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -9968,6 +9971,9 @@ export namespace raft {
 
                 /** StatusResponse credentials */
                 credentials?: (raft.v1.CredentialsStatus.$Properties|null);
+
+                /** StatusResponse canRaiseRevision */
+                canRaiseRevision?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10612,6 +10618,9 @@ export namespace raft {
             /** RecoverRequest storeId. */
             storeId: string;
 
+            /** RecoverRequest raise. */
+            raise?: (raft.v1.RevisionRaise.$Properties|null);
+
             /**
              * Encodes the specified RecoverRequest message. Does not implicitly {@link raft.v1.RecoverRequest.verify|verify} messages.
              * @param message RecoverRequest message or plain object to encode
@@ -10645,12 +10654,72 @@ export namespace raft {
                 /** RecoverRequest storeId */
                 storeId?: (string|null);
 
+                /** RecoverRequest raise */
+                raise?: (raft.v1.RevisionRaise.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a RecoverRequest. */
             type $Shape = raft.v1.RecoverRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RevisionRaise.
+         * @deprecated Use raft.v1.RevisionRaise.$Properties instead.
+         */
+        interface IRevisionRaise extends raft.v1.RevisionRaise.$Properties {
+        }
+
+        /** Represents a RevisionRaise. */
+        class RevisionRaise {
+
+            /**
+             * Constructs a new RevisionRaise.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RevisionRaise.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevisionRaise highestKnown. */
+            highestKnown: number;
+
+            /**
+             * Encodes the specified RevisionRaise message. Does not implicitly {@link raft.v1.RevisionRaise.verify|verify} messages.
+             * @param message RevisionRaise message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RevisionRaise.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevisionRaise message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RevisionRaise & raft.v1.RevisionRaise.$Shape} RevisionRaise
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RevisionRaise & raft.v1.RevisionRaise.$Shape;
+        }
+
+        namespace RevisionRaise {
+
+            /** Properties of a RevisionRaise. */
+            interface $Properties {
+
+                /** RevisionRaise highestKnown */
+                highestKnown?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevisionRaise. */
+            type $Shape = raft.v1.RevisionRaise.$Properties;
         }
 
         /**

@@ -23698,6 +23698,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.IntegrityStatus.$Properties|null} [integrity] StatusResponse integrity
              * @property {string|null} [closedAs] StatusResponse closedAs
              * @property {raft.v1.CredentialsStatus.$Properties|null} [credentials] StatusResponse credentials
+             * @property {boolean|null} [canRaiseRevision] StatusResponse canRaiseRevision
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24036,6 +24037,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.credentials = null;
 
             /**
+             * StatusResponse canRaiseRevision.
+             * @member {boolean} canRaiseRevision
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.canRaiseRevision = false;
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -24129,6 +24138,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 37, wireType 2 =*/298).string(message.closedAs);
                 if (message.credentials != null && $Object.hasOwnProperty.call(message, "credentials"))
                     $root.raft.v1.CredentialsStatus.encode(message.credentials, writer.uint32(/* id 38, wireType 2 =*/306).fork(), _depth + 1).ldelim();
+                if (message.canRaiseRevision != null && $Object.hasOwnProperty.call(message, "canRaiseRevision") && message.canRaiseRevision !== false)
+                    writer.uint32(/* id 39, wireType 0 =*/312).bool(message.canRaiseRevision);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24490,6 +24501,15 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.credentials = $root.raft.v1.CredentialsStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.credentials);
+                            continue;
+                        }
+                    case 39: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.canRaiseRevision = value;
+                            else
+                                delete message.canRaiseRevision;
                             continue;
                         }
                     }
@@ -26011,6 +26031,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [clusterId] RecoverRequest clusterId
              * @property {string|null} [abandonedClusterId] RecoverRequest abandonedClusterId
              * @property {string|null} [storeId] RecoverRequest storeId
+             * @property {raft.v1.RevisionRaise.$Properties|null} [raise] RecoverRequest raise
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -26067,6 +26088,14 @@ export const raft = $root.raft = (() => {
             RecoverRequest.prototype.storeId = "";
 
             /**
+             * RecoverRequest raise.
+             * @member {raft.v1.RevisionRaise.$Properties|null|undefined} raise
+             * @memberof raft.v1.RecoverRequest
+             * @instance
+             */
+            RecoverRequest.prototype.raise = null;
+
+            /**
              * Encodes the specified RecoverRequest message. Does not implicitly {@link raft.v1.RecoverRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.RecoverRequest
@@ -26088,6 +26117,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.abandonedClusterId);
                 if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.storeId);
+                if (message.raise != null && $Object.hasOwnProperty.call(message, "raise"))
+                    $root.raft.v1.RevisionRaise.encode(message.raise, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26159,6 +26190,12 @@ export const raft = $root.raft = (() => {
                                 delete message.storeId;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.raise = $root.raft.v1.RevisionRaise.decode(reader, reader.size(), $undefined, _depth + 1, message.raise);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -26177,6 +26214,142 @@ export const raft = $root.raft = (() => {
             };
 
             return RecoverRequest;
+        })();
+
+        v1.RevisionRaise = (function() {
+
+            /**
+             * Properties of a RevisionRaise.
+             * @typedef {Object} raft.v1.RevisionRaise.$Properties
+             * @property {number|null} [highestKnown] RevisionRaise highestKnown
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RevisionRaise.
+             * @memberof raft.v1
+             * @interface IRevisionRaise
+             * @augments raft.v1.RevisionRaise.$Properties
+             * @deprecated Use raft.v1.RevisionRaise.$Properties instead.
+             */
+
+            /**
+             * Shape of a RevisionRaise.
+             * @typedef {raft.v1.RevisionRaise.$Properties} raft.v1.RevisionRaise.$Shape
+             */
+
+            /**
+             * Constructs a new RevisionRaise.
+             * @memberof raft.v1
+             * @classdesc Represents a RevisionRaise.
+             * @constructor
+             * @param {raft.v1.RevisionRaise.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RevisionRaise = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RevisionRaise highestKnown.
+             * @member {number} highestKnown
+             * @memberof raft.v1.RevisionRaise
+             * @instance
+             */
+            RevisionRaise.prototype.highestKnown = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified RevisionRaise message. Does not implicitly {@link raft.v1.RevisionRaise.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.RevisionRaise
+             * @static
+             * @param {raft.v1.RevisionRaise.$Properties} message RevisionRaise message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevisionRaise.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.highestKnown != null && $Object.hasOwnProperty.call(message, "highestKnown") && (typeof message.highestKnown === "object" ? message.highestKnown.low || message.highestKnown.high : message.highestKnown !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.highestKnown);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevisionRaise message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.RevisionRaise
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.RevisionRaise & raft.v1.RevisionRaise.$Shape} RevisionRaise
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevisionRaise.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RevisionRaise();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.highestKnown = value;
+                            else
+                                delete message.highestKnown;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RevisionRaise;
         })();
 
         v1.RecoverResponse = (function() {

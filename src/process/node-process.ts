@@ -1,5 +1,5 @@
 import { Registry } from "prom-client";
-import { planClusterRecovery } from "../core/members/cluster-recovery.ts";
+import { isApplyingRecovery } from "../core/members/cluster-recovery.ts";
 import { DivergedError } from "../raft/index.ts";
 import type { IdentityAssignment, Storage, StoreIdentity } from "../storage/types.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
@@ -54,9 +54,12 @@ import {
   type ProcessParts,
 } from "./process-wiring.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
+import { planRecovery } from "./identity/recovery-plan.ts";
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+
+const RECOVERY_POLL_MS = 5;
 
 /**
  * Manages the life cycle of one node, from its open store to its shutdown. `runNode` handles the
@@ -90,6 +93,7 @@ export class NodeProcess implements ProcessControl {
   readonly #outcome: Promise<ProcessOutcome>;
   #settle: (outcome: ProcessOutcome) => void = () => undefined;
   #assigned: AssignedNode | null = null;
+  #recoveryTimer: Disposable | null = null;
   #state: ProcessState = { kind: "active" };
   /** The number of the client port, or null until `start` has reserved it. */
   #clientPort: number | null = null;
@@ -343,7 +347,11 @@ export class NodeProcess implements ProcessControl {
       await this.#integrity.close();
       await this.#assigned?.node.close();
       await this.#dependencies.abandoned.leave(abandonedClusterId);
-      await this.#storage.recover?.(planClusterRecovery(this.#storage, clusterId));
+      const raise =
+        request.raise === undefined || this.#options.stateMachine.kind !== "kv"
+          ? null
+          : { ...request.raise, nowMs: Date.now() };
+      await this.#storage.recover?.(planRecovery(this.#storage, { clusterId, raise }));
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -654,7 +662,8 @@ export class NodeProcess implements ProcessControl {
   #followMembership(): Promise<void> {
     this.#integrity.noteMember();
     const canServe = withdrawalOf(this.#state) === null && !this.#integrity.isUnfit;
-    const isMember = canServe && this.#assigned?.node.isMember() === true;
+    const isMember =
+      canServe && this.#assigned?.node.isMember() === true && !this.#waitsForRecovery();
     if (isMember !== this.#areClientsAdmitted && !isEnding(this.#state)) {
       this.#areClientsAdmitted = isMember;
       this.#dependencies.logger.info(
@@ -666,6 +675,21 @@ export class NodeProcess implements ProcessControl {
       this.#admission.catch((error: unknown) => this.#fail(error));
     }
     return this.#admission;
+  }
+
+  /**
+   * Returns true while clients must wait for a recovery to raise the revision. It then looks again
+   * soon, so that the client port opens as soon as the member is ready.
+   */
+  #waitsForRecovery(): boolean {
+    const isWaiting = !isEnding(this.#state) && isApplyingRecovery(this.#storage);
+    if (isWaiting && this.#recoveryTimer === null) {
+      this.#recoveryTimer = this.#dependencies.clock.after(RECOVERY_POLL_MS, () => {
+        this.#recoveryTimer = null;
+        void this.#followMembership();
+      });
+    }
+    return isWaiting;
   }
 
   /**

@@ -275,11 +275,14 @@ export class RocksDbStorage implements Storage {
       this.#crashPoint("before-recover");
       const writes = [
         ...replaceOperations(this.#log, next.log.generation, recovery.replaced),
+        ...appendOperations(this.#log, next.log.generation, recovery.appended),
         ...recordOperations(this.#state, next),
       ];
       await this.#write(writes, { sync: true });
       this.#crashPoint("after-recover");
       this.#window.clear();
+      this.#termRuns.append(recovery.appended);
+      this.#sizes.append(recovery.appended);
       this.#become(next);
     });
   }

@@ -359,10 +359,13 @@ export function stateRecovered(state: StoreState, recovery: ClusterRecovery): St
     recovery.replaced.every(({ index }) => index > applied.index && index <= log.lastIndex),
     "only entries that are not applied are replaced",
   );
+  assertContiguous(recovery.appended, log);
+  assert(truncatedFrom(log, recovery.appended) === null, "a recovery keeps the whole log");
+  const lastIndex = log.lastIndex + recovery.appended.length;
   return {
     identity: { ...identity, clusterId },
-    hardState: { term, vote: null, commit: log.lastIndex },
-    log,
+    hardState: { term, vote: null, commit: lastIndex },
+    log: { ...log, lastIndex },
     applied: { ...applied, confState, memberBook },
   };
 }

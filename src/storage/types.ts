@@ -87,6 +87,8 @@ export interface ClusterRecovery {
    * recovered from this volume. Their terms stay the same.
    */
   readonly replaced: readonly Entry[];
+  /** Small entries that continue the log, and are committed with it. */
+  readonly appended: readonly Entry[];
 }
 
 /**

@@ -252,6 +252,7 @@ function toStatusResponse(
     tls: toTlsStatus(status.tls),
     lastTerm: status.lastTerm,
     revision: status.revision ?? 0,
+    canRaiseRevision: status.revision !== null,
     ...(status.auth === null ? {} : { auth: toAuthStatus(status.auth) }),
     closedAs: status.auth?.closedAs ?? "",
     ...(node === null ? {} : toNodeFields(node)),

@@ -39,8 +39,14 @@ export function whyNotRecoverable(storage: Storage): string | null {
  * Plans a new cluster that has this member as its only voter and keeps all entries of its log.
  * Membership changes that are not applied yet are replaced by empty entries, because they could
  * bring back a lost member or remove this one.
+ *
+ * @param last is a command to append to the log, with the format version that it needs.
  */
-export function planClusterRecovery(storage: Storage, clusterId: string): ClusterRecovery {
+export function planClusterRecovery(
+  storage: Storage,
+  clusterId: string,
+  last?: { readonly data: Uint8Array; readonly formatVersion: number },
+): ClusterRecovery {
   const refusal = whyNotRecoverable(storage);
   const identity = storage.identity();
   assert(refusal === null && identity.kind === "assigned", "cannot recover: {}", refusal);
@@ -63,17 +69,35 @@ export function planClusterRecovery(storage: Storage, clusterId: string): Cluste
       replaced.push({ ...entry, type: "normal", data: EMPTY_BYTES, context: EMPTY_BYTES });
     }
   }
+  const term = storage.initialState().hardState.term + 1;
+  const appended: Entry[] = [];
+  if (last !== undefined) {
+    const index = storage.lastIndex() + 1;
+    appended.push({ type: "normal", term, index, data: last.data, context: EMPTY_BYTES });
+    // The only member of the new cluster is this one, so nobody else has to support the format.
+    const formatVersion = Math.max(memberBook.formatVersion ?? 0, last.formatVersion);
+    memberBook = { ...memberBook, formatVersion };
+  }
   return {
     clusterId,
-    term: storage.initialState().hardState.term + 1,
+    term,
     confState,
     memberBook: {
       ...memberBook,
       members: memberBook.members.filter(({ nodeId }) => nodeId === identity.nodeId),
-      configurationIndex: storage.lastIndex(),
+      configurationIndex: storage.lastIndex() + appended.length,
     },
     replaced,
+    appended,
   };
+}
+
+/**
+ * Returns true until a recovered member has applied the log with which its cluster began. At no
+ * other time is the stored configuration ahead of the applied entries.
+ */
+export function isApplyingRecovery(storage: Pick<Storage, "memberBook" | "appliedIndex">): boolean {
+  return storage.appliedIndex() < storage.memberBook().configurationIndex;
 }
 
 function hasDamagedEntry(storage: Storage): boolean {
@@ -88,7 +112,7 @@ function hasDamagedEntry(storage: Storage): boolean {
   return false;
 }
 
-function* unappliedEntries(storage: Storage): Generator<Entry, void, undefined> {
+export function* unappliedEntries(storage: Storage): Generator<Entry, void, undefined> {
   const end: LogIndex = storage.lastIndex() + 1;
   for (let next = storage.appliedIndex() + 1; next < end; ) {
     const result = storage.entries(next, end, READ_BYTES_MAX);

@@ -115,6 +115,8 @@ export type NodeStatus =
       readonly lastIndex?: number;
       readonly lastTerm?: number;
       readonly revision?: number;
+      /** Set if a recovery from this member can raise the revision. */
+      readonly canRaiseRevision?: true;
       readonly version: string;
       /**
        * Set if the node has stopped for good because its committed entries differ from the
@@ -245,6 +247,8 @@ export interface RecoverCall {
   readonly clusterId: string;
   readonly abandonedClusterId: string;
   readonly storeId: string;
+  /** Asks to raise the revision. Older releases ignore it. */
+  readonly raise?: { readonly highestKnown: number };
 }
 
 /**
@@ -692,6 +696,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     lastIndex: number("last_index", answer.lastIndex),
     lastTerm: number("last_term", answer.lastTerm),
     revision: number("revision", answer.revision),
+    ...(answer.canRaiseRevision ? { canRaiseRevision: true } : {}),
     ...(historyBounds === null || historyBounds === undefined
       ? {}
       : {

@@ -1,6 +1,8 @@
 import type { AbandonedStatus, RaftClusterStatus, RecoveryStatus } from "../crd/api-types.ts";
 import { RECOVER_FROM } from "../crd/api-types.ts";
+import { parseRecoverFrom } from "../crd/recovery-request.ts";
 import { isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
+import type { RecoverCall } from "../facts/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
 import { isStoppedByDamage } from "../members/damage.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
@@ -32,6 +34,7 @@ export type RecoveryDecision =
     }
   | {
       readonly kind: "recover";
+      readonly raise: RecoverCall["raise"];
       readonly recovery: RecoveryStatus;
       readonly survivor: AssignedPod;
     }
@@ -62,10 +65,11 @@ function startRecovery(
   request: string,
   whyNot: typeof whyNotLost,
 ): RecoveryDecision {
-  const [podName = "", storeId = "", ...rest] = request.split("/");
-  if (podName === "" || storeId === "" || rest.length > 0) {
-    return refusalOf(`${JSON.stringify(request)} is not POD/STOREID`);
+  const parsed = parseRecoverFrom(request);
+  if (parsed === null) {
+    return refusalOf(`${JSON.stringify(request)} is not POD/STOREID or POD/STOREID/keep-revision`);
   }
+  const { podName, storeId } = parsed;
   const { cluster, pods } = observation;
   const seen = pods.find(({ pod }) => pod.name === podName);
   if (seen === undefined) {
@@ -129,14 +133,27 @@ function continueRecovery(
         ? "the cluster had a quorum again meanwhile"
         : null);
     return why === null
-      ? { kind: "recover", recovery, survivor }
+      ? { kind: "recover", recovery, survivor, raise: raiseFor(observation, request) }
       : { kind: "giveUp", recovery, survivor, why };
   }
   // A recovery from quorum loss is waiting for the surviving member that was chosen to start the
   // new cluster. That member may never come back either, so the user can name another one.
-  const isForAnother = request !== undefined && !request.endsWith(`/${recovery.storeID}`);
+  const isForAnother =
+    request !== undefined && parseRecoverFrom(request)?.storeId !== recovery.storeID;
   const goesOnAnyway = isUsable ? whyNotLost : () => null;
   return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
+}
+
+/** Returns how a recovery raises the revision, or undefined if the user wants to keep it. */
+function raiseFor({ pods }: ClusterObservation, request = ""): RecoverCall["raise"] {
+  const revisions = pods.map(({ report }) =>
+    report.kind === "answered" && report.status.state === "Assigned"
+      ? (report.status.revision ?? 0)
+      : 0,
+  );
+  return parseRecoverFrom(request)?.keepsRevision === true
+    ? undefined
+    : { highestKnown: Math.max(0, ...revisions) };
 }
 
 /**
@@ -156,16 +173,18 @@ export function wronglyAbandonedId({ observation, assessment }: PlanFacts): stri
  * Returns the surviving member's address and the request for the call that starts or cancels a
  * recovery from quorum loss.
  */
-export function callOfSurvivor({
-  recovery,
-  survivor,
-}: Extract<RecoveryDecision, { readonly kind: "recover" | "giveUp" }>): SurvivorCall {
+export function callOfSurvivor(
+  decision: Extract<RecoveryDecision, { readonly kind: "recover" | "giveUp" }>,
+): SurvivorCall {
+  const { recovery, survivor } = decision;
+  const raise = decision.kind === "recover" ? decision.raise : undefined;
   return {
     node: { podName: survivor.pod.name, adminAddress: survivor.pod.adminAddress },
     call: {
       clusterId: recovery.clusterID,
       abandonedClusterId: recovery.abandonedClusterID,
       storeId: recovery.storeID,
+      ...(raise === undefined ? {} : { raise }),
     },
   };
 }

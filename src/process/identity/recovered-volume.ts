@@ -1,6 +1,7 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import { planClusterRecovery, whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
+import { whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
+import { FORMAT_VERSION_VALUE_FILES, FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.ts";
 import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
 import { SystemClock } from "../../utils/clock.ts";
@@ -8,6 +9,7 @@ import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { errorCode } from "../../utils/thrown.ts";
 import { AbandonedClusters } from "./abandoned-clusters.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { mayBeClosed, planRecovery } from "./recovery-plan.ts";
 import { checkNoUnfinishedRestore } from "./unfinished-restore.ts";
 
 /** Every RocksDB database has this file, so it shows that a folder holds a database. */
@@ -19,6 +21,12 @@ export interface SurvivingVolume {
   readonly nodeId: number;
   readonly address: string;
   readonly lastIndex: number;
+  readonly formatVersion: number;
+  /**
+   * The state of the key-value store. It is `unknown` if the volume has an older format, in which
+   * its rows cannot be told from those of a custom state machine.
+   */
+  readonly keys: "open" | "closed" | "unknown";
   /**
    * The other members in the last Raft configuration that is stored on the volume, each as "node ID
    * at ADDRESS".
@@ -29,7 +37,8 @@ export interface SurvivingVolume {
 /**
  * Recovers a cluster offline from the volume of a stopped node. It passes a description of the
  * volume to `decide`. If that returns a cluster id, the volume becomes the only member of a new
- * cluster with that id, which is durable when this function resolves.
+ * cluster with that id, which is durable when this function resolves. The revision is raised if
+ * the volume's `keys` are open, unless `keepsRevision` is true.
  *
  * @throws ConfigurationError if no cluster can begin with this volume; StorageError, LOCKED if the
  * node runs.
@@ -37,6 +46,7 @@ export interface SurvivingVolume {
 export async function recoverVolume(
   dataDir: string,
   decide: (found: SurvivingVolume) => Promise<string | null>,
+  { keepsRevision }: { readonly keepsRevision: boolean },
 ): Promise<void> {
   await checkIsDatabase(dataDir);
   await checkNoUnfinishedRestore(dataDir);
@@ -48,12 +58,16 @@ export async function recoverVolume(
       throw new ConfigurationError(`${dataDir}: ${refusal}`);
     }
     const { nodeId, clusterId } = identity;
-    const { members } = storage.memberBook();
+    const { members, formatVersion = FORMAT_VERSIONS.min } = storage.memberBook();
+    const isKv = formatVersion >= FORMAT_VERSION_VALUE_FILES;
+    const keys = isKv ? (mayBeClosed(storage) ? "closed" : "open") : "unknown";
     const chosen = await decide({
       clusterId,
       nodeId,
       address: members.find((member) => member.nodeId === nodeId)?.address ?? "",
       lastIndex: storage.lastIndex(),
+      formatVersion,
+      keys,
       others: members
         .filter((member) => member.nodeId !== nodeId)
         .map((member) => `node ${member.nodeId} at ${member.address}`),
@@ -65,7 +79,8 @@ export async function recoverVolume(
         { clock: new SystemClock(), logger },
       );
       await abandoned.leave(clusterId);
-      await storage.recover(planClusterRecovery(storage, chosen));
+      const raise = isKv && !keepsRevision ? { highestKnown: 0, nowMs: Date.now() } : null;
+      await storage.recover(planRecovery(storage, { clusterId: chosen, raise }));
     }
   } finally {
     await storage.close();

@@ -163,11 +163,16 @@ export class MemoryStorage implements Storage {
       const image = {
         ...this.#image,
         state: stateRecovered(state, recovery),
-        entries: entries.slice(0, entryCount).map((entry) => replaced.get(entry.index) ?? entry),
+        entries: [
+          ...entries.slice(0, entryCount).map((entry) => replaced.get(entry.index) ?? entry),
+          ...recovery.appended,
+        ],
+        entryCount: entryCount + recovery.appended.length,
       };
       this.#crashPoint("before-recover");
       await this.#commit(image, true);
       this.#crashPoint("after-recover");
+      this.#sizes.append(recovery.appended);
     });
   }
 

@@ -38,8 +38,19 @@ it("a local cluster that lost two of three volumes goes on with the third", asyn
     survivors: [{ podName: "it-1", revision: expect.any(Number) }],
     recovered: false,
   });
-  const recovered = await done(raftctl, "recover", "it", "--from", "it-1", "--yes");
+  const recovered = await done(
+    raftctl,
+    "recover",
+    "it",
+    "--from",
+    "it-1",
+    "--yes",
+    "--keep-revision",
+  );
 
+  expect(recovered.stderr).toContain("The revision is not raised, because --keep-revision");
+  const put = await done(raftctl, "kv", "put", "next", "value", "--json");
+  expect(JSON.parse(put.stdout)).toEqual({ revision: 3 });
   expect(recovered.stdout).toContain("it is available again");
   expect((await done(raftctl, "kv", "get", "key")).stdout).toBe("value\n");
   const after = await raftctl.ready();

@@ -143,7 +143,7 @@ describe("the volume of a survivor", () => {
     const old = described(storage);
     await storage.close();
     const doomed = await open(path, point);
-    const plan = planClusterRecovery(doomed, "new");
+    const plan = planClusterRecovery(doomed, "new", { data: bytes("raise"), formatVersion: 15 });
     await expect(doomed.recover(plan)).rejects.toThrow(point);
     await doomed.close();
 
@@ -154,9 +154,13 @@ describe("the volume of a survivor", () => {
     } else {
       expect(found.identity()).toMatchObject({ clusterId: "new" });
       expect(found.initialState()).toEqual({
-        hardState: { term: plan.term, vote: null, commit: 12 },
+        hardState: { term: plan.term, vote: null, commit: 13 },
         confState: plan.confState,
       });
+      expect([found.term(13), found.memberBook().formatVersion]).toEqual([
+        { kind: "term", term: plan.term },
+        15,
+      ]);
     }
     await found.close();
   });

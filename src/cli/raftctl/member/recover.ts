@@ -1,6 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AssignedNodeStatus } from "../../../operator/facts/admin-client.ts";
 import { type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
+import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
+import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { formatRecoverFrom } from "../../../operator/crd/recovery-request.ts";
 import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
 import { majorityOf } from "../../../operator/members/membership-view.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -15,6 +19,13 @@ import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { askNodes } from "../status/node-answers.ts";
 import { table } from "../shell/terminal.ts";
 import { resultLine } from "../shell/result.ts";
+import {
+  KEPT_ON_REQUEST,
+  keptWarning,
+  newerBackupWarning,
+  revisionNotes,
+  type RevisionOutlook,
+} from "./recovery-notes.ts";
 
 const ASK_DEADLINE_MS = 5000;
 const LOOK_EVERY_MS = 1000;
@@ -26,6 +37,7 @@ const LOOK_EVERY_MS = 1000;
 interface FailedCluster {
   readonly endpoints: readonly AdminEndpoint[];
   read(): Promise<RaftCluster>;
+  backups(): Promise<readonly RaftBackup[]>;
   request(survivor: string): Promise<void>;
 }
 
@@ -54,6 +66,10 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   }
   requireLoss(survivors, before);
   const from = command.values.get("from");
+  await warnOfNewerBackup(context, cluster, {
+    before,
+    survivor: survivors.find(({ podName }) => podName === from) ?? survivors[0],
+  });
   const { name } = before.metadata;
   const result = { cluster: name, survivors: survivors.map(survivorToJson), recovered: false };
   if (from === undefined && survivors.length > 0) {
@@ -66,16 +82,92 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   }
   const chosen = chooseSurvivor(survivors, from);
   terminal.note(whatIsLost(chosen, survivors));
+  const keepsRevision = command.flags.has("keep-revision");
+  const outlook = keepsRevision ? KEPT_ON_REQUEST : outlookOf(chosen);
+  for (const note of revisionNotes(outlook)) {
+    terminal.note(note);
+  }
   const question = `Begin a new cluster ${name} with the data of ${chosen.podName}? Members that return later will serve nobody.`;
   if (!(await confirm(context, question))) {
     terminal.out(resultLine(context, "nothing was changed", result));
     return EXIT_CODE.failure;
   }
-  await cluster.request(`${chosen.podName}/${chosen.node.storeId}`);
+  const { podName, node } = chosen;
+  await cluster.request(formatRecoverFrom({ podName, storeId: node.storeId, keepsRevision }));
   const clusterID = await showProgress(context, { cluster, before, untilMs });
+  const revisionRaised =
+    outlook.kind === "raised" && (await confirmRaise(context, cluster, chosen));
   const sentence = `${name} is available again, as cluster ${clusterID}`;
-  terminal.out(resultLine(context, sentence, { ...result, recovered: true, clusterID }));
+  terminal.out(
+    resultLine(context, sentence, { ...result, recovered: true, clusterID, revisionRaised }),
+  );
   return EXIT_CODE.ok;
+}
+
+async function warnOfNewerBackup(
+  { terminal }: CommandContext,
+  cluster: FailedCluster,
+  { before, survivor }: { readonly before: RaftCluster; readonly survivor: Survivor | undefined },
+): Promise<void> {
+  if (survivor === undefined) {
+    return;
+  }
+  const backups = await cluster.backups().catch((error: unknown) => {
+    if (!(error instanceof HostError)) {
+      throw error;
+    }
+    // A recovery must also be possible for somebody who may not read the backups.
+    terminal.note(`the RaftBackups were not compared with the survivor: ${error.message}`);
+    return [];
+  });
+  const { podName, node } = survivor;
+  const warning = newerBackupWarning(before, backups, { podName, revision: node.revision ?? 0 });
+  if (warning !== null) {
+    terminal.note(warning);
+  }
+}
+
+function outlookOf({ podName, node }: Survivor): RevisionOutlook {
+  if (node.revision === 0) {
+    return { kind: "none" };
+  }
+  if (node.closedAs !== undefined) {
+    return { kind: "closed" };
+  }
+  return node.canRaiseRevision === true
+    ? { kind: "raised", formatVersion: node.formatVersion ?? 0 }
+    : { kind: "kept", because: `${podName} runs an older release (${node.version})` };
+}
+
+/**
+ * Returns whether the new cluster has really raised the revision, and warns if not. Nothing shows
+ * beforehand that the operator is too old to ask for it.
+ */
+async function confirmRaise(
+  { terminal, signal }: CommandContext,
+  { endpoints }: FailedCluster,
+  { podName, node }: Survivor,
+): Promise<boolean> {
+  const own = endpoints.filter(({ name }) => name === podName);
+  const [answer] = await askNodes(own, { deadlineMs: ASK_DEADLINE_MS, signal });
+  const after = answer?.status?.state === "Assigned" ? answer.status : null;
+  if (after === null) {
+    terminal.note(
+      `WARNING: ${podName} did not say whether it has raised the revision. Unless status shows a revision above ${(node.revision ?? 0) + LOST_REVISIONS}, restart all clients that watch or cache keys.`,
+    );
+    return false;
+  }
+  const isRaised = (after.revision ?? 0) >= (node.revision ?? 0) + LOST_REVISIONS;
+  if (!isRaised) {
+    terminal.note(
+      keptWarning(
+        after.closedAs === undefined
+          ? "the operator runs an older release, or a mirror was just closing the cluster"
+          : "a mirror has closed the cluster",
+      ),
+    );
+  }
+  return isRaised;
 }
 
 function survivorToJson({ podName, node }: Survivor): object {
@@ -91,6 +183,7 @@ async function inKubernetes(context: CommandContext): Promise<FailedCluster> {
   return {
     endpoints: await nodes.admins(),
     read: () => clusters.read(resource.metadata.name, context.signal),
+    backups: async () => (await clusters.backups(context.signal)).map(toRaftBackup),
     request: (survivor) => clusters.requestRecovery(resource, survivor, context.signal),
   };
 }
@@ -108,6 +201,7 @@ async function onThisMachine(context: CommandContext): Promise<FailedCluster> {
   return {
     endpoints: await adminEndpoints(cluster),
     read: async () => (await store.read()).resource ?? cluster.resource,
+    backups: () => Promise.resolve([]),
     request: async (survivor) => {
       await store.change(
         (state) => ({

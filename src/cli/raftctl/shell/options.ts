@@ -63,6 +63,7 @@ export type OptionName =
   | "clients-stopped"
   | "source-is-gone"
   | "discard"
+  | "keep-revision"
   | "replicas"
   | "data"
   | "member"
@@ -297,6 +298,9 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     help: "open the target without the source, and lose the writes that were not copied",
   },
   discard: { help: "delete all keys of the cluster or tenant before reopening it" },
+  "keep-revision": {
+    help: "do not raise the revision; the history stays readable, but clients that watch or cache keys must be restarted",
+  },
   cancel: {},
   yes: { short: "y", help: "do not ask for confirmation" },
   continue: { help: "confirm that the clients have the new credentials, and revoke the old ones" },

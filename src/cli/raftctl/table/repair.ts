@@ -27,7 +27,7 @@ export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair"
     name: "recover",
     ...OPTIONAL_CLUSTER,
     usage: "[NAME] [--from POD]",
-    options: ["from", "yes", ...REQUEST],
+    options: ["from", "keep-revision", "yes", ...REQUEST],
     explains: {
       from: "the surviving pod whose data the cluster keeps",
       timeout: "how long to wait until the cluster is available again",
@@ -35,7 +35,7 @@ export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair"
     timeoutSeconds: 600,
     summary: "rebuild a cluster that has lost its quorum for good",
     details:
-      "A new cluster begins with the data of one surviving member, so writes that this member lacks are lost. Without --from, the command only lists the survivors.",
+      "A new cluster begins with the data of one surviving member, so writes that this member lacks are lost. The revision is raised, so that clients read everything again. Without --from, the command only lists the survivors.",
     examples: {
       "See which survivor has the newest data": "raftctl recover demo",
       "Begin again with the data of demo-1": "raftctl recover demo --from demo-1",
@@ -46,7 +46,7 @@ export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair"
     name: "member recover",
     ...NO_ARGUMENT,
     usage: "--data-dir DIR",
-    options: ["data-dir", "yes", ...JSON_OUTPUT],
+    options: ["data-dir", "keep-revision", "yes", ...JSON_OUTPUT],
     explains: { "data-dir": "the volume of the stopped member" },
     summary: "turn a stopped member's volume into a new cluster",
     details:

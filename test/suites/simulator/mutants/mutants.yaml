@@ -1488,6 +1488,18 @@ mutants:
           for (const clusterId of new Set([...earlier, step.call.abandonedClusterId])) {
         after: |-
           for (const clusterId of new Set(earlier)) {
+  - name: recovery-keeps-old-watches
+    group: operator
+    rule: "a recovery raises the revision and tells old watches to start over"
+    source: "docs/operating/something-is-lost.md"
+    killedBy: sim
+    profile: operator
+    edits:
+      - file: src/process/identity/recovery-plan.ts
+        before: |-
+          hidesHistory: true,
+        after: |-
+          hidesHistory: false,
   - name: volume-of-the-old-cluster-deleted
     group: operator
     rule: "a volume that a cluster without its quorum has left is neither deleted nor reused"

@@ -10,7 +10,7 @@ import {
   type RecoveryRequest,
   needsIdentity,
 } from "../../../../src/api/identity-request.ts";
-import { planClusterRecovery } from "../../../../src/core/members/cluster-recovery.ts";
+import { planRecovery } from "../../../../src/process/identity/recovery-plan.ts";
 import { whyNotStartRestored } from "../../../../src/process/identity/identity-checks.ts";
 import {
   ABANDONED,
@@ -132,6 +132,7 @@ export class NodeControl implements ProcessControl {
   status(): ProcessStatus {
     const identity = this.#life.storage.identity();
     const assigned = identity.kind === "assigned";
+    this.#checks.recovery.asked(this.#life);
     return {
       state: this.#isStopping ? "stopping" : assigned ? "running" : "unassigned",
       identity,
@@ -230,7 +231,9 @@ export class NodeControl implements ProcessControl {
     }
     this.#checks.recovery.recovering(request, storage);
     await this.#life.parts?.node.close();
-    await storage.recover(planClusterRecovery(storage, request.clusterId));
+    const nowMs = this.#simulation.world.nowUs / 1000;
+    const raise = request.raise === undefined ? null : { ...request.raise, nowMs };
+    await storage.recover(planRecovery(storage, { clusterId: request.clusterId, raise }));
     this.#simulation.meet(storage);
     this.#isStopping = true;
     this.#life.schedule(this.#simulation.options.tickMs * 1000, () => {

@@ -224,8 +224,58 @@ it("kubectl raft recover compares the survivors, asks the operator, and waits", 
   expect(ran.notes).toContainEqual(
     expect.stringContaining("demo-1 has newer entries than demo-0, which would be lost"),
   );
+  expect(ran.notes).toContainEqual(
+    expect.stringContaining("The revision is not raised, because demo-0 runs an older release"),
+  );
   expect([ran.code, ran.out.at(-1)]).toEqual([0, "demo is available again, as cluster new"]);
   expect(operator).toHaveBeenCalledOnce();
+});
+
+it("kubectl raft recover warns if an older operator has not raised the revision", async () => {
+  const server = await startServer({
+    "demo-0:2382": await survivor(0, { index: 20, term: 3 }, { canRaiseRevision: true }),
+  });
+  const stop = setInterval(() => {
+    if (JSON.stringify(server.get("raftclusters", "demo")).includes("demo-0/store-0")) {
+      const annotations = { "raft.crabmq.io/recover-from": null };
+      const conditions = [{ type: "Available", status: "True", reason: "r", message: "m" }];
+      setStatus(server, { clusterID: "new", conditions });
+      server.change("raftclusters", "demo", { metadata: { annotations } });
+    }
+  }, 10);
+  onTestFinished(() => clearInterval(stop));
+
+  const { out, notes } = await kubectlRaft("recover", "--from=demo-0", "--yes", "--json");
+
+  expect(notes.at(-1)).toContain("not raised, because the operator runs an older release");
+  expect(JSON.parse(out[0] ?? "")).toMatchObject({ recovered: true, revisionRaised: false });
+});
+
+it("kubectl raft recover warns of a backup of this cluster that is newer than the survivor", async () => {
+  const server = await startServer({ "demo-0:2382": await survivor(0, { index: 20, term: 3 }) });
+  const warnings = async (): Promise<readonly string[]> =>
+    (await kubectlRaft("recover", "demo")).notes.filter((note) => note.startsWith("WARNING"));
+  const save = (name: string, clusterId: string, revision: number): void => {
+    const destination = { volume: { claimName: "backups" } };
+    const spec = { clusterName: "demo", destination, timeoutSeconds: 60 };
+    server.create("raftbackups", { metadata: { name }, spec });
+    const location = `default/demo/${clusterId}/20260101T000000Z-${revision}.snapshot`;
+    const status = { phase: "Complete", revision, location };
+    server.change("raftbackups", name, { status }, "status");
+  };
+  save("equal", "old", 18);
+  save("foreign", "earlier", 900);
+  expect(await warnings()).toEqual([]);
+
+  save("newer", "old", 19);
+  expect(await warnings()).toEqual([expect.stringContaining("backup newer reaches revision 19")]);
+
+  const time = "2026-01-01T00:00:00Z";
+  const periods = [{ from: time, until: time, fromRevision: 1, untilRevision: 25 }];
+  setStatus(server, { clusterID: "old", archive: { folder: "s3://b/default/demo/old/", periods } });
+  expect(await warnings()).toEqual([
+    expect.stringContaining("continuous backup reaches revision 25, but demo-0 has only applied"),
+  ]);
 });
 
 it("kubectl raft recover does not offer a member whose database is damaged", async () => {

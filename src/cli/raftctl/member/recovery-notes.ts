@@ -1,0 +1,67 @@
+/** What the two recovery commands say about revisions and backups. */
+import { FORMAT_VERSION_KEYSPACES } from "../../../model/format-versions.ts";
+import { folderOfBackup } from "../backups/backup-folders.ts";
+import type { RaftBackup } from "../../../operator/backup/raft-backup.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+
+/** What a recovery does to the revision. A custom state machine has `none`. */
+export type RevisionOutlook =
+  | { readonly kind: "raised"; readonly formatVersion: number }
+  | { readonly kind: "kept"; readonly because: string }
+  | { readonly kind: "closed" }
+  | { readonly kind: "none" };
+
+export const KEPT_ON_REQUEST: RevisionOutlook = {
+  kind: "kept",
+  because: "--keep-revision is given",
+};
+
+export function keptWarning(because: string): string {
+  return `WARNING: The revision is not raised, because ${because}. The revisions of lost writes will be used again, so restart all clients that watch or cache keys after the recovery.`;
+}
+
+export function revisionNotes(outlook: RevisionOutlook): readonly string[] {
+  switch (outlook.kind) {
+    case "raised":
+      return [
+        "the revision will be raised and the history compacted, so that clients read everything again",
+        ...(outlook.formatVersion < FORMAT_VERSION_KEYSPACES
+          ? ["afterwards the members need release 0.4.0 or later; --keep-revision avoids that"]
+          : []),
+      ];
+    case "kept":
+      return [keptWarning(outlook.because)];
+    case "closed":
+      return ["a mirror has closed the cluster, so it stays closed and keeps its revision"];
+    default:
+      return [];
+  }
+}
+
+/** Returns a warning if a backup of this cluster reaches further than the survivor, or null. */
+export function newerBackupWarning(
+  { status }: RaftCluster,
+  backups: readonly RaftBackup[],
+  survivor: { readonly podName: string; readonly revision: number },
+): string | null {
+  // The revisions in the backups of an earlier cluster of this name say nothing about this one.
+  const isOwn = (folder = ""): boolean => folder.endsWith(`/${status?.clusterID}/`);
+  const periods = isOwn(status?.archive?.folder)
+    ? [...(status?.archive?.periods ?? []), ...(status?.archive?.byRevisionOnly ?? [])]
+    : [];
+  const [newest] = [
+    ...periods.map(({ untilRevision }) => ({
+      name: "The continuous backup",
+      revision: untilRevision,
+    })),
+    ...backups
+      .filter((backup) => isOwn(folderOfBackup(backup)?.path))
+      .map(({ metadata, status: saved }) => ({
+        name: `The backup ${metadata.name}`,
+        revision: saved?.revision ?? 0,
+      })),
+  ].toSorted((one, other) => other.revision - one.revision);
+  return newest !== undefined && newest.revision > survivor.revision
+    ? `WARNING: ${newest.name} reaches revision ${newest.revision}, but ${survivor.podName} has only applied revision ${survivor.revision}. A recovery may lose writes that this backup has, so consider restoring it instead.`
+    : null;
+}

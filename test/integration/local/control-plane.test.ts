@@ -1,0 +1,78 @@
+import { existsSync } from "node:fs";
+import { cp, readFile, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import { Informer, namesIn } from "../../support/informer.ts";
+import { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
+
+const PROGRAM = process.env["KUBE_APISERVER_BIN"] ?? "";
+const SPEC = `  replicas: 2
+  resources: { limits: { memory: 256Mi } }
+  tls: { client: { mode: Require } }
+`;
+const MAPS = "/api/v1/namespaces/default/configmaps";
+
+async function done(raftctl: RaftctlProcess, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await raftctl.run(...args);
+  expect(code, stderr).toBe(0);
+  return stdout;
+}
+
+async function create(server: KubeApiServer, name: string): Promise<void> {
+  await eventually(async () => {
+    const { status, body } = await server.call("POST", MAPS, { metadata: { name } });
+    // An earlier attempt whose response was lost may have created the object.
+    expect([201, 409], body).toContain(status);
+  });
+}
+
+/** Waits until the watching client and the API server's own cache have exactly these objects. */
+async function expectShown(
+  { server, informer }: { readonly server: KubeApiServer; readonly informer: Informer },
+  names: readonly string[],
+): Promise<void> {
+  await eventually(async () => {
+    expect(informer.names, String(informer.lastError)).toEqual(names);
+    const cached = await server.call("GET", `${MAPS}?resourceVersion=0`);
+    expect(namesIn(JSON.parse(cached.body))).toEqual(names);
+  });
+}
+
+it.skipIf(!existsSync(PROGRAM))(
+  "a running kube-apiserver shows the right objects after writes were lost (needs kube-apiserver)",
+  async () => {
+    const raftctl = await RaftctlProcess.create(SPEC);
+    const up = ["local", "up", "-f", raftctl.manifest, "--detach"];
+    await done(raftctl, ...up, "--timeout=600");
+    const { folder, endpoint } = await raftctl.ready();
+    const files = { "ca.crt": await readFile(join(folder, "tls", "ca.crt"), "utf8") };
+    await using server = await KubeApiServer.start(PROGRAM, { address: endpoint, files });
+    using informer = new Informer(server, MAPS);
+    const plane = { server, informer };
+    await create(server, "kept");
+
+    // An earlier copy of its volume makes it-0 a survivor that lagged.
+    const volume = (name: string): string => join(folder, "volumes", name);
+    const lagging = join(raftctl.root, "lagging");
+    await done(raftctl, "local", "stop", "it");
+    await cp(volume("0"), lagging, { recursive: true });
+    await done(raftctl, ...up, "--timeout=600");
+    await create(server, "lost");
+    await expectShown(plane, ["kept", "lost"]);
+    await done(raftctl, "local", "stop", "it");
+    await Promise.all(["0", "1"].map((name) => rm(volume(name), { recursive: true })));
+    await rename(lagging, volume("0"));
+    expect((await raftctl.run(...up, "--timeout=1")).code).toBe(69);
+    await eventually(async () =>
+      expect(await done(raftctl, "recover", "it")).toMatch(/^it-0 +\d/m),
+    );
+
+    const recovered = await done(raftctl, "recover", "it", "--from=it-0", "--yes", "--json");
+
+    await create(server, "new");
+    await expectShown(plane, ["kept", "new"]);
+    expect(JSON.parse(recovered)).toMatchObject({ revisionRaised: true });
+  },
+);
