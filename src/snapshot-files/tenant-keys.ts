@@ -80,7 +80,32 @@ export async function withTenantKeys<T>(
 ): Promise<T> {
   const { snapshot, signal } = request;
   const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
-  const tenant = chooseTenant(auth, request);
+  return await withKeys({ ...request, auth, tenant: chooseTenant(auth, request) }, use);
+}
+
+/**
+ * Passes the keys of a snapshot that begin with `prefix` to `use`. Keys and lease ids are those
+ * that the root user sees, so a tenant's keys have the tenant's prefix.
+ */
+export async function withPrefixKeys<T>(
+  request: ScratchRequest & { readonly prefix: Uint8Array },
+  use: (keys: TenantKeys) => Promise<T>,
+): Promise<T> {
+  const { snapshot, signal, prefix: only } = request;
+  const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
+  return await withKeys({ ...request, auth, tenant: null, only }, use);
+}
+
+async function withKeys<T>(
+  request: ScratchRequest & {
+    readonly auth: AuthState;
+    readonly tenant: Tenant | null;
+    /** Only the stored keys that begin with these bytes are taken. */
+    readonly only?: Uint8Array;
+  },
+  use: (keys: TenantKeys) => Promise<T>,
+): Promise<T> {
+  const { snapshot, signal, auth, tenant, only } = request;
   const gate = auth.gateOf(tenant?.prefix ?? WHOLE_KEYSPACE);
   if (isBeingRestored(gate) && snapshot.revision > gate.closedAt) {
     throw new ConfigurationError(
@@ -93,7 +118,7 @@ export async function withTenantKeys<T>(
     ...snapshot,
     stageTo: (stage) =>
       snapshot.stageTo(
-        rowsStage(stage, (row) => (isNeeded(row, prefix) ? [{ op: "put", ...row }] : [])),
+        rowsStage(stage, (row) => (isNeeded(row, prefix, only) ? [{ op: "put", ...row }] : [])),
       ),
   };
   return await withSortedState({ ...request, snapshot: part }, async ({ machine }) => {
@@ -130,14 +155,14 @@ export async function withTenantKeys<T>(
   });
 }
 
-function isNeeded({ key }: KeyValue, prefix: Uint8Array): boolean {
+function isNeeded({ key }: KeyValue, prefix: Uint8Array, only = prefix): boolean {
   switch (key[0]) {
     case TABLE_LATEST: {
       const stored = keyOfLatest(key);
       // A stored key that equals the tenant's prefix is skipped, because without the prefix it
       // would be an empty key. Only the root user can have written such a key.
       const isLonger = stored.length > prefix.length;
-      return isLonger && compareBytes(stored.subarray(0, prefix.length), prefix) === 0;
+      return isLonger && compareBytes(stored.subarray(0, only.length), only) === 0;
     }
     case TABLE_HISTORY:
     case TABLE_CHANGES:

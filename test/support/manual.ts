@@ -70,6 +70,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "ssh -L": "needs another machine",
   '"type": "LoadBalancer"': "the tests have no load balancer; a scenario uses the node port",
   "tenant restore": "needs a tenant; a scenario has one, and runs the commands that use files",
+  "kv restore app/": "needs a bucket; test/integration/local/kv-restore.test.ts uses a file",
   "tenant delete": "asks for confirmation; a scenario runs it in a terminal and confirms",
   "raft top shared": "needs busy tenants; test/integration/tenants/top.test.ts has them",
   "slow request": "needs such calls; test/integration/tenants/request-logs.test.ts makes them",

@@ -63,6 +63,7 @@ export type OptionName =
   | "clients-stopped"
   | "source-is-gone"
   | "discard"
+  | "prune"
   | "keep-revision"
   | "replicas"
   | "data"
@@ -301,6 +302,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "keep-revision": {
     help: "do not raise the revision; the history stays readable, but clients that watch or cache keys must be restarted",
   },
+  prune: { help: "also delete the keys under PREFIX that the backup lacks" },
   cancel: {},
   yes: { short: "y", help: "do not ask for confirmation" },
   continue: { help: "confirm that the clients have the new credentials, and revoke the old ones" },

@@ -1,4 +1,12 @@
-import { CLIENT, type CommandRow, forTask, JSON_LINES } from "./row.ts";
+import {
+  CLIENT,
+  type CommandRow,
+  EARLIER,
+  forTask,
+  JSON_LINES,
+  S3,
+  TRANSFER_TIMEOUT,
+} from "./row.ts";
 
 const ONE_KEY = { usage: "KEY", arguments: { min: 1, kinds: ["text"] } } as const;
 
@@ -78,6 +86,38 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
     examples: { "Keep only the current values": "raftctl kv compact" },
     synonyms: "clean compaction defrag prune",
     run: async (context) => (await import("../kv/kv.ts")).kvCompact(context),
+  },
+  {
+    name: "kv restore",
+    usage: "PREFIX [FILE]",
+    arguments: { min: 1, kinds: ["text", "path"] },
+    options: [
+      ...EARLIER,
+      "dry-run",
+      "prune",
+      "yes",
+      "skip-hash-check",
+      "data-dir",
+      "encryption-key",
+      ...S3,
+      ...CLIENT,
+    ],
+    explains: {
+      "to-revision": "use the state at this revision; without FILE, read it from the history",
+      "dry-run": "list the differences, and change nothing",
+      json: JSON_LINES,
+      timeout: TRANSFER_TIMEOUT,
+    },
+    summary: "bring back the keys under one prefix from a backup",
+    details:
+      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. The keys are restored by ordinary writes, and no lease is changed. Keys whose lease has ended are skipped and listed. The exit code is 1 if a key was left out because a client wrote it during the restore.",
+    examples: {
+      "See how app/ differs from a backup": "raftctl kv restore app/ demo.snapshot --dry-run",
+      "Set app/ back to revision 815 of the history":
+        "raftctl kv restore app/ --to-revision 815 --prune",
+    },
+    synonyms: "revert rollback undelete undo",
+    run: async (context) => (await import("../kv/kv-restore.ts")).kvRestore(context),
   },
   {
     name: "propose",

@@ -20,7 +20,7 @@ import {
  * such transaction.
  */
 const GROUP_KEYS = 128;
-const GROUP_BYTES = 256 * 1024;
+export const GROUP_BYTES: number = 256 * 1024;
 /**
  * The most bytes of existing values that one transaction of a tenant restore overwrites or deletes.
  * Members refuse a transaction that replaces more than twice this size, however small the new
@@ -28,7 +28,7 @@ const GROUP_BYTES = 256 * 1024;
  */
 const GROUP_REPLACED_BYTES = 4 * MIB;
 
-/** Sends the changes of a tenant's restore in small groups, and reports how far they have come. */
+/** Sends the changes of a restore in small groups, and reports how far they have come. */
 export class RestoreWrites {
   /**
    * The numbers of puts and deletions that the cluster has confirmed so far. After a failure they
@@ -54,9 +54,9 @@ export class RestoreWrites {
 
   /** Calls `prepare` once, and then `write` for each group of at most `bytesMax`. */
   async send(
-    difference: Difference,
+    difference: Pick<Difference, "puts" | "deletions" | "changes">,
     options: {
-      readonly capacity: TenantCapacity;
+      readonly capacity?: TenantCapacity;
       readonly bytesMax: number;
       readonly prepare?: () => Promise<void>;
     },
@@ -69,7 +69,7 @@ export class RestoreWrites {
     this.#planned += difference.puts + difference.deletions;
     await options.prepare?.();
     for await (const { changes, bytes } of groupsOf(difference.changes(), { sizeOf, bytesMax })) {
-      await options.capacity.reserve(bytes);
+      await options.capacity?.reserve(bytes);
       await write(changes);
       for (const { kind } of changes) {
         done[kind === "put" ? "written" : "deleted"] += 1;

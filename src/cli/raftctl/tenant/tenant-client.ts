@@ -257,11 +257,7 @@ export class TenantClient implements Disposable {
   ): TenantState {
     const member = this.#member;
     async function* pages(): AsyncGenerator<readonly mvccpb.KeyValue[], void, void> {
-      let count = 0;
-      for await (const { rangeResponse } of member.stream(KV.RangeStream, { ...ALL, revision })) {
-        const records = (rangeResponse?.kvs ?? []).map((kv) => new mvccpb.KeyValue(kv));
-        count += records.length;
-        progress(count);
+      for await (const records of recordPages(member, { ...ALL, revision }, progress)) {
         yield records.filter(({ lease }) => lease === 0 || leases.has(lease));
       }
     }
@@ -352,6 +348,21 @@ export class TenantClient implements Disposable {
 
   async #leaseIds(): Promise<readonly Int64[]> {
     return (await this.#member.call(LEASE.LeaseLeases, {})).leases.map(({ ID }) => ID ?? 0);
+  }
+}
+
+/** Yields the records of a range in pages. `progress` gets the number of keys read so far. */
+export async function* recordPages(
+  member: PinnedConnection,
+  request: Pick<pb.RangeRequest, "key" | "rangeEnd" | "revision">,
+  progress: (keys: number) => void,
+): AsyncGenerator<readonly mvccpb.KeyValue[], void, void> {
+  let count = 0;
+  for await (const { rangeResponse } of member.stream(KV.RangeStream, request)) {
+    const records = (rangeResponse?.kvs ?? []).map((kv) => new mvccpb.KeyValue(kv));
+    count += records.length;
+    progress(count);
+    yield records;
   }
 }
 

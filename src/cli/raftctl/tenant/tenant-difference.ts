@@ -72,7 +72,7 @@ export interface Comparison extends SortedRowsOptions {
    * Called for each key of the backup that the restore would have to write. Throws if the members
    * would refuse that put for its size.
    */
-  readonly checkPut: (key: TenantKey) => void;
+  readonly checkPut?: (key: TenantKey) => void;
 }
 
 /**
@@ -124,7 +124,7 @@ export async function withDifference<T>(
       (comparison.comparesRevisions !== true || old.modRevision >= wanted.modRevision) &&
       Buffer.compare(old.value, wanted.value) === 0;
     if (!isSame) {
-      comparison.checkPut(wanted);
+      comparison.checkPut?.(wanted);
       isPut[index] = 1;
       replacedBytes[index] = oldBytes;
       totals.puts += 1;

@@ -1,0 +1,86 @@
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { etcdserverpb as pb } from "../../../src/gen/proto.js";
+import { SharedNode } from "../tenants/shared-node.ts";
+import { asRoot, done, leasedKeys, pausingAfter } from "./tenant-helpers.ts";
+
+let shared: SharedNode;
+
+beforeAll(async () => {
+  shared = await SharedNode.start({ hasUsers: true });
+});
+afterAll(() => shared?.close());
+
+it("brings back one prefix from a backup, and leaves other keys and all leases alone", async () => {
+  const { raftctl, run } = await asRoot(shared);
+  const client = shared.root;
+  await Promise.all([client.grant(7), client.grant(8)]);
+  for (const key of ["app/same", "app/changed", "app/deleted", "apps"]) {
+    await client.put(key, "old");
+  }
+  await client.put("app/alive", "old", 7);
+  await client.put("app/ended", "old", 8);
+  const file = join(raftctl.root, "saved");
+  await done(run("snapshot", "save", file));
+  await client.delete("app/alive");
+  await client.delete("app/deleted");
+  const revoke = [pb.LeaseRevokeRequest, pb.LeaseRevokeResponse] as const;
+  await client.call("etcdserverpb.Lease/LeaseRevoke", revoke, { ID: 8 });
+  await client.grant(9);
+  for (const key of ["app/changed", "app/ended", "app/newer", "apps"]) {
+    await client.put(key, "new");
+  }
+  const [before, leases] = [await client.list("app", "apq"), await client.leases()];
+  const restore = ["kv", "restore", "app/", file];
+
+  const listed = (await done(run(...restore, "--dry-run"))).split("\n");
+  expect(listed.slice(0, -2).map((line) => line.split("\t", 2).join(" "))).toEqual([
+    "add app/alive",
+    "change app/changed",
+    "add app/deleted",
+    "skip app/ended",
+    "keep app/newer",
+  ]);
+  expect(await run(...restore)).toMatchObject({ code: 64, stderr: expect.stringMatching("--yes") });
+  expect(await client.list("app", "apq")).toEqual(before);
+
+  expect(await done(run(...restore, "--yes"))).toContain("skip\tapp/ended\tits lease has ended");
+  const restored = ["app/alive=old", "app/changed=old", "app/deleted=old", "app/ended=new"];
+  const rest = ["app/same=old", "apps=new"];
+  expect(await client.list("app", "apq")).toEqual([...restored, "app/newer=new", ...rest]);
+
+  const pruned = await done(run(...restore, "--yes", "--prune", "--json"));
+  expect(JSON.parse(pruned.split("\n")[1] ?? "")).toMatchObject({ written: 0, deleted: 1 });
+  expect(await client.list("app", "apq")).toEqual([...restored, ...rest]);
+  expect([await client.leases(), await leasedKeys(client, 7)]).toEqual([leases, ["app/alive"]]);
+
+  expect(await run("kv", "restore", "", file, "--yes")).toMatchObject({ code: 64 });
+  expect(await run("kv", "restore", "typo/", file, "--yes", "--prune")).toMatchObject({
+    code: 78,
+    stderr: expect.stringContaining('has no key that begins with "typo/"'),
+  });
+});
+
+it("restores from the history, but not over a write that a client makes meanwhile", async () => {
+  const { run } = await asRoot(shared);
+  const client = shared.root;
+  const [value, large] = ["v".repeat(50_000), "v".repeat(400_000)];
+  await client.put("hot/a", value);
+  await client.put("hot/b", value);
+  const { header } = await client.put("hot/large", large);
+  await client.delete("hot/", "hot0");
+  const endpoint = await pausingAfter(20_000, shared.node.addresses.client, () =>
+    client.put("hot/b", "by a client"),
+  );
+  const from = `--to-revision=${header?.revision}`;
+
+  const ran = await run("kv", "restore", "hot/", from, "--yes", `--endpoint=${endpoint}`);
+
+  expect(ran, ran.stderr).toMatchObject({ code: 1 });
+  expect(ran.stdout).toMatch(/^conflict\thot\/b\t.*\n.*wrote 2 keys/);
+  expect(await client.list("hot/", "hot0")).toEqual([
+    `hot/a=${value}`,
+    "hot/b=by a client",
+    `hot/large=${large}`,
+  ]);
+});
