@@ -971,6 +971,12 @@ spec:
                           type: string
                           maxLength: 100
                           pattern: "^[0-9]+(-[0-9A-Za-z.]+)?$"
+                        raiseRevisionAbove:
+                          description: The highest revision that clients may have seen, or 0 if you do not know it. The restored cluster continues far above this revision, the backup, and earlier restores of the same backup, and clients read their data again. This field overrides `bumpRevision`, except with an image that predates it, which adds `bumpRevision` or else a billion.
+                          type: integer
+                          format: int64
+                          minimum: 0
+                          maximum: 280000000000000
                         bumpRevision:
                           description: The number that is added to the revision of the restored cluster. It makes clients that have seen newer revisions than those in the snapshot read their data again.
                           type: integer

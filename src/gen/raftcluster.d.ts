@@ -543,6 +543,8 @@ export interface SpecFields {
       readonly toRevision?: number;
       /** The timeline to restore from, in quotes, such as "1". `kubectl raft backups` lists the names. If unset, the newest timeline that has the requested state is used. */
       readonly timeline?: string;
+      /** The highest revision that clients may have seen, or 0 if you do not know it. The restored cluster continues far above this revision, the backup, and earlier restores of the same backup, and clients read their data again. This field overrides `bumpRevision`, except with an image that predates it, which adds `bumpRevision` or else a billion. */
+      readonly raiseRevisionAbove?: number;
       /** The number that is added to the revision of the restored cluster. It makes clients that have seen newer revisions than those in the snapshot read their data again. */
       readonly bumpRevision?: number;
       /** Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked. */

@@ -2157,6 +2157,12 @@ export const RESOURCE_SCHEMA = {
          "pattern": "^[0-9]+(-[0-9A-Za-z.]+)?$",
          "what": "the timeline to restore from, in quotes, such as \"1\""
         },
+        "raiseRevisionAbove": {
+         "type": "integer",
+         "format": "int64",
+         "minimum": 0,
+         "maximum": 280000000000000
+        },
         "bumpRevision": {
          "type": "integer",
          "format": "int64",

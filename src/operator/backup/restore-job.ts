@@ -1,3 +1,4 @@
+import { RAISE_REVISION_VARIABLE } from "../crd/restore-variables.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
 import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
@@ -8,6 +9,9 @@ import { JOB_RESOURCES, jobLabels, podMetadata } from "../raftctl-pods/raftctl-p
 import { ATTEMPTS, buildDestinationPod, locationIn } from "./destination-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
+
+/** What an image that cannot follow `raiseRevisionAbove` adds to the revision instead. */
+const OLDER_IMAGE_BUMP = 1_000_000_000;
 
 /**
  * The scratch folder in the restore Job's pod. An etcd snapshot or a zip file is downloaded there
@@ -38,6 +42,7 @@ export interface RestoreSource {
   readonly toRevision?: number | undefined;
   readonly timeline?: string;
   readonly bumpRevision?: number | undefined;
+  readonly raiseRevisionAbove?: number;
   readonly encryption?: Encryption;
   /**
    * True if the file to restore from is a plain copy of etcd's database file. Unlike a snapshot,
@@ -61,7 +66,8 @@ export function buildRestoreJob(
     toTime,
     toRevision,
     timeline,
-    bumpRevision,
+    raiseRevisionAbove: above,
+    bumpRevision = above === undefined ? undefined : OLDER_IMAGE_BUMP,
     skipHashCheck,
     encryption,
   } = source;
@@ -91,7 +97,12 @@ export function buildRestoreJob(
           resources: {
             defaults: IS_STREAMED.test(path) ? [JOB_RESOURCES] : [JOB_RESOURCES, SPOOL_RESOURCES],
           },
-          env: [{ name: "TMPDIR", value: SPOOL_PATH }],
+          env: [
+            { name: "TMPDIR", value: SPOOL_PATH },
+            ...(above === undefined
+              ? []
+              : [{ name: RAISE_REVISION_VARIABLE, value: String(above) }]),
+          ],
           mounts: [
             { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },
             { name: "spool", mountPath: SPOOL_PATH },

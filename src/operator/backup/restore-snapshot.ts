@@ -182,13 +182,14 @@ async function findSource(
 ): Promise<RestoreSource> {
   const { backupName, encryption, source, path, toTime, toRevision, bumpRevision, skipHashCheck } =
     spec.bootstrap?.restore ?? {};
-  const timeline = spec.bootstrap?.restore?.timeline;
+  const { timeline, raiseRevisionAbove } = spec.bootstrap?.restore ?? {};
   const wanted = {
     encryption,
     toRevision,
     bumpRevision,
     ...(toTime === undefined ? {} : { toTime: plainTime(toTime) }),
     ...(timeline === undefined ? {} : { timeline }),
+    ...(raiseRevisionAbove === undefined ? {} : { raiseRevisionAbove }),
     ...(skipHashCheck === true ? { skipHashCheck } : {}),
   };
   if (source !== undefined && path !== undefined) {

@@ -157,6 +157,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
       toRevision: 1,
       timeline: "x",
       bumpRevision: 1,
+      raiseRevisionAbove: 1,
       skipHashCheck: true,
     },
   },

@@ -223,22 +223,45 @@ function unknownFoldersLines(known: KnownBackups): readonly string[] {
   return [`Deleted clusters of this name may have left other folders in ${parent}`];
 }
 
+/**
+ * Returns true for a field that a restored copy must not inherit. The copy must not compete for the
+ * original's address, must be easy to delete, and must run even if the original is stopped.
+ */
+function isLeftOut(field: string, value: unknown): boolean {
+  return (
+    ["clientService", "deletionProtection"].includes(field) ||
+    (["suspend", "paused"].includes(field) && value === true) ||
+    (field === "replicas" && value === 0)
+  );
+}
+
+function highestRevision({ backups, timeline }: KnownBackups): number {
+  const periods = [...timeline.periods, ...(timeline.byRevisionOnly ?? [])];
+  return Math.max(
+    0,
+    ...periods.map(({ untilRevision }) => untilRevision),
+    ...backups.map(({ status }) => status?.revision ?? 0),
+  );
+}
+
 function restoreLines(
   context: CommandContext,
-  { name, namespace, cluster }: KnownBackups,
+  known: KnownBackups,
   { what, restore }: { readonly what: string; readonly restore: Restore },
 ): readonly string[] {
-  const { replicas, storage, image, tls, auth } = cluster?.spec ?? {};
-  // The printed manifest for a restored cluster copies these settings from the original cluster.
-  // `replicas: 0` is left out, because it suspends a cluster, and the restored cluster should run.
-  const kept = { replicas: replicas === 0 ? undefined : replicas, storage, image, tls, auth };
+  const { name, namespace, cluster } = known;
+  const spec: readonly (readonly [string, unknown])[] = Object.entries(cluster?.spec ?? {});
+  const leftOut = spec.filter(([field, value]) => isLeftOut(field, value)).map(([field]) => field);
+  const kept = Object.fromEntries(
+    spec.filter(([field]) => field !== "bootstrap" && !leftOut.includes(field)),
+  );
   const fields = (values: object, indent: string): string[] =>
     Object.entries(values)
       .filter(([, value]) => value !== undefined)
       .map(([field, value]) => `${indent}${field}: ${JSON.stringify(value)}`);
   const suffix = "-back";
   return [
-    `To restore ${what} as a new cluster:`,
+    `To restore ${what} as a new cluster${leftOut.length === 0 ? "" : `, with the same spec except for ${leftOut.join(", ")}`}:`,
     `${kubectlLine(context, { words: "create -f -", namespace })} <<'END'`,
     "apiVersion: raft.crabmq.io/v1alpha1",
     "kind: RaftCluster",
@@ -247,7 +270,7 @@ function restoreLines(
     ...fields(kept, "  "),
     "  bootstrap:",
     "    restore:",
-    ...fields(restore, "      "),
+    ...fields({ ...restore, raiseRevisionAbove: highestRevision(known) }, "      "),
     "END",
   ];
 }

@@ -129,7 +129,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   "raise-revision-above": {
     placeholder: "N",
-    help: "continue far above revision N, the backup and its earlier restores, so that clients reload; N is the highest revision that you know, or 0",
+    help: "continue far above revision N, the backup and its earlier restores, so that clients reload; N is the highest revision that you know, or 0 (default $RAFTCTL_RAISE_REVISION_ABOVE)",
   },
   "skip-hash-check": {
     help: "accept a file without a digest, such as a copy of etcd's member/snap/db",

@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
 import { LOST_REVISIONS, raisedRevision } from "../../../model/raised-revision.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { RAISE_REVISION_VARIABLE } from "../../../operator/crd/restore-variables.ts";
 import { mergeFile } from "../../../operator/local-host/apply-file.ts";
 import {
   clusterFolder,
@@ -54,15 +55,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     max: BUMP_REVISION_MAX,
     otherwise: 0,
   });
-  const above = integerOption(command, "raise-revision-above", {
-    min: 0,
-    max: COPIED_REVISION_MAX - LOST_REVISIONS,
-    otherwise: 0,
-  });
-  const isRaised = command.values.has("raise-revision-above");
-  if (isRaised && later !== 0) {
-    throw usage("--bump-revision and --raise-revision-above both set the revision: give only one");
-  }
+  const above = revisionToExceed(context);
   if (dataDir === undefined) {
     // Check that the new cluster's name is free before reading the backup, because a pipe can be
     // read only once and a download takes long.
@@ -70,7 +63,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   }
   const saved = await readState(context, path);
   const bumped = later === 0 ? saved : laterSnapshot(saved, { later });
-  const snapshot = isRaised ? await raisedSnapshot(saved, { above, dataDir }) : bumped;
+  const snapshot = above === null ? bumped : await raisedSnapshot(saved, { above, dataDir });
   const { revision } = snapshot;
   if (dataDir === undefined) {
     const made = name ?? NAME_DEFAULT;
@@ -83,6 +76,19 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   const sentence = `${resolve(dataDir)} holds revision ${revision}: a new cluster on this volume starts there`;
   terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), revision }));
   return EXIT_CODE.ok;
+}
+
+/** Returns the value of `--raise-revision-above` or of its variable, or null. @throws CliError */
+function revisionToExceed({ command, environment }: CommandContext): number | null {
+  const option = "raise-revision-above";
+  if (command.values.has(option) && command.values.has("bump-revision")) {
+    throw usage("--bump-revision and --raise-revision-above both set the revision: give only one");
+  }
+  const text = command.values.get(option) ?? environment[RAISE_REVISION_VARIABLE];
+  const range = { min: 0, max: COPIED_REVISION_MAX - LOST_REVISIONS, otherwise: 0 };
+  return text === undefined
+    ? null
+    : integerOption({ ...command, values: new Map([[option, text]]) }, option, range);
 }
 
 async function raisedSnapshot(

@@ -60,11 +60,13 @@ function addBackup(server: FakeApiServer, name: string, clusterName: string): vo
   server.change("raftbackups", name, { status: { phase: "Complete", revision: 7 } }, "status");
 }
 
-async function shown(): Promise<{ readonly text: string; readonly restore: unknown }> {
+async function shown(): Promise<Record<"restore" | "spec", unknown> & { readonly text: string }> {
   const [code, text] = await runRaftctl("backups", "demo", "--kubernetes");
   expect(code, text).toBe(0);
   const manifest = parse(/<<'END'\n([^]*)\nEND$/.exec(text)?.[1] ?? "");
-  return { text, restore: manifest.spec.bootstrap.restore };
+  const { raiseRevisionAbove, ...restore } = manifest.spec.bootstrap.restore;
+  expect(raiseRevisionAbove).toBeGreaterThanOrEqual(0);
+  return { text, restore, spec: manifest.spec };
 }
 
 it("shows what a cluster in Kubernetes has, with the manifest that restores it", async () => {
@@ -134,6 +136,27 @@ it.each([
   expect(text).toMatch(new RegExp(`EARLIER FOLDER.*\ns3://b/${OLD} `));
   expect(text).not.toContain("set spec.backup");
   expect(restore).toEqual(RESTORE_OLD);
+});
+
+it("prints a manifest that keeps the spec and raises the revision", async () => {
+  const kept = {
+    backup: NIGHTLY,
+    networkPolicy: { clients: [] },
+    compaction: { maxRevisions: 1000 },
+  };
+  const leftOut = { clientService: { type: "NodePort" }, deletionProtection: true, suspend: true };
+  const bootstrap = { restore: { backupName: "earlier", toRevision: 3 } };
+  addBackup(await startWith({ ...kept, ...leftOut, bootstrap }, {}), "demo-first", "demo");
+
+  const { text, spec } = await shown();
+
+  const restore = { backupName: "demo-first", raiseRevisionAbove: 7 };
+  expect(spec).toMatchObject(kept);
+  expect(spec).toHaveProperty("bootstrap", { restore });
+  for (const field of Object.keys(leftOut)) {
+    expect(spec).not.toHaveProperty(field);
+    expect(text).toMatch(new RegExp(`except for .*${field}`));
+  }
 });
 
 it("finds the folder of a deleted cluster by its RaftBackups", async () => {

@@ -12,6 +12,7 @@ import { snapshotName } from "../../../../../src/backup/snapshot-names.ts";
 import { createWorld, ROOMY, write } from "../../../../simulation/archive/scenes.ts";
 import { FOLDER, Writer } from "../../../../simulation/archive/writer.ts";
 import { KvDriver, put } from "../../../../support/kv-driver.ts";
+import { RaftctlProcess } from "../../../../support/raftctl-process.ts";
 import { runRaftctl } from "../in-fake-kubernetes.ts";
 import { createTempFolder } from "../../../../support/temp-folder.ts";
 
@@ -170,10 +171,19 @@ describe("--raise-revision-above", () => {
 
   it("continues a billion above the given revision", async () => {
     await save(1, 3);
-    expect(await restore(`--raise-revision-above=${26e13}`)).toEqual(restored(26e13 + 1e9));
+    expect(await restore("--raise-revision-above=260000000000000")).toEqual(restored(26e13 + 1e9));
     expect(await restore("--raise-revision-above=0", "--bump-revision=1")).toEqual(
       failed(64, "give only one"),
     );
+  });
+
+  it("is also read from a Job's environment, where it overrides --bump-revision", async () => {
+    const file = join(folder, await save(1, 3));
+    const raftctl = await RaftctlProcess.create("");
+    const args = ["snapshot", "restore", file, `--data-dir=${join(root, "job")}`];
+    const environment = { RAFTCTL_RAISE_REVISION_ABOVE: String(26e13) };
+    const { stdout } = await raftctl.start([...args, "--bump-revision=1"], environment).finished;
+    expect(stdout).toContain(`holds revision ${26e13 + 1e9}:`);
   });
 
   it("gives each restore its own revisions, but lets a Job repeat one on its volume", async () => {
