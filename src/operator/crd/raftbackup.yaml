@@ -49,7 +49,8 @@ spec:
         - name: Message
           type: string
           priority: 1
-          jsonPath: .status.conditions[?(@.status=="True")].message
+          # Both conditions have the same message, and neither is True while the backup waits.
+          jsonPath: .status.conditions[?(@.type=="Complete")].message
       schema:
         openAPIV3Schema:
           description: One backup of a RaftCluster. It is made once, when the resource is created. Deleting the resource does not delete the backup file.

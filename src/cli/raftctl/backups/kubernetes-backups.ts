@@ -1,3 +1,4 @@
+import { messageOf } from "../../../operator/backup/backup-status.ts";
 import type { TimelineText } from "../../../backup/archive/timeline.ts";
 import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
 import type { ArchiveStatus, RaftCluster } from "../../../operator/crd/api-types.ts";
@@ -137,7 +138,7 @@ function backupLines(backups: readonly RaftBackup[]): readonly string[] {
       createdAt(backup),
       backup.status?.phase ?? "Pending",
       String(backup.status?.revision ?? ""),
-      backup.status?.conditions?.find(({ status }) => status === "True")?.message ?? "",
+      messageOf(backup),
     ]),
   ]);
 }

@@ -225,3 +225,18 @@ it("says when the first backup is due, and takes no foreign folder for an earlie
 Deleted clusters of this name may have left other folders in s3://b/all/default/demo/`,
   ]);
 });
+
+it("says why a backup waits, although none of its conditions is True", async () => {
+  const server = await startWith({}, {});
+  addBackup(server, "first", "demo");
+  const conditions = ["Complete", "Failed"].map((type) => ({
+    type,
+    status: "False",
+    message: "exceeded quota",
+  }));
+  server.change("raftbackups", "first", { status: { phase: "Running", conditions } }, "status");
+
+  const [, text] = await runRaftctl("backups", "demo", "--kubernetes");
+
+  expect(text).toMatch(/^first .*Running .*exceeded quota$/m);
+});
