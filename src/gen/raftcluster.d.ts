@@ -646,12 +646,16 @@ export interface SpecFields {
       };
     };
   }[];
-  /** The Service `NAME-client`, which is the address for clients. A change of its type or annotations restarts nothing. */
+  /** The Service `NAME-client`, which is the address for clients. Only a change of `advertisedAddress` restarts pods. */
   readonly clientService?: {
     /** The type of the Service. ClusterIP is the default, and works only inside the Kubernetes cluster. */
     readonly type?: "ClusterIP" | "NodePort" | "LoadBalancer";
     /** Annotations of the Service, for example for a cloud's load balancer. */
     readonly annotations?: Readonly<Record<string, string>>;
+    /** The address families of the Service in a dual-stack Kubernetes cluster, as for any Service. If unset, it has an address only in the primary family. */
+    readonly ipFamilyPolicy?: "SingleStack" | "PreferDualStack" | "RequireDualStack";
+    /** The protocol that service meshes and gateways assume for the port. If unset, it is https if the members require TLS, kubernetes.io/h2c if they accept only plaintext, and tcp if they accept both. */
+    readonly appProtocol?: "tcp" | "https" | "kubernetes.io/h2c";
     /** The address for clients outside the Kubernetes cluster, as host:port. The member list reports it instead of the pods' addresses, and its host is added to the certificate. A change replaces the pods one at a time. */
     readonly advertisedAddress?: string;
   };

@@ -2464,6 +2464,22 @@ export const RESOURCE_SCHEMA = {
         "maxLength": 65536
        }
       },
+      "ipFamilyPolicy": {
+       "type": "string",
+       "enum": [
+        "SingleStack",
+        "PreferDualStack",
+        "RequireDualStack"
+       ]
+      },
+      "appProtocol": {
+       "type": "string",
+       "enum": [
+        "tcp",
+        "https",
+        "kubernetes.io/h2c"
+       ]
+      },
       "advertisedAddress": {
        "type": "string",
        "maxLength": 260,

@@ -1192,7 +1192,7 @@ spec:
                                 type: boolean
                           configMapKeyRef: *keyRef
                 clientService:
-                  description: The Service `NAME-client`, which is the address for clients. A change of its type or annotations restarts nothing.
+                  description: The Service `NAME-client`, which is the address for clients. Only a change of `advertisedAddress` restarts pods.
                   type: object
                   properties:
                     type:
@@ -1204,6 +1204,14 @@ spec:
                       type: object
                       maxProperties: 64
                       additionalProperties: {type: string, maxLength: 65536}
+                    ipFamilyPolicy:
+                      description: The address families of the Service in a dual-stack Kubernetes cluster, as for any Service. If unset, it has an address only in the primary family.
+                      type: string
+                      enum: [SingleStack, PreferDualStack, RequireDualStack]
+                    appProtocol:
+                      description: The protocol that service meshes and gateways assume for the port. If unset, it is https if the members require TLS, kubernetes.io/h2c if they accept only plaintext, and tcp if they accept both.
+                      type: string
+                      enum: [tcp, https, kubernetes.io/h2c]
                     advertisedAddress:
                       description: The address for clients outside the Kubernetes cluster, as host:port. The member list reports it instead of the pods' addresses, and its host is added to the certificate. A change replaces the pods one at a time.
                       type: string

@@ -42,6 +42,11 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { auxiliaryPods: { labels: { "app.kubernetes.io/instance": "other" } } },
     says: "spec.auxiliaryPods.labels must not set app.kubernetes.io/name, instance",
   },
+  {
+    what: "an unknown ipFamilyPolicy",
+    spec: { clientService: { ipFamilyPolicy: "DualStack" } },
+    says: 'supported values: "SingleStack", "PreferDualStack", "RequireDualStack"',
+  },
   { what: "replicas 10", spec: { replicas: 10 }, says: "spec.replicas must be from 1 to 9" },
   { what: "replicas -1", spec: { replicas: -1 }, says: "spec.replicas must be from 1 to 9" },
   { what: "replicas 1.5", spec: { replicas: 1.5 }, says: "spec.replicas" },

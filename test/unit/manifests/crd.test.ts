@@ -196,6 +196,8 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   clientService: {
     type: "LoadBalancer",
     annotations: { a: "b" },
+    ipFamilyPolicy: "PreferDualStack",
+    appProtocol: "tcp",
     advertisedAddress: "db.example.com:2379",
   },
   networkPolicy: {

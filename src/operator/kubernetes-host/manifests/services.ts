@@ -1,4 +1,4 @@
-import type { RaftCluster } from "../../crd/api-types.ts";
+import { hasCertificates, type RaftCluster } from "../../crd/api-types.ts";
 import { ownedMeta, type Manifest } from "./manifest.ts";
 import {
   ADMIN_PORT,
@@ -55,17 +55,22 @@ export function buildPeerService(cluster: RaftCluster): ServiceManifest {
  * is not a member yet, is still joining, or has been removed.
  */
 export function buildClientService(cluster: RaftCluster): ServiceManifest {
-  const { clientService: { type = "ClusterIP", annotations: given } = {}, tls } = cluster.spec;
+  const {
+    type = "ClusterIP",
+    annotations: given,
+    ipFamilyPolicy,
+    appProtocol = protocolOf(cluster),
+  } = cluster.spec.clientService ?? {};
   const metadata = ownedMeta(cluster, clientServiceName(cluster.metadata.name));
-  const isSecured = tls?.client?.mode === "Require";
   const annotations =
-    isSecured && type === "LoadBalancer" ? { ...azureProbe(given), ...given } : given;
+    appProtocol === "https" && type === "LoadBalancer" ? { ...azureProbe(given), ...given } : given;
   return {
     apiVersion: "v1",
     kind: "Service",
     metadata: annotations === undefined ? metadata : { ...metadata, annotations },
     spec: {
       type,
+      ...(ipFamilyPolicy === undefined ? {} : { ipFamilyPolicy }),
       selector: selectorLabels(cluster.metadata.name),
       ports: [
         {
@@ -73,12 +78,23 @@ export function buildClientService(cluster: RaftCluster): ServiceManifest {
           port: CLIENT_PORT,
           targetPort: "client",
           protocol: "TCP",
-          // Tells gateways and service meshes which protocol to use for this port.
-          appProtocol: isSecured ? "https" : "kubernetes.io/h2c",
+          appProtocol,
         },
       ],
     },
   };
+}
+
+/**
+ * Returns the protocol that gateways and service meshes should assume for the client port. A port
+ * that accepts both TLS and plaintext is plain TCP, because Istio would otherwise parse a client's
+ * TLS handshake as HTTP/2.
+ */
+function protocolOf(cluster: RaftCluster): string {
+  const { tls } = cluster.spec;
+  const mode =
+    tls?.client?.mode ?? (tls !== undefined || hasCertificates(cluster) ? "Allow" : "Off");
+  return { Off: "kubernetes.io/h2c", Allow: "tcp", Require: "https" }[mode];
 }
 
 /**

@@ -98,6 +98,25 @@ describe("the resources of a cluster", () => {
     expect(annotationsOf(undefined, { mode: "Allow" })).toBeUndefined();
   });
 
+  it.each<[Partial<RaftClusterSpec>, boolean, string]>([
+    [{}, true, "tcp"],
+    [{}, false, "kubernetes.io/h2c"],
+    [{ tls: {} }, false, "tcp"],
+    [{ tls: { client: { mode: "Off" } } }, true, "kubernetes.io/h2c"],
+    [{ tls: { client: { mode: "Require" } } }, true, "https"],
+    [{ clientService: { appProtocol: "kubernetes.io/h2c" } }, true, "kubernetes.io/h2c"],
+  ])("declare the client port of %j (certificates: %s) as %s", (spec, isCertified, appProtocol) => {
+    const cluster = { ...sampleCluster(spec), status: isCertified ? { tls: {} } : {} };
+
+    expect(buildClientService(cluster).spec.ports).toMatchObject([{ appProtocol }]);
+  });
+
+  it("have a client Service in both address families if the spec asks for it", () => {
+    const clientService = { ipFamilyPolicy: "PreferDualStack" } as const;
+
+    expect(buildClientService(sampleCluster({ clientService })).spec).toMatchObject(clientService);
+  });
+
   it("are owned by the cluster, all but the volume claims", () => {
     const cluster = sampleCluster({ networkPolicy: {} });
     const { statefulSet, ...others } = buildResources(cluster, {
