@@ -1341,9 +1341,11 @@ spec:
             status:
               description: The state that the operator last observed.
               type: object
+              # Flux takes a resource without a status as ready. With this default, it waits for the operator.
+              default: {observedGeneration: -1}
               properties:
                 observedGeneration:
-                  description: The generation of the spec that the status describes.
+                  description: The generation of the spec that the status describes, or -1 until the operator has seen the resource.
                   type: integer
                   format: int64
                 phase:
@@ -2094,7 +2096,13 @@ spec:
             status:
               description: The progress and the result of the backup.
               type: object
+              # Flux takes a resource without a status as ready. With this default, it waits for the operator.
+              default: {observedGeneration: -1}
               properties:
+                observedGeneration:
+                  description: The generation of the spec that the status describes, or -1 until the operator has seen the resource.
+                  type: integer
+                  format: int64
                 phase:
                   description: Pending, Running, Complete or Failed.
                   type: string
@@ -2395,9 +2403,11 @@ spec:
             status:
               description: The state that the operator last observed.
               type: object
+              # Flux takes a resource without a status as ready. With this default, it waits for the operator.
+              default: {observedGeneration: -1}
               properties:
                 observedGeneration:
-                  description: The generation of the spec that the status describes.
+                  description: The generation of the spec that the status describes, or -1 until the operator has seen the resource.
                   type: integer
                   format: int64
                 clusterUID:
@@ -2671,9 +2681,11 @@ spec:
             status:
               description: The state that the operator last observed. It is updated about every ten seconds, and keeps the last known progress while the pod is unreachable.
               type: object
+              # Flux takes a resource without a status as ready. With this default, it waits for the operator.
+              default: {observedGeneration: -1}
               properties:
                 observedGeneration:
-                  description: The generation of the spec that the status describes.
+                  description: The generation of the spec that the status describes, or -1 until the operator has seen the resource.
                   type: integer
                   format: int64
                 phase:

@@ -50,6 +50,8 @@ export interface RaftBackupSpec {
 
 /** The progress and the result of the backup. */
 export interface RaftBackupStatus {
+  /** The generation of the spec that the status describes, or -1 until the operator has seen the resource. */
+  readonly observedGeneration?: number;
   /** Pending, Running, Complete or Failed. */
   readonly phase?: string;
   /** When the backup's Job was created. */

@@ -37,7 +37,7 @@ export interface RaftMirrorSpec {
 
 /** The state that the operator last observed. It is updated about every ten seconds, and keeps the last known progress while the pod is unreachable. */
 export interface RaftMirrorStatus {
-  /** The generation of the spec that the status describes. */
+  /** The generation of the spec that the status describes, or -1 until the operator has seen the resource. */
   readonly observedGeneration?: number;
   /** Pending, Copying, Following, Verifying, Fencing or Promoted. */
   readonly phase?: string;

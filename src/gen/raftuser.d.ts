@@ -57,7 +57,7 @@ export interface RaftUserSpec {
 
 /** The state that the operator last observed. */
 export interface RaftUserStatus {
-  /** The generation of the spec that the status describes. */
+  /** The generation of the spec that the status describes, or -1 until the operator has seen the resource. */
   readonly observedGeneration?: number;
   /** The uid of the RaftCluster that has admitted this user. */
   readonly clusterUID?: string;

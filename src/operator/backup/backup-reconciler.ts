@@ -65,7 +65,8 @@ export class BackupReconciler implements Reconciler {
       return { requeueAfterMs: null };
     }
     if (!hasEnded(backup)) {
-      const status = await this.#nextStatus(backup, signal);
+      const observedGeneration = backup.metadata.generation ?? 0;
+      const status = { ...(await this.#nextStatus(backup, signal)), observedGeneration };
       await this.#write(backup, status, signal);
       if (!hasEnded({ status })) {
         return { requeueAfterMs: LOOK_EVERY_MS };
@@ -234,7 +235,9 @@ export class BackupReconciler implements Reconciler {
   }
 
   async #write(backup: RaftBackup, status: RaftBackupStatus, signal: AbortSignal): Promise<void> {
-    if (isDeepStrictEqual(status, backup.status)) {
+    // An older CRD drops `observedGeneration`, so its absence alone must not cause a write.
+    const { observedGeneration } = status;
+    if (isDeepStrictEqual(status, { observedGeneration, ...backup.status })) {
       return;
     }
     const { namespace, name } = backup.metadata;

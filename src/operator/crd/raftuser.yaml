@@ -244,9 +244,11 @@ spec:
             status:
               description: The state that the operator last observed.
               type: object
+              # Flux takes a resource without a status as ready. With this default, it waits for the operator.
+              default: { observedGeneration: -1 }
               properties:
                 observedGeneration:
-                  description: The generation of the spec that the status describes.
+                  description: The generation of the spec that the status describes, or -1 until the operator has seen the resource.
                   type: integer
                   format: int64
                 clusterUID:

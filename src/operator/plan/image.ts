@@ -10,7 +10,8 @@ export function wantedImage(
   defaultImage: string,
 ): string {
   const { spec, status } = cluster;
-  const isTakenBack = status?.observedGeneration !== undefined && !pods.some(provesImage);
+  // A status that was lost or never written has the CRD's default of -1.
+  const isTakenBack = (status?.observedGeneration ?? -1) >= 0 && !pods.some(provesImage);
   return spec.image ?? status?.image ?? (isTakenBack ? null : workload?.image) ?? defaultImage;
 }
 

@@ -37,7 +37,7 @@ export const WATCHED_NAMESPACES: Scenario = {
       await waitReady(context, inside);
       await put(context, inside, PAIR);
       const untouched = await kubernetes.raftCluster(outside);
-      check(untouched?.status === undefined, "the cluster outside has a status");
+      check(untouched?.status?.observedGeneration === -1, "the cluster outside was observed");
       check(untouched?.metadata.finalizers === undefined, "the cluster outside has a finalizer");
     });
 
