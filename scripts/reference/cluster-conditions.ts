@@ -487,6 +487,27 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
+  CertificatesLoaded: {
+    whenTrue:
+      "Every running member uses the certificates and CAs that the operator last read from your Secrets.",
+    notes:
+      "A cluster has this condition only if `spec.tls` names a Secret or an issuer. The operator reads those Secrets about once a minute.",
+    reasons: {
+      True: {
+        Loaded: ["The message has the SHA-256 fingerprints of the certificate and the CAs."],
+      },
+      False: {
+        Loading: [
+          "A Secret has changed, and some members have not loaded the change yet.",
+          "Wait a few minutes. If the message keeps naming a member, check that it is reachable, and read its log.",
+        ],
+        SecretUnusable: [
+          "A Secret cannot be used, so the members keep their earlier certificates.",
+          "Correct the Secret or the issuer that the message names.",
+        ],
+      },
+    },
+  },
   CredentialsRotated: {
     whenTrue: "No [rotation of credentials](../operating/rotating-credentials.md) is unfinished.",
     notes:

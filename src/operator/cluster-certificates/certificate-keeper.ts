@@ -15,6 +15,7 @@ import { keepUsersCa, type UserCertificateState } from "./user-certificates.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
 import { podHost } from "../crd/names.ts";
+import { hasProvidedCertificates } from "../crd/provided-certificates.ts";
 
 /** The state of a cluster's TLS certificates, as reported in the RaftCluster's status. */
 export interface CertificateState {
@@ -33,8 +34,13 @@ export interface CertificateState {
   readonly users?: UserCertificateState;
 }
 
-/** How often a cluster's certificates are checked if nothing else triggers a reconcile. */
-export const CERTIFICATES_EVERY_MS = 600_000;
+/**
+ * Returns how often a cluster's certificates are checked if nothing else triggers a reconcile. The
+ * operator may not watch Secrets, so it polls those that others write, as it does for RaftUsers.
+ */
+export function certificatesEveryMs(cluster: RaftCluster): number {
+  return hasProvidedCertificates(cluster) ? 60_000 : 600_000;
+}
 
 /** What the running pods of a cluster say about certificates. */
 export interface MemberCertificates {

@@ -146,6 +146,7 @@ export interface ClusterReasons {
       | "Changing";
   };
   UsersDeclared: { True: "AllUsersDeclared"; False: "UsersWithoutRaftUser" };
+  CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
   CredentialsRotated: {
     True: "Complete";
     False:

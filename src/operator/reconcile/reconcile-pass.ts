@@ -15,7 +15,7 @@ import { LEADER_STEPS } from "../members/intent.ts";
 import type { Step, StepKind } from "../plan/step.ts";
 import { differsMaterially } from "../verdicts/status.ts";
 import type { StepFailure } from "../verdicts/step-failure.ts";
-import { CERTIFICATES_EVERY_MS } from "../cluster-certificates/certificate-keeper.ts";
+import { certificatesEveryMs } from "../cluster-certificates/certificate-keeper.ts";
 import { isRotating } from "../crd/rotation.ts";
 import { keepCredentials } from "./keep-credentials.ts";
 import type { ClusterMemories } from "./cluster-memories.ts";
@@ -246,7 +246,7 @@ export class ReconcilePass {
     const memory = this.#memoryOf(observation);
     const nowMs = this.#dependencies.now();
     const last = memory.certificates;
-    if (this.#isQuiet && last !== null && nowMs - last.seenMs < CERTIFICATES_EVERY_MS) {
+    if (this.#isQuiet && last !== null && nowMs - last.seenMs < certificatesEveryMs(cluster)) {
       return { ...observation, certificateState: last.state };
     }
     const kept = await keepCredentials(observation, { ...this.#dependencies, nowMs }, this.#signal);

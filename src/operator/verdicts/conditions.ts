@@ -10,6 +10,7 @@ import { dataIntactVerdict } from "./data-intact.ts";
 import { encryptedVerdict } from "./encrypted-verdict.ts";
 import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems.ts";
 import { progressingVerdict, readyVerdict } from "./ready.ts";
+import { certificatesLoadedVerdict } from "./certificates-loaded.ts";
 import { suspendedVerdicts } from "./suspended.ts";
 import type { FilteredType, Transients, Verdict } from "./transients.ts";
 import { usersDeclaredVerdict } from "./users-declared.ts";
@@ -34,6 +35,7 @@ type OptionalType =
   | "Encrypted"
   | "Authenticated"
   | "UsersDeclared"
+  | "CertificatesLoaded"
   | "CredentialsRotated"
   | "BackupsScheduled";
 
@@ -61,6 +63,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     Encrypted: status?.tls === undefined ? null : encryptedVerdict(observation),
     Authenticated: authenticatedVerdict(observation),
     UsersDeclared: usersDeclaredVerdict(observation),
+    CertificatesLoaded: certificatesLoadedVerdict(observation),
     CredentialsRotated: credentialsRotatedVerdict(observation.cluster),
     BackupsScheduled: backupsVerdict(observation, nowMs),
   };
@@ -103,6 +106,7 @@ export function reportConditions(
     ["Encrypted", verdicts.Encrypted],
     ["Authenticated", verdicts.Authenticated],
     ["UsersDeclared", verdicts.UsersDeclared],
+    ["CertificatesLoaded", verdicts.CertificatesLoaded],
     ["CredentialsRotated", verdicts.CredentialsRotated],
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];

@@ -20,6 +20,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Authenticated",
   "UsersDeclared",
   "BackupsScheduled",
+  "CertificatesLoaded",
 ]);
 
 /**

@@ -90,6 +90,20 @@ it("costs the API server less than 0.05 requests a second, signs of life include
   expect(signs.length).toBeGreaterThanOrEqual(HOUR_S / 90);
 });
 
+it("reads the owner's TLS Secret every minute, although no watch reports its changes", async () => {
+  await using world = await startWorld();
+  using _controllers = new FakeStatefulSets({ server: world.server });
+  const idle = await startIdle(world);
+  world.server.change("raftclusters", KEY.name, {
+    spec: { tls: { client: { authoritySecretName: "cas" } } },
+  });
+  await idle.run(120);
+
+  const requests = await idle.run(300);
+
+  expect(requests.filter((request) => request.endsWith("/secrets/cas"))).toHaveLength(5);
+});
+
 it("is looked at closely as soon as something changes, or while nobody would tell", async () => {
   await using world = await startWorld();
   using _controllers = new FakeStatefulSets({ server: world.server });
