@@ -1303,7 +1303,7 @@ spec:
                           message: "an entry of matchExpressions must have values for In and NotIn, and no values for Exists and DoesNotExist"
                       properties: *selectorFields
                     defaultLimits:
-                      description: The default for each limit that a user does not set itself. The defaults also apply to users that were created through the etcd API. Root users have no limits.
+                      description: The default for each limit that a user does not set itself. The storage limit applies only to tenants, and the condition StorageLimited names other users. The limits on watches and calls also apply to users that were created through the etcd API. Root users have no limits.
                       type: object
                       properties: &userLimits
                         storage:

@@ -508,6 +508,20 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
+  StorageLimited: {
+    whenTrue: "The default storage limit applies to every user, except for root users.",
+    notes:
+      "A cluster has this condition only if it sets `spec.auth.defaultLimits.storage` and runs release 0.5.0 or newer.",
+    reasons: {
+      True: { AllUsersLimited: ["Every user is a tenant or a root user."] },
+      False: {
+        UsersWithoutStorageLimit: [
+          "Only tenants have a storage limit. Users with `spec.access: Ranges`, and users that were created through the etcd API, such as Kamaji's, can fill the volumes.",
+          "Make them [tenants](../using/tenants.md) if you can. Otherwise, [watch their usage](../operating/usage.md), or give them a cluster of their own.",
+        ],
+      },
+    },
+  },
   CredentialsRotated: {
     whenTrue: "No [rotation of credentials](../operating/rotating-credentials.md) is unfinished.",
     notes:

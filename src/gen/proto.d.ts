@@ -10093,6 +10093,9 @@ export namespace raft {
             /** AuthStatus defaultLimits. */
             defaultLimits?: (raft.v1.UserLimits.$Properties|null);
 
+            /** AuthStatus unlimitedUsers. */
+            unlimitedUsers?: (raft.v1.UnlimitedUsers.$Properties|null);
+
             /**
              * Encodes the specified AuthStatus message. Does not implicitly {@link raft.v1.AuthStatus.verify|verify} messages.
              * @param message AuthStatus message or plain object to encode
@@ -10129,12 +10132,78 @@ export namespace raft {
                 /** AuthStatus defaultLimits */
                 defaultLimits?: (raft.v1.UserLimits.$Properties|null);
 
+                /** AuthStatus unlimitedUsers */
+                unlimitedUsers?: (raft.v1.UnlimitedUsers.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of an AuthStatus. */
             type $Shape = raft.v1.AuthStatus.$Properties;
+        }
+
+        /**
+         * Properties of an UnlimitedUsers.
+         * @deprecated Use raft.v1.UnlimitedUsers.$Properties instead.
+         */
+        interface IUnlimitedUsers extends raft.v1.UnlimitedUsers.$Properties {
+        }
+
+        /** Represents an UnlimitedUsers. */
+        class UnlimitedUsers {
+
+            /**
+             * Constructs a new UnlimitedUsers.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.UnlimitedUsers.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UnlimitedUsers count. */
+            count: number;
+
+            /** UnlimitedUsers names. */
+            names: string[];
+
+            /**
+             * Encodes the specified UnlimitedUsers message. Does not implicitly {@link raft.v1.UnlimitedUsers.verify|verify} messages.
+             * @param message UnlimitedUsers message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.UnlimitedUsers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UnlimitedUsers message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.UnlimitedUsers & raft.v1.UnlimitedUsers.$Shape} UnlimitedUsers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UnlimitedUsers & raft.v1.UnlimitedUsers.$Shape;
+        }
+
+        namespace UnlimitedUsers {
+
+            /** Properties of an UnlimitedUsers. */
+            interface $Properties {
+
+                /** UnlimitedUsers count */
+                count?: (number|null);
+
+                /** UnlimitedUsers names */
+                names?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UnlimitedUsers. */
+            type $Shape = raft.v1.UnlimitedUsers.$Properties;
         }
 
         /**

@@ -24716,6 +24716,7 @@ export const raft = $root.raft = (() => {
              * @property {boolean|null} [managed] AuthStatus managed
              * @property {raft.v1.AnonymousCall.$Properties|null} [lastAnonymousCall] AuthStatus lastAnonymousCall
              * @property {raft.v1.UserLimits.$Properties|null} [defaultLimits] AuthStatus defaultLimits
+             * @property {raft.v1.UnlimitedUsers.$Properties|null} [unlimitedUsers] AuthStatus unlimitedUsers
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24780,6 +24781,14 @@ export const raft = $root.raft = (() => {
             AuthStatus.prototype.defaultLimits = null;
 
             /**
+             * AuthStatus unlimitedUsers.
+             * @member {raft.v1.UnlimitedUsers.$Properties|null|undefined} unlimitedUsers
+             * @memberof raft.v1.AuthStatus
+             * @instance
+             */
+            AuthStatus.prototype.unlimitedUsers = null;
+
+            /**
              * Encodes the specified AuthStatus message. Does not implicitly {@link raft.v1.AuthStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.AuthStatus
@@ -24803,6 +24812,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.AnonymousCall.encode(message.lastAnonymousCall, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.defaultLimits != null && $Object.hasOwnProperty.call(message, "defaultLimits"))
                     $root.raft.v1.UserLimits.encode(message.defaultLimits, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.unlimitedUsers != null && $Object.hasOwnProperty.call(message, "unlimitedUsers"))
+                    $root.raft.v1.UnlimitedUsers.encode(message.unlimitedUsers, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24877,6 +24888,12 @@ export const raft = $root.raft = (() => {
                             message.defaultLimits = $root.raft.v1.UserLimits.decode(reader, reader.size(), $undefined, _depth + 1, message.defaultLimits);
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.unlimitedUsers = $root.raft.v1.UnlimitedUsers.decode(reader, reader.size(), $undefined, _depth + 1, message.unlimitedUsers);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -24895,6 +24912,163 @@ export const raft = $root.raft = (() => {
             };
 
             return AuthStatus;
+        })();
+
+        v1.UnlimitedUsers = (function() {
+
+            /**
+             * Properties of an UnlimitedUsers.
+             * @typedef {Object} raft.v1.UnlimitedUsers.$Properties
+             * @property {number|null} [count] UnlimitedUsers count
+             * @property {Array.<string>|null} [names] UnlimitedUsers names
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an UnlimitedUsers.
+             * @memberof raft.v1
+             * @interface IUnlimitedUsers
+             * @augments raft.v1.UnlimitedUsers.$Properties
+             * @deprecated Use raft.v1.UnlimitedUsers.$Properties instead.
+             */
+
+            /**
+             * Shape of an UnlimitedUsers.
+             * @typedef {raft.v1.UnlimitedUsers.$Properties} raft.v1.UnlimitedUsers.$Shape
+             */
+
+            /**
+             * Constructs a new UnlimitedUsers.
+             * @memberof raft.v1
+             * @classdesc Represents an UnlimitedUsers.
+             * @constructor
+             * @param {raft.v1.UnlimitedUsers.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const UnlimitedUsers = function (properties) {
+                this.names = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * UnlimitedUsers count.
+             * @member {number} count
+             * @memberof raft.v1.UnlimitedUsers
+             * @instance
+             */
+            UnlimitedUsers.prototype.count = 0;
+
+            /**
+             * UnlimitedUsers names.
+             * @member {Array.<string>} names
+             * @memberof raft.v1.UnlimitedUsers
+             * @instance
+             */
+            UnlimitedUsers.prototype.names = $util.emptyArray;
+
+            /**
+             * Encodes the specified UnlimitedUsers message. Does not implicitly {@link raft.v1.UnlimitedUsers.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.UnlimitedUsers
+             * @static
+             * @param {raft.v1.UnlimitedUsers.$Properties} message UnlimitedUsers message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            UnlimitedUsers.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.count != null && $Object.hasOwnProperty.call(message, "count") && message.count !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.count);
+                if (message.names != null && message.names.length)
+                    for (let i = 0; i < message.names.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.names[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an UnlimitedUsers message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.UnlimitedUsers
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.UnlimitedUsers & raft.v1.UnlimitedUsers.$Shape} UnlimitedUsers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            UnlimitedUsers.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.UnlimitedUsers();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.count = value;
+                            else
+                                delete message.count;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.names && message.names.length))
+                                message.names = [];
+                            message.names.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UnlimitedUsers;
         })();
 
         v1.AnonymousCall = (function() {

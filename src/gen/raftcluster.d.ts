@@ -758,7 +758,7 @@ export interface SpecFields {
         readonly values?: readonly string[];
       }[];
     };
-    /** The default for each limit that a user does not set itself. The defaults also apply to users that were created through the etcd API. Root users have no limits. */
+    /** The default for each limit that a user does not set itself. The storage limit applies only to tenants, and the condition StorageLimited names other users. The limits on watches and calls also apply to users that were created through the etcd API. Root users have no limits. */
     readonly defaultLimits?: {
       /** Bytes that a tenant may store, including history, such as 2Gi. */
       readonly storage?: string;

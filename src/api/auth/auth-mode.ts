@@ -52,11 +52,12 @@ export function setAuthModeMethod({ access }: { readonly access: NodeAccess }): 
 }
 
 export function toAuthStatus(status: AuthStatus): raft.v1.AuthStatus.$Shape {
-  const { mode, isManaged, lastAnonymousCall: last, defaultLimits } = status;
+  const { mode, isManaged, lastAnonymousCall: last, defaultLimits, unlimitedUsers } = status;
   return {
     mode: MODES[mode],
     managed: isManaged,
     defaultLimits,
+    ...(unlimitedUsers === undefined ? {} : { unlimitedUsers }),
     ...(last === null
       ? {}
       : {

@@ -1,4 +1,5 @@
-import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { type AuthState, ROOT } from "../../state-machine/kv/auth/auth-state.ts";
+import { prefixOf } from "../../state-machine/kv/auth/managed-users.ts";
 import type { AuthMode } from "../../state-machine/kv/commands/auth-change.ts";
 import type { UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
 import { type ClosedState, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
@@ -39,6 +40,11 @@ export interface AuthStatus {
   readonly isManaged: boolean;
   readonly lastAnonymousCall: AnonymousCall | null;
   readonly defaultLimits: UserLimits;
+  /**
+   * The users other than root users that the default storage limit does not apply to. It is absent
+   * if there is no such limit.
+   */
+  readonly unlimitedUsers?: { readonly count: number; readonly names: string[] };
   /** Why a mirror has closed the whole cluster. It is absent while the cluster is open. */
   readonly closedAs?: ClosedState;
 }
@@ -56,6 +62,19 @@ export function authStatusOf(
         isManaged: auth.settings.command !== null,
         lastAnonymousCall: last,
         defaultLimits: auth.defaultLimits,
+        ...(auth.defaultLimits.storageBytes === 0
+          ? {}
+          : { unlimitedUsers: unlimitedUsersOf(auth) }),
         ...(state === "open" ? {} : { closedAs: state }),
       };
+}
+
+/** The operator asks for the status often, so it has only this many examples of names. */
+const NAMES_MAX = 5;
+
+function unlimitedUsersOf({ users }: AuthState): NonNullable<AuthStatus["unlimitedUsers"]> {
+  const names = [...users]
+    .filter(([, user]) => prefixOf(user) === null && !user.roles.includes(ROOT))
+    .map(([name]) => name);
+  return { count: names.length, names: names.toSorted().slice(0, NAMES_MAX) };
 }

@@ -147,6 +147,7 @@ export interface ClusterReasons {
   };
   UsersDeclared: { True: "AllUsersDeclared"; False: "UsersWithoutRaftUser" };
   CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
+  StorageLimited: { True: "AllUsersLimited"; False: "UsersWithoutStorageLimit" };
   CredentialsRotated: {
     True: "Complete";
     False:

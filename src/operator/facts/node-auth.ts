@@ -22,6 +22,11 @@ export interface NodeAuth {
    * users do not report them.
    */
   readonly defaultLimits?: UserLimits;
+  /**
+   * The number of users that the default storage limit does not apply to, and a few of their names.
+   * It is absent without such a limit, and for nodes of older releases.
+   */
+  readonly unlimitedUsers?: { readonly count: number; readonly names: readonly string[] };
 }
 
 /** A call from an unauthenticated client, which the node has received since its process started. */
@@ -51,6 +56,7 @@ export function decodeAuth(
     return null;
   }
   const { mode: number = 0, managed, lastAnonymousCall: last, defaultLimits: limits } = auth;
+  const unlimited = auth.unlimitedUsers ?? null;
   const mode = (["Off", "Allow", "Require"] as const).find((name) => MODES[name] === number);
   if (mode === undefined) {
     throw unknown(number ?? 0);
@@ -67,6 +73,9 @@ export function decodeAuth(
             callsPerSecond: limits.callsPerSecond ?? 0,
           },
         }),
+    ...(unlimited === null
+      ? {}
+      : { unlimitedUsers: { count: unlimited.count ?? 0, names: unlimited.names ?? [] } }),
     lastAnonymousCall:
       last === null || last === undefined
         ? null

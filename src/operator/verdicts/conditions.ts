@@ -11,6 +11,7 @@ import { encryptedVerdict } from "./encrypted-verdict.ts";
 import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems.ts";
 import { progressingVerdict, readyVerdict } from "./ready.ts";
 import { certificatesLoadedVerdict } from "./certificates-loaded.ts";
+import { storageLimitedVerdict } from "./storage-limited.ts";
 import { suspendedVerdicts } from "./suspended.ts";
 import type { FilteredType, Transients, Verdict } from "./transients.ts";
 import { usersDeclaredVerdict } from "./users-declared.ts";
@@ -36,6 +37,7 @@ type OptionalType =
   | "Authenticated"
   | "UsersDeclared"
   | "CertificatesLoaded"
+  | "StorageLimited"
   | "CredentialsRotated"
   | "BackupsScheduled";
 
@@ -64,6 +66,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     Authenticated: authenticatedVerdict(observation),
     UsersDeclared: usersDeclaredVerdict(observation),
     CertificatesLoaded: certificatesLoadedVerdict(observation),
+    StorageLimited: storageLimitedVerdict(observation),
     CredentialsRotated: credentialsRotatedVerdict(observation.cluster),
     BackupsScheduled: backupsVerdict(observation, nowMs),
   };
@@ -107,6 +110,7 @@ export function reportConditions(
     ["Authenticated", verdicts.Authenticated],
     ["UsersDeclared", verdicts.UsersDeclared],
     ["CertificatesLoaded", verdicts.CertificatesLoaded],
+    ["StorageLimited", verdicts.StorageLimited],
     ["CredentialsRotated", verdicts.CredentialsRotated],
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];

@@ -18,6 +18,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Closed",
   "Encrypted",
   "Authenticated",
+  "StorageLimited",
   "UsersDeclared",
   "BackupsScheduled",
   "CertificatesLoaded",
@@ -47,11 +48,11 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Matches the reasons of the status conditions Encrypted, Authenticated, UsersDeclared and
- * BackupsScheduled that need human action. They cause a warning event even if the condition is new.
+ * Matches the reasons of optional status conditions, such as Encrypted, that need human action.
+ * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^InvalidSchedule$|^BackupsNotSupported$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

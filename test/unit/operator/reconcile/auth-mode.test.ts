@@ -37,6 +37,25 @@ describe("whether clients must be users", () => {
     expect(world.current().status?.auth).toBeUndefined();
   });
 
+  it("warns of the users that a default storage limit does not apply to", async () => {
+    const defaultLimits = { storageBytes: 1024, watches: 0, callsPerSecond: 0 };
+    const report = async (count: number, names: readonly string[]): Promise<void> => {
+      world.auth = { ...world.auth!, defaultLimits, unlimitedUsers: { count, names } };
+      await declare({ defaultLimits: { storage: "1Ki" } });
+    };
+
+    await report(0, []);
+    expect(world.condition("StorageLimited")).toBe("True/AllUsersLimited");
+    await report(3, ["a", "b"]);
+    expect(world.message("StorageLimited")).toMatch(/1Ki.*only to tenants.*: a, b, and 1 more$/);
+    expect(world.events).toContainEqual(
+      expect.objectContaining({ type: "Warning", reason: "UsersWithoutStorageLimit" }),
+    );
+
+    await declare(undefined);
+    expect(world.condition("StorageLimited")).toBe("absent");
+  });
+
   it("comes with default limits, which end when the spec has none", async () => {
     const none = { storageBytes: 0, watches: 0, callsPerSecond: 0 };
     const defaultLimits = { storage: "1.5Ki", watches: 7 };

@@ -1,4 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { toAuthStatus } from "../../../../../src/api/auth/auth-mode.ts";
+import { authStatusOf } from "../../../../../src/api/auth/auth-status.ts";
+import { decodeAuth } from "../../../../../src/operator/facts/node-auth.ts";
+import { raft } from "../../../../../src/gen/proto.js";
 import { tenantLeaseId } from "../../../../../src/state-machine/kv/auth/tenants.ts";
 import {
   decodeKvCommand,
@@ -73,6 +77,27 @@ describe("the commands about tenants", () => {
       expect(decodeKvCommand(data)).toEqual(command);
       expect(formatVersionOfCommand(data)).toBe(FORMAT_VERSION_TENANTS);
     }
+  });
+
+  it("leave users without a storage limit, whom the member reports to the operator", async () => {
+    const driver = new KvDriver();
+    const reported = (): unknown => {
+      const auth = toAuthStatus(authStatusOf(driver.machine.auth.state, { last: null })!);
+      const sent = raft.v1.StatusResponse.encode({ auth }).finish();
+      return decodeAuth(raft.v1.StatusResponse.decode(sent), () => new Error("mode"))
+        ?.unlimitedUsers;
+    };
+    for (const name of ["f", "e", "d", "c", "b"]) {
+      await driver.done({ type: "auth", change: { type: "userAdd", name, hash: null } });
+    }
+    expect(reported()).toBeUndefined();
+
+    for (const command of COMMANDS) {
+      await driver.done(command);
+    }
+
+    // The sixth is the user with ranges. The tenant and the root user do not count.
+    expect(reported()).toEqual({ count: 6, names: ["b", "c", "d", "e", "f"] });
   });
 
   it("leave a state that a restart finds again", async () => {
