@@ -522,6 +522,20 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
+  ZonesBalanced: {
+    whenTrue: "No zone holds a majority of the voters.",
+    notes:
+      "A cluster has this condition only if it has at least three voters, and its pods may run in at least three zones. An operator that is limited by `watchNamespaces` cannot see zones. A new zone may take 40 minutes to be noticed.",
+    reasons: {
+      True: { NoZoneHasMajority: ["The voters are spread over several zones."] },
+      False: {
+        MajorityInOneZone: [
+          "The loss of the zone in the message would stop all writes, although the members could use three zones.",
+          "[Move a member to another zone](../operating/production.md#zones).",
+        ],
+      },
+    },
+  },
   CredentialsRotated: {
     whenTrue: "No [rotation of credentials](../operating/rotating-credentials.md) is unfinished.",
     notes:

@@ -148,6 +148,7 @@ export interface ClusterReasons {
   UsersDeclared: { True: "AllUsersDeclared"; False: "UsersWithoutRaftUser" };
   CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
   StorageLimited: { True: "AllUsersLimited"; False: "UsersWithoutStorageLimit" };
+  ZonesBalanced: { True: "NoZoneHasMajority"; False: "MajorityInOneZone" };
   CredentialsRotated: {
     True: "Complete";
     False:

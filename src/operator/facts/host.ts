@@ -213,6 +213,8 @@ export interface HostObservation {
    * `kubectl delete --cascade=orphan`.
    */
   readonly orphaned: boolean;
+  /** The zones of the pods. It is absent on a local machine, and where they are unknown. */
+  readonly zones?: Zones | undefined;
   /** Whether new clusters get TLS certificates even if their spec does not ask for them. */
   readonly encryptsByDefault: boolean;
   /**
@@ -231,6 +233,13 @@ export interface HostObservation {
    * were read. It is null if watches cover the whole observation.
    */
   readonly isCurrent: ((signal: AbortSignal) => Promise<boolean>) | null;
+}
+
+export interface Zones {
+  /** The zone of each Kubernetes node that runs a pod of the cluster. */
+  readonly ofMachine: ReadonlyMap<string, string>;
+  /** The zones that run a pod of the cluster, or have a Kubernetes node that would accept one. */
+  readonly usable: ReadonlySet<string>;
 }
 
 export interface WorkloadRequest {

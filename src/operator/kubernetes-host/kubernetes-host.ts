@@ -193,6 +193,7 @@ export class KubernetesHost implements Host {
       orphaned: await this.#isOrphaned(cluster, signal),
       isCurrent: better?.isCurrent ?? null,
       workload,
+      zones: await this.#kubernetesNodes.zonesOf(pods.items, signal),
       encryptsByDefault: true,
       makesBackups: true,
       setsVolumesAside: false,

@@ -1,5 +1,6 @@
 import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
+import type { Zones } from "../facts/host.ts";
 import { countByMachine, machineFaultTolerance } from "../facts/placement.ts";
 import { isRecord, isTextMap, listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
@@ -33,6 +34,9 @@ const JUST_PLACED_MS = 60_000;
  */
 const NODES_MAX = 500;
 const VOLUMES_MAX = 10_000;
+const ZONE_LABEL = "topology.kubernetes.io/zone";
+/** How long zones are cached. They rarely change, and only a warning depends on them. */
+const ZONES_MS = 600_000;
 
 interface KubernetesNodeList {
   readonly readMs: number;
@@ -59,8 +63,8 @@ export interface BetterNodes {
 }
 
 /**
- * Finds out whether a member's pod could run on another Kubernetes node. It only queries the API
- * server for that if a Raft cluster has too many pods on one Kubernetes node.
+ * Finds out whether a member's pod could run on another Kubernetes node or in another zone. It only
+ * lists all Kubernetes nodes if a Raft cluster has several pods on one of them, or in one zone.
  */
 export class KubernetesNodes {
   readonly #client: KubeClient;
@@ -72,6 +76,8 @@ export class KubernetesNodes {
    * never changes.
    */
   readonly #volumeTerms = new Map<string, unknown>();
+  /** The zone of each Kubernetes node that was read since `sinceMs`, or null if it is unknown. */
+  #zones = { sinceMs: -Infinity, byName: new Map<string, string | null>() };
 
   constructor(dependencies: {
     readonly client: KubeClient;
@@ -159,6 +165,42 @@ export class KubernetesNodes {
       }
     }
     return states;
+  }
+
+  /** Returns undefined for fewer than three scheduled pods, or if the zone of one is unknown. */
+  async zonesOf(pods: readonly KubeObject[], signal: AbortSignal): Promise<Zones | undefined> {
+    const machines = pods.flatMap((pod) => textAt(pod, "spec", "nodeName") ?? []);
+    if (machines.length < 3) {
+      return undefined;
+    }
+    const ofMachine = new Map<string, string>();
+    for (const machine of machines) {
+      const zone = await this.#zoneOf(machine, signal);
+      if (zone === null) {
+        return undefined;
+      }
+      ofMachine.set(machine, zone);
+    }
+    const usable = new Set(ofMachine.values());
+    for (const node of usable.size < 3 ? (await this.#list(ZONES_MS, signal)).items : []) {
+      const zone = node.metadata.labels?.[ZONE_LABEL];
+      if (zone !== undefined && pods.some((pod) => accepts(node, pod))) {
+        usable.add(zone);
+      }
+    }
+    return { ofMachine, usable };
+  }
+
+  async #zoneOf(name: string, signal: AbortSignal): Promise<string | null> {
+    if (this.#nowMs() - this.#zones.sinceMs >= ZONES_MS) {
+      this.#zones = { sinceMs: this.#nowMs(), byName: new Map() };
+    }
+    const { byName } = this.#zones;
+    if (!byName.has(name)) {
+      const found = await this.#read(NODES, { fieldSelector: `metadata.name=${name}` }, signal);
+      byName.set(name, found?.[0]?.metadata.labels?.[ZONE_LABEL] ?? null);
+    }
+    return byName.get(name) ?? null;
   }
 
   #isJustPlaced(pod: KubeObject): boolean {

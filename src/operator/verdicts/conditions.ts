@@ -12,6 +12,7 @@ import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems
 import { progressingVerdict, readyVerdict } from "./ready.ts";
 import { certificatesLoadedVerdict } from "./certificates-loaded.ts";
 import { storageLimitedVerdict } from "./storage-limited.ts";
+import { zonesBalancedVerdict } from "./zones-balanced.ts";
 import { suspendedVerdicts } from "./suspended.ts";
 import type { FilteredType, Transients, Verdict } from "./transients.ts";
 import { usersDeclaredVerdict } from "./users-declared.ts";
@@ -38,6 +39,7 @@ type OptionalType =
   | "UsersDeclared"
   | "CertificatesLoaded"
   | "StorageLimited"
+  | "ZonesBalanced"
   | "CredentialsRotated"
   | "BackupsScheduled";
 
@@ -67,6 +69,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     UsersDeclared: usersDeclaredVerdict(observation),
     CertificatesLoaded: certificatesLoadedVerdict(observation),
     StorageLimited: storageLimitedVerdict(observation),
+    ZonesBalanced: zonesBalancedVerdict(facts),
     CredentialsRotated: credentialsRotatedVerdict(observation.cluster),
     BackupsScheduled: backupsVerdict(observation, nowMs),
   };
@@ -111,6 +114,7 @@ export function reportConditions(
     ["UsersDeclared", verdicts.UsersDeclared],
     ["CertificatesLoaded", verdicts.CertificatesLoaded],
     ["StorageLimited", verdicts.StorageLimited],
+    ["ZonesBalanced", verdicts.ZonesBalanced],
     ["CredentialsRotated", verdicts.CredentialsRotated],
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];

@@ -14,6 +14,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Degraded",
   "ScaleBlocked",
   "EvenSize",
+  "ZonesBalanced",
   "Paused",
   "Closed",
   "Encrypted",
@@ -52,7 +53,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
  * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^InvalidSchedule$|^BackupsNotSupported$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

@@ -15,6 +15,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   ScaleBlocked: "False",
   EvenSize: "False",
   UpToDate: "True",
+  ZonesBalanced: "True",
   StorageLimited: "True",
   CertificatesLoaded: "True",
   Paused: "False",

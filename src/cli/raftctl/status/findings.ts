@@ -1,3 +1,4 @@
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { type CommandContext, givenOptions } from "../shell/context.ts";
@@ -59,6 +60,16 @@ export function findings(
         ]
       : []),
   ];
+}
+
+/** Returns a line for each condition that warns of a risk although all members are healthy. */
+export function warningsOf(resource: RaftCluster | null): readonly string[] {
+  return (resource?.status?.conditions ?? [])
+    .filter(
+      ({ type, status }) =>
+        ["ZonesBalanced", "StorageLimited"].includes(type) && status === "False",
+    )
+    .map(({ message }) => `warning: ${message}`);
 }
 
 function damageLines(

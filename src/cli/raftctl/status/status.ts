@@ -15,7 +15,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { withAdminDetails } from "./admin-details.ts";
 import { hasIntegrityProblem } from "./differences.ts";
-import { findings } from "./findings.ts";
+import { findings, warningsOf } from "./findings.ts";
 import { lastCheckLines } from "./last-checks.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
 import { withAnswers } from "./kubernetes-members.ts";
@@ -36,6 +36,8 @@ interface ClusterReading {
   readonly away: string;
   /** A message if the disk of a local cluster is full, and otherwise null. */
   readonly disk: string | null;
+  /** The operator's warnings about risks that the table of members does not show. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -72,7 +74,7 @@ export async function status(context: CommandContext): Promise<ExitCode> {
     const seconds = secondsOption(command, "interval", { max: 3600, otherwise });
     return watch(context, { read, intervalMs: seconds * 1000 });
   }
-  const { view, away, disk } = await read({ deadlineMs: timeoutSeconds(command) * 1000 });
+  const { view, away, disk, warnings } = await read({ deadlineMs: timeoutSeconds(command) * 1000 });
   if (command.flags.has("json")) {
     terminal.out(JSON.stringify(viewToJson(view)));
   } else {
@@ -102,7 +104,7 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   if (away !== "") {
     terminal.note(away);
   }
-  findings(context, view).forEach((line) => terminal.note(line));
+  [...warnings, ...findings(context, view)].forEach((line) => terminal.note(line));
   if (hasIntegrityProblem(view)) {
     return EXIT_CODE.io;
   }
@@ -156,6 +158,7 @@ async function readerOf(context: CommandContext): Promise<ClusterReader> {
       view: asked.clients === null ? view : { ...view, clients: asked.clients },
       away: away.length === 0 ? "" : describeAll(away, advice),
       disk: asked.folder === null ? null : diskProblem(asked.folder),
+      warnings: warningsOf(asked.resource),
     };
   };
 }
@@ -185,11 +188,12 @@ async function kubernetesReader(
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
     const silent = [...answers].filter(([, { kind }]) => kind === "away").map(([pod]) => pod);
     const away = isReached && silent.length > 0 ? `no answer from ${silent.join(", ")}` : "";
+    const warnings = warningsOf(resource);
     if (command.flags.has("watch") || !hasIntegrityProblem(view)) {
-      return { view, away, disk: null };
+      return { view, away, disk: null, warnings };
     }
     const named = { ...context, command: withValue(command, "cluster", name) };
-    return { view: await withAdminDetails(named, view, deadlineMs), away, disk: null };
+    return { view: await withAdminDetails(named, view, deadlineMs), away, disk: null, warnings };
   };
 }
 

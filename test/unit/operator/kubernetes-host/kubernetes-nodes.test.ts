@@ -155,8 +155,11 @@ describe("whether a pod could run on another machine", () => {
     }
 
     await world.observe();
+    await world.observe();
 
-    expect(requestsFor(world, "nodes")).toBe(0);
+    // Nothing lists all machines. One is read by name for its zone, and remembered to have none.
+    const asked = world.server.requests.filter(({ path }) => path.endsWith("/nodes"));
+    expect(asked.map(({ query }) => query.get("fieldSelector"))).toEqual(["metadata.name=a1"]);
   });
 
   it.each([
