@@ -14,19 +14,22 @@ export interface ForwardTarget {
  * with the user's own permissions. Nothing is sent before a client connects. The listener stays
  * open until the process exits, but does not keep the process alive.
  *
- * @param failed gets a sentence for each connection that fails.
+ * @param failed gets a sentence for each connection that fails, and whether it was forbidden.
  * @returns `host:port`.
  */
 export async function forwardPort(
   target: ForwardTarget,
-  dependencies: { readonly config: KubeConfig; readonly failed: (sentence: string) => void },
+  dependencies: {
+    readonly config: KubeConfig;
+    readonly failed: (sentence: string, isForbidden: boolean) => void;
+  },
 ): Promise<string> {
   const { failed } = dependencies;
   const forward = new PortForward(dependencies.config);
   const server = createServer((socket) => {
     connect(socket, target, { forward, failed }).catch((error: unknown) => {
       socket.destroy();
-      failed(sentenceOf(error, target));
+      failed(sentenceOf(error, target), IS_FORBIDDEN.test(textOf(error)));
     });
   });
   await new Promise<void>((resolve, reject) => {
@@ -44,7 +47,10 @@ async function connect(
   {
     forward,
     failed,
-  }: { readonly forward: PortForward; readonly failed: (sentence: string) => void },
+  }: {
+    readonly forward: PortForward;
+    readonly failed: (sentence: string, isForbidden: boolean) => void;
+  },
 ): Promise<void> {
   // Socket errors can be ignored: a "close" event follows, which ends the WebSocket too.
   socket.on("error", () => undefined);
@@ -53,7 +59,7 @@ async function connect(
       // The API server reports the errors of a port-forward on a separate stream. It opens that
       // stream with an empty message, which is not an error.
       if (chunk.length > 0) {
-        failed(`${podName} port ${port}: ${chunk.toString().trim()}`);
+        failed(`${podName} port ${port}: ${chunk.toString().trim()}`, false);
         socket.destroy();
       }
       done();
@@ -70,14 +76,19 @@ async function connect(
   }
 }
 
-function sentenceOf(error: unknown, { namespace, podName, port }: ForwardTarget): string {
+const IS_FORBIDDEN = /\b(401|403)\b/;
+
+function textOf(error: unknown): string {
   // An ErrorEvent of a WebSocket is not an Error.
-  const text =
-    error instanceof Error ? errorText(error) : String(Reflect.get(Object(error), "message"));
+  return error instanceof Error ? errorText(error) : String(Reflect.get(Object(error), "message"));
+}
+
+function sentenceOf(error: unknown, { namespace, podName, port }: ForwardTarget): string {
+  const text = textOf(error);
   if (/\b404\b/.test(text)) {
     return `there is no pod ${podName}`;
   }
-  return /\b(401|403)\b/.test(text)
+  return IS_FORBIDDEN.test(text)
     ? `you may not connect to ${podName}: ask for the right to get and create pods/portforward in namespace ${namespace}`
     : `cannot connect to port ${port} of ${podName}: ${text}`;
 }

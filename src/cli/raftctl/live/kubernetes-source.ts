@@ -8,7 +8,8 @@ import { KubernetesKeys } from "./kubernetes-keys.ts";
 import { withAnswers } from "../status/kubernetes-members.ts";
 import type { Change, LiveSource } from "./live-state.ts";
 import { conditionsOf, reportsOf } from "./operator-report.ts";
-import { askPods } from "../status/pod-answers.ts";
+import { PodReader } from "../status/pod-answers.ts";
+import { ForwardedPods } from "../clusters/forwarded-pods.ts";
 import { PodProxy } from "../clusters/pod-proxy.ts";
 
 /**
@@ -23,6 +24,7 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
   const { name } = (await clusters.read(given, context.signal)).metadata;
   const find = (signal: AbortSignal): Promise<RaftCluster> => clusters.read(name, signal);
   const proxy = new PodProxy({ namespace }, { config, clock });
+  const pods = new PodReader({ proxy, forwards: new ForwardedPods({ namespace }, { config }) });
   return {
     // Poll less often than for a local cluster: each poll sends requests for each member through
     // an API server that others use too.
@@ -32,7 +34,7 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
     read: async (signal) => {
       const resource = await find(signal);
       const [answers, events] = await Promise.all([
-        askPods(proxy, resource, signal),
+        pods.ask(resource, signal),
         clusters.events(resource.metadata.uid, signal),
       ]);
       const refused = [...answers.values()].find(({ kind }) => kind === "forbidden");

@@ -3,6 +3,7 @@ import { HostError } from "../../../operator/crd/host-error.ts";
 import { HTTP_PORT } from "../../../operator/crd/names.ts";
 import type { PodAnswer } from "./kubernetes-members.ts";
 import { parseGauges } from "./node-gauges.ts";
+import type { ForwardedPods } from "../clusters/forwarded-pods.ts";
 import type { PodProxy } from "../clusters/pod-proxy.ts";
 
 /**
@@ -13,25 +14,59 @@ const ANSWER_MAX_MS = 2000;
 /** The line of `/readyz` that has a member's reason for not being ready. */
 const FAILED_READINESS = /^\[-\]linearizable_read failed: (.+)$/m;
 
-/** Asks the pods of all members for their metrics and their readiness, concurrently. */
-export async function askPods(
-  proxy: PodProxy,
-  { status }: RaftCluster,
-  signal: AbortSignal,
-): Promise<ReadonlyMap<string, PodAnswer>> {
-  const answers = (status?.members ?? []).map(
-    async ({ podName }) => [podName, await askPod(proxy, podName, signal)] as const,
-  );
-  return new Map(await Promise.all(answers));
+type Route = Pick<ForwardedPods, "send">;
+
+/** Reads the metrics and the readiness of the members' pods through the API server. */
+export class PodReader {
+  readonly #proxy: Route;
+  readonly #forwards: Route;
+  /** The route on which each pod has last answered, which is tried first the next time. */
+  readonly #working = new Map<string, Route>();
+
+  constructor({ proxy, forwards }: { readonly proxy: PodProxy; readonly forwards: ForwardedPods }) {
+    this.#proxy = { send: (pod, ...rest) => proxy.send({ ...pod, isSecure: false }, ...rest) };
+    this.#forwards = forwards;
+  }
+
+  /** Asks the pods of all members concurrently. */
+  async ask(
+    { spec, status }: RaftCluster,
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, PodAnswer>> {
+    // A policy on the metrics port shuts out the API server's proxy, unless it lists its address.
+    const routes =
+      spec.networkPolicy?.metrics === undefined ? [this.#proxy] : [this.#forwards, this.#proxy];
+    const answers = (status?.members ?? []).map(
+      async ({ podName }) => [podName, await this.#askOne(podName, routes, signal)] as const,
+    );
+    return new Map(await Promise.all(answers));
+  }
+
+  async #askOne(
+    podName: string,
+    routes: readonly Route[],
+    signal: AbortSignal,
+  ): Promise<PodAnswer> {
+    const known = this.#working.get(podName);
+    const failures: Exclude<PodAnswer, { kind: "gauges" }>[] = [];
+    for (const route of routes[0] === known || known === undefined ? routes : routes.toReversed()) {
+      const answer = await askPod(route, podName, signal);
+      if (answer.kind === "gauges") {
+        this.#working.set(podName, route);
+        return answer;
+      }
+      failures.push(answer);
+    }
+    return {
+      kind: failures.every(({ kind }) => kind === "forbidden") ? "forbidden" : "away",
+      problem: failures.map(({ problem }) => problem).join("; "),
+    };
+  }
 }
 
-async function askPod(proxy: PodProxy, podName: string, signal: AbortSignal): Promise<PodAnswer> {
-  const get = (path: string): ReturnType<PodProxy["send"]> =>
-    proxy.send(
-      { podName, port: HTTP_PORT, isSecure: false },
-      { path, timeoutMs: ANSWER_MAX_MS },
-      signal,
-    );
+async function askPod(route: Route, podName: string, signal: AbortSignal): Promise<PodAnswer> {
+  const get = (path: string): ReturnType<Route["send"]> =>
+    route.send({ podName, port: HTTP_PORT }, { path, timeoutMs: ANSWER_MAX_MS }, signal);
   try {
     const [metrics, readiness] = await Promise.all([get("/metrics"), get("/readyz")]);
     if (metrics.status !== 200) {

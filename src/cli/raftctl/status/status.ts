@@ -19,7 +19,7 @@ import { findings, warningsOf } from "./findings.ts";
 import { lastCheckLines } from "./last-checks.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
 import { withAnswers } from "./kubernetes-members.ts";
-import { askPods } from "./pod-answers.ts";
+import { PodReader } from "./pod-answers.ts";
 import { MemberChanges } from "./member-changes.ts";
 import { drawMembers, fit } from "./member-table.ts";
 import { askNodes, askedOf, describeAll, requirePods } from "./node-answers.ts";
@@ -170,18 +170,20 @@ async function kubernetesReader(
   // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const { PodProxy } = await import("../clusters/pod-proxy.ts");
+  const { ForwardedPods } = await import("../clusters/forwarded-pods.ts");
   const { command, clock, signal } = context;
   const clusters = new KubernetesClusters(command, { clock });
   const { namespace, config } = clusters;
   const proxy = new PodProxy({ namespace }, { config, clock });
+  const pods = new PodReader({ proxy, forwards: new ForwardedPods({ namespace }, { config }) });
   let name = given;
   return async ({ deadlineMs }) => {
     const resource = await clusters.read(name, signal);
     ({ name } = resource.metadata);
     const recorded = viewOfResource(resource, Date.now());
-    const answers = await askPods(proxy, resource, signal);
-    // Metrics are requested from the pods through the API server's proxy. If no pod responds, the
-    // proxy may be at fault rather than the pods, so the status that the operator wrote to the
+    const answers = await pods.ask(resource, signal);
+    // Metrics are requested from the pods through the API server. If no pod responds, the
+    // route may be at fault rather than the pods, so the status that the operator wrote to the
     // RaftCluster is shown instead (except with --watch).
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
     const view =

@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ServerCredentials, status } from "@grpc/grpc-js";
@@ -11,7 +14,7 @@ import { writeStateOf } from "../../../../../src/cli/raftctl/live/write-state.ts
 import type { MemberStatus } from "../../../../../src/operator/crd/api-types.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
-import { forwardPorts } from "../../../../support/fake-port-forward.ts";
+import { forbidPorts, forwardPorts } from "../../../../support/fake-port-forward.ts";
 import { TestCa } from "../../../../support/test-certificates.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { serve } from "../../../../support/fake-kv-server.ts";
@@ -145,6 +148,46 @@ it("takes a member's own verdict from its pod, and the leader's from the operato
     kind: "unknown",
     why: "demo-0 leads; 1 of 3 voters ready, and a write takes 2",
   });
+});
+
+it("reads the metrics through port-forwards where a network policy shuts out the proxy", async () => {
+  const { server, open } = await start();
+  server.change("raftclusters", "demo", { spec: { networkPolicy: { metrics: [] } } });
+  const member = createServer((_request, response) => response.end(metrics({})));
+  await once(member.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void member.close());
+  const address = `127.0.0.1:${(member.address() as AddressInfo).port}`;
+  server.upgrade = forwardPorts(
+    new Map([
+      ["demo-0:2381", address],
+      ["demo-1:2381", address],
+    ]),
+  );
+
+  const { view } = await (await open()).read(SIGNAL);
+
+  expect(view.members).toMatchObject([
+    { ready: true, commit: 50 },
+    { ready: true, commit: 50 },
+    { ready: false, problem: expect.stringContaining("connection refused") as string },
+  ]);
+});
+
+it("still uses the proxy for a user who may not forward ports, and tries it first from then on", async () => {
+  const { server, open } = await start();
+  server.change("raftclusters", "demo", { spec: { networkPolicy: { metrics: [] } } });
+  const upgrade = vi.fn<typeof forbidPorts>(forbidPorts);
+  server.upgrade = upgrade;
+  server.proxy = () => ({ status: 200, body: metrics({}) });
+  const source = await open();
+
+  for (const _ of [1, 2, 3]) {
+    expect((await source.read(SIGNAL)).view.members.map(({ commit }) => commit)).toEqual([
+      50, 50, 50,
+    ]);
+  }
+  // The first poll has asked each of the three pods for two pages.
+  expect(upgrade.mock.calls.length).toBeLessThanOrEqual(6);
 });
 
 it("adds what the pods say to the operator's status", async () => {
