@@ -26,6 +26,7 @@ export interface ClusterObservation
     | "workload"
     | "volumes"
     | "orphaned"
+    | "silentMachines"
     | "zones"
     | "authCommand"
     | "encryptsByDefault"

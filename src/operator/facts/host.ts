@@ -215,6 +215,8 @@ export interface HostObservation {
   readonly orphaned: boolean;
   /** The zones of the pods. It is absent on a local machine, and where they are unknown. */
   readonly zones?: Zones | undefined;
+  /** The Kubernetes nodes of unready pods that are known not to be ready themselves. */
+  readonly silentMachines?: ReadonlySet<string>;
   /** Whether new clusters get TLS certificates even if their spec does not ask for them. */
   readonly encryptsByDefault: boolean;
   /**

@@ -30,3 +30,13 @@ export function countByMachine<T>(machines: readonly T[]): ReadonlyMap<T, number
   }
   return counts;
 }
+
+/** Explains that a pod's Kubernetes node is not ready, or returns null if that is not known. */
+export function silentMachineSentence(
+  { silentMachines }: { readonly silentMachines?: ReadonlySet<string> },
+  machine: string | null,
+): string | null {
+  return machine !== null && silentMachines?.has(machine) === true
+    ? `its Kubernetes node ${machine} is not ready, and may be dead or cut off`
+    : null;
+}

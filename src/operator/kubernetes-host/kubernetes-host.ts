@@ -173,7 +173,7 @@ export class KubernetesHost implements Host {
     const better = await this.#findBetterNodes(cluster, pods.items, claims, signal);
     const dial = this.#options.adminDial;
     const withBetterNode = better?.podNames ?? null;
-    const nodeStates = await this.#kubernetesNodes.statesOfOverduePods(pods.items, signal);
+    const nodeStates = await this.#kubernetesNodes.statesOfTroubledPods(pods.items, signal);
     const mustRemount = podsToRemount(key.name, {
       pods: pods.items,
       claims,
@@ -194,6 +194,9 @@ export class KubernetesHost implements Host {
       isCurrent: better?.isCurrent ?? null,
       workload,
       zones: await this.#kubernetesNodes.zonesOf(pods.items, signal),
+      silentMachines: new Set(
+        [...nodeStates.keys()].filter((name) => nodeStates.get(name) === "silent"),
+      ),
       encryptsByDefault: true,
       makesBackups: true,
       setsVolumesAside: false,

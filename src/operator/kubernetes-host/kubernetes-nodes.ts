@@ -11,7 +11,7 @@ import {
   trueConditionOf,
 } from "../kube-runtime/kube-object.ts";
 import { matchesTerms } from "../kube-runtime/selectors.ts";
-import { isReady } from "./pod-problem.ts";
+import { isReady, isRunning } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";
 
 /** How long the list of Kubernetes nodes is cached. All clusters share the cache. */
@@ -148,10 +148,11 @@ export class KubernetesNodes {
   }
 
   /**
-   * Returns the state of each Kubernetes node that has a pod whose deletion is overdue, keyed by
-   * the node's name.
+   * Returns the state of each Kubernetes node that has a pod whose deletion is overdue, or a pod
+   * that seems to run but is not ready, keyed by the node's name. Kubernetes marks the pods of a
+   * silent node as not ready, and leaves the rest of their status as it was.
    */
-  async statesOfOverduePods(
+  async statesOfTroubledPods(
     pods: readonly KubeObject[],
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, KubernetesNodeState>> {
@@ -159,7 +160,9 @@ export class KubernetesNodes {
     for (const pod of pods) {
       const name = textAt(pod, "spec", "nodeName");
       const dueMs = Date.parse(pod.metadata.deletionTimestamp ?? "");
-      if (name !== null && dueMs <= this.#unixMs()) {
+      // The pods of a silent node are deleted after five minutes, and are unready by then.
+      const isDown = !isReady(pod) && (isRunning(pod) || !Number.isNaN(dueMs));
+      if (name !== null && !states.has(name) && (isDown || dueMs <= this.#unixMs())) {
         const found = await this.#read(NODES, { fieldSelector: `metadata.name=${name}` }, signal);
         states.set(name, found === null ? "unknown" : stateOf(found[0]));
       }

@@ -4,7 +4,7 @@ import type { PodObservation } from "../facts/host.ts";
 import { assignedPods, identify, leaderOf } from "./identity.ts";
 import type { AssignedPod, Identity } from "./identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { machineFaultTolerance } from "../facts/placement.ts";
+import { machineFaultTolerance, silentMachineSentence } from "../facts/placement.ts";
 import type { NodeIntegrity } from "../facts/node-integrity.ts";
 import { whyNotKeepingUp } from "../facts/shortfall.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
@@ -88,7 +88,10 @@ function membersOf(facts: {
   const recorded = observation.cluster.status?.members ?? [];
   if (leader === null) {
     return recorded.map(({ notReadyReason: _outdated, ...member }) => {
-      const reason = nodeOf(member, own)?.notReadyReason ?? "";
+      const reason =
+        silentMachineSentence(observation, member.machine ?? null) ??
+        nodeOf(member, own)?.notReadyReason ??
+        "";
       return { ...member, ready: false, ...(reason === "" ? {} : { notReadyReason: reason }) };
     });
   }
@@ -112,7 +115,9 @@ function membersOf(facts: {
       const lags = (!ready || member.role === "Learner") && member.matchIndex > 0;
       const lagEntries = lags ? roundedLag(leader.node.commitIndex - member.matchIndex) : null;
       const node = nodeOf(entry, own);
-      const notReadyReason = node?.ready === false ? node.notReadyReason : whyNotKeepingUp(member);
+      const notReadyReason =
+        (ready ? null : silentMachineSentence(observation, machine)) ??
+        (node?.ready === false ? node.notReadyReason : whyNotKeepingUp(member));
       return {
         ...entry,
         ready,

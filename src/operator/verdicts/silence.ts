@@ -1,5 +1,7 @@
 import type { ClusterObservation } from "../facts/ask.ts";
+import type { PodObservation } from "../facts/host.ts";
 import { overduePodSentence } from "../facts/overdue-pod.ts";
+import { silentMachineSentence } from "../facts/placement.ts";
 
 interface TimedObservation {
   readonly observation: ClusterObservation;
@@ -11,7 +13,7 @@ export function silentPods({ observation, nowMs }: TimedObservation): string {
   return observation.pods
     .flatMap(({ pod, report }) =>
       report.kind === "unreachable"
-        ? [`${pod.name} (${overduePodSentence(pod, nowMs) ?? report.reason})`]
+        ? [`${pod.name} (${whySilent({ observation, nowMs }, pod) ?? report.reason})`]
         : [],
     )
     .join(", ");
@@ -25,8 +27,12 @@ export function nameWithSilence({ observation, nowMs }: TimedObservation, name: 
   }
   const { pod, report } = found;
   return report.kind === "unreachable"
-    ? `${name} (${overduePodSentence(pod, nowMs) ?? report.reason})`
+    ? `${name} (${whySilent({ observation, nowMs }, pod) ?? report.reason})`
     : name;
+}
+
+function whySilent({ observation, nowMs }: TimedObservation, pod: PodObservation): string | null {
+  return overduePodSentence(pod, nowMs) ?? silentMachineSentence(observation, pod.machine);
 }
 
 /** Pods whose deletion is overdue, with what to do about them; empty if there are none. */

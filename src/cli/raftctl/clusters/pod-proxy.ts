@@ -54,6 +54,12 @@ export class PodProxy {
       return { status: response.status, text };
     } catch (error) {
       signal.throwIfAborted();
+      if (limit.aborted) {
+        // The API server waits for a pod that it cannot reach, so a timeout does not mean that the
+        // API server itself is down.
+        const detail = { code: "UNAVAILABLE", retryAfterMs: null } as const;
+        throw new HostError(`${podName} does not answer`, detail, { cause: error });
+      }
       throw error instanceof HostError ? error : errorOfConnection(`asking ${podName}`, error);
     }
   }

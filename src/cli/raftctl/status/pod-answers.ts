@@ -1,6 +1,7 @@
-import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import type { MemberStatus, RaftCluster } from "../../../operator/crd/api-types.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { HTTP_PORT } from "../../../operator/crd/names.ts";
+import { silentMachineSentence } from "../../../operator/facts/placement.ts";
 import type { PodAnswer } from "./kubernetes-members.ts";
 import { parseGauges } from "./node-gauges.ts";
 import type { ForwardedPods } from "../clusters/forwarded-pods.ts";
@@ -37,7 +38,11 @@ export class PodReader {
     const routes =
       spec.networkPolicy?.metrics === undefined ? [this.#proxy] : [this.#forwards, this.#proxy];
     const answers = (status?.members ?? []).map(
-      async ({ podName }) => [podName, await this.#askOne(podName, routes, signal)] as const,
+      async (member) =>
+        [
+          member.podName,
+          withMachine(await this.#askOne(member.podName, routes, signal), member),
+        ] as const,
     );
     return new Map(await Promise.all(answers));
   }
@@ -62,6 +67,19 @@ export class PodReader {
       problem: failures.map(({ problem }) => problem).join("; "),
     };
   }
+}
+
+/** Names the Kubernetes node of a pod that does not answer, with what the operator knows of it. */
+function withMachine(answer: PodAnswer, { machine, notReadyReason }: MemberStatus): PodAnswer {
+  if (answer.kind !== "away" || machine === undefined) {
+    return answer;
+  }
+  const silent = silentMachineSentence({ silentMachines: new Set([machine]) }, machine);
+  const problem =
+    notReadyReason === silent
+      ? notReadyReason
+      : `${answer.problem} (on the Kubernetes node ${machine})`;
+  return { ...answer, problem };
 }
 
 async function askPod(route: Route, podName: string, signal: AbortSignal): Promise<PodAnswer> {

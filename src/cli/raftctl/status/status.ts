@@ -188,7 +188,11 @@ async function kubernetesReader(
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
     const view =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
-    const silent = [...answers].filter(([, { kind }]) => kind === "away").map(([pod]) => pod);
+    const silent = (resource.status?.members ?? [])
+      .filter(({ podName }) => answers.get(podName)?.kind === "away")
+      .map(({ podName, machine }) =>
+        machine === undefined ? podName : `${podName} on the Kubernetes node ${machine}`,
+      );
     const away = isReached && silent.length > 0 ? `no answer from ${silent.join(", ")}` : "";
     const warnings = warningsOf(resource);
     if (command.flags.has("watch") || !hasIntegrityProblem(view)) {

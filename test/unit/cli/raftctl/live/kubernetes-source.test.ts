@@ -190,6 +190,21 @@ it("still uses the proxy for a user who may not forward ports, and tries it firs
   expect(upgrade.mock.calls.length).toBeLessThanOrEqual(6);
 });
 
+it.each([
+  [undefined, /demo-2.* \(on the Kubernetes node m\)$/],
+  [
+    "its Kubernetes node m is not ready, and may be dead or cut off",
+    /^its Kubernetes node m is not/,
+  ],
+])("names the Kubernetes node of a silent pod, given %s", async (notReadyReason, problem) => {
+  const { server, open } = await start({ machine: "m", ...(notReadyReason && { notReadyReason }) });
+  server.proxy = (pod) => (pod === "demo-2:2381" ? null : { status: 200, body: metrics({}) });
+
+  const { view } = await (await open()).read(SIGNAL);
+
+  expect(view.members[2]?.problem).toMatch(problem);
+});
+
 it("adds what the pods say to the operator's status", async () => {
   const { server, open } = await start();
   const space = {
