@@ -28,8 +28,8 @@ const Suspending: ReasonText = [
 const Deleting: ReasonText = ["The `RaftCluster` is being deleted."];
 const Starting: ReasonText = ["No member has responded to the operator yet.", "Wait."];
 const Restoring: ReasonText = [
-  "A Job is restoring the backup in `spec.bootstrap.restore` onto the first volume.",
-  "Wait. The message shows the state of the Job.",
+  "A Job is restoring the backup in `spec.bootstrap.restore` onto the first volume, or a [restore in place](../operating/something-is-lost.md#restore-a-backup-in-place) is in progress.",
+  "Wait, unless the message asks for a confirmation. Give that with `kubectl raft restore --continue`.",
 ];
 const BootstrapPending: ReasonText = [
   "The first member has not formed the cluster yet.",

@@ -80,7 +80,7 @@ export const EVENTS: {
     heading: "Events about members",
     reasons: {
       Bootstrapping: ["The operator forms a new cluster with its first member."],
-      Restoring: ["The operator has begun to restore a backup into a new cluster."],
+      Restoring: ["The operator has begun to restore a backup, into a new cluster or in place."],
       Adopted: [
         "The operator has found an existing cluster on the volumes and taken it over, for example after the `RaftCluster` was created again.",
         "If the resource was created again, [update the clients' certificates and set `spec.compaction`](../operating/something-is-lost.md#create-a-deleted-cluster-again).",
@@ -136,6 +136,17 @@ export const EVENTS: {
       RecoveryGivenUp: [
         "The operator has cancelled a recovery, for example because the old cluster has regained its quorum.",
         "Check that [`Available`](#available) is True.",
+      ],
+      ReplacingCluster: [
+        "A [restore in place](../operating/something-is-lost.md#restore-a-backup-in-place) was confirmed, and the members of the old cluster stop serving.",
+      ],
+      Restored: ["A restore in place is complete, and the new cluster serves clients."],
+      RestoreCancelled: [
+        "A restore in place was cancelled, or was a dry run. Nothing was changed.",
+      ],
+      RestoreFailed: [
+        "A restore in place was refused or has failed. The message says why, and whether anything was changed.",
+        "Remove the cause, and run `kubectl raft restore` again.",
       ],
       AbandonmentCleared: [
         "A recovery lists the cluster that it replaces in the Secret `NAME-admin-token`, so that the old members stop serving. That list named the running cluster although no recovery was in progress, and the operator has removed the entry.",

@@ -96,7 +96,7 @@ export function checkAbandoned(
   return clusterIds.map((id) => checkClusterId(id, "abandoned_clusters.cluster_ids"));
 }
 
-function checkClusterId(clusterId: string, field: string): string {
+export function checkClusterId(clusterId: string, field: string): string {
   if (clusterId.length > CLUSTER_ID_LENGTH_MAX || !CLUSTER_ID.test(clusterId)) {
     throw invalid(
       `${field} must be 1 to ${CLUSTER_ID_LENGTH_MAX} of the characters A-Z a-z 0-9 . _ : / - and begin with a letter or digit, found ${JSON.stringify(clusterId.slice(0, 200))}`,

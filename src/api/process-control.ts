@@ -70,6 +70,8 @@ export interface ProcessStatus {
    * start a cluster with one of these ids.
    */
   readonly givenUpClusterIds: readonly string[];
+  /** True while the node keeps clients out after a restore in place. */
+  readonly holdsClients?: boolean;
 }
 
 /**
@@ -100,6 +102,10 @@ export interface ProcessControl {
    * Members of those clusters stop serving.
    */
   setAbandonedClusters(clusterIds: readonly string[]): void;
+  /** Notes for good that a restore in place has replaced this cluster. */
+  noteReplaced?(clusterId: string): void;
+  /** Stops keeping clients out after a restore in place, if the node is in this cluster. */
+  admitClientsOf?(clusterId: string): Promise<void>;
   /** Sets the TLS policy for connections. The policy takes effect once it has been stored. */
   setTlsPolicy(policy: TlsPolicy): void;
   bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void>;

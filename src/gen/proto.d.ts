@@ -9084,6 +9084,12 @@ export namespace raft {
             /** StatusRequest checkSchedule. */
             checkSchedule?: (raft.v1.CheckSchedule.$Properties|null);
 
+            /** StatusRequest replacedClusterId. */
+            replacedClusterId: string;
+
+            /** StatusRequest admittedClusterId. */
+            admittedClusterId: string;
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -9131,6 +9137,12 @@ export namespace raft {
 
                 /** StatusRequest checkSchedule */
                 checkSchedule?: (raft.v1.CheckSchedule.$Properties|null);
+
+                /** StatusRequest replacedClusterId */
+                replacedClusterId?: (string|null);
+
+                /** StatusRequest admittedClusterId */
+                admittedClusterId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9834,6 +9846,9 @@ export namespace raft {
             /** StatusResponse canRaiseRevision. */
             canRaiseRevision: boolean;
 
+            /** StatusResponse holdsClients. */
+            holdsClients: boolean;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -9974,6 +9989,9 @@ export namespace raft {
 
                 /** StatusResponse canRaiseRevision */
                 canRaiseRevision?: (boolean|null);
+
+                /** StatusResponse holdsClients */
+                holdsClients?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

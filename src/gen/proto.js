@@ -22095,6 +22095,8 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.AbandonedClusters.$Properties|null} [abandonedClusters] StatusRequest abandonedClusters
              * @property {boolean|null} [historyBoundsAreDefault] StatusRequest historyBoundsAreDefault
              * @property {raft.v1.CheckSchedule.$Properties|null} [checkSchedule] StatusRequest checkSchedule
+             * @property {string|null} [replacedClusterId] StatusRequest replacedClusterId
+             * @property {string|null} [admittedClusterId] StatusRequest admittedClusterId
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -22192,6 +22194,22 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.checkSchedule = null;
 
             /**
+             * StatusRequest replacedClusterId.
+             * @member {string} replacedClusterId
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.replacedClusterId = "";
+
+            /**
+             * StatusRequest admittedClusterId.
+             * @member {string} admittedClusterId
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.admittedClusterId = "";
+
+            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusRequest
@@ -22224,6 +22242,10 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.historyBoundsAreDefault);
                 if (message.checkSchedule != null && $Object.hasOwnProperty.call(message, "checkSchedule"))
                     $root.raft.v1.CheckSchedule.encode(message.checkSchedule, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                if (message.replacedClusterId != null && $Object.hasOwnProperty.call(message, "replacedClusterId") && message.replacedClusterId !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.replacedClusterId);
+                if (message.admittedClusterId != null && $Object.hasOwnProperty.call(message, "admittedClusterId") && message.admittedClusterId !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.admittedClusterId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22325,6 +22347,24 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.checkSchedule = $root.raft.v1.CheckSchedule.decode(reader, reader.size(), $undefined, _depth + 1, message.checkSchedule);
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.replacedClusterId = value;
+                            else
+                                delete message.replacedClusterId;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.admittedClusterId = value;
+                            else
+                                delete message.admittedClusterId;
                             continue;
                         }
                     }
@@ -23699,6 +23739,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [closedAs] StatusResponse closedAs
              * @property {raft.v1.CredentialsStatus.$Properties|null} [credentials] StatusResponse credentials
              * @property {boolean|null} [canRaiseRevision] StatusResponse canRaiseRevision
+             * @property {boolean|null} [holdsClients] StatusResponse holdsClients
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24045,6 +24086,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.canRaiseRevision = false;
 
             /**
+             * StatusResponse holdsClients.
+             * @member {boolean} holdsClients
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.holdsClients = false;
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -24140,6 +24189,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.CredentialsStatus.encode(message.credentials, writer.uint32(/* id 38, wireType 2 =*/306).fork(), _depth + 1).ldelim();
                 if (message.canRaiseRevision != null && $Object.hasOwnProperty.call(message, "canRaiseRevision") && message.canRaiseRevision !== false)
                     writer.uint32(/* id 39, wireType 0 =*/312).bool(message.canRaiseRevision);
+                if (message.holdsClients != null && $Object.hasOwnProperty.call(message, "holdsClients") && message.holdsClients !== false)
+                    writer.uint32(/* id 40, wireType 0 =*/320).bool(message.holdsClients);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24510,6 +24561,15 @@ export const raft = $root.raft = (() => {
                                 message.canRaiseRevision = value;
                             else
                                 delete message.canRaiseRevision;
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.holdsClients = value;
+                            else
+                                delete message.holdsClients;
                             continue;
                         }
                     }

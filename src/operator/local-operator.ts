@@ -14,6 +14,7 @@ import { writingTo } from "./local-host/disk-space.ts";
 import { secretsFolder } from "./local-host/local-certificates.ts";
 import { LocalHost, clusterFolder } from "./local-host/local-host.ts";
 import type { LocalHostOptions } from "./local-host/local-host.ts";
+import { LocalRestores } from "./local-host/local-restores.ts";
 import { LocalRotation } from "./local-host/local-rotation.ts";
 import { LocalStore } from "./local-host/local-store.ts";
 import { LocalUsers } from "./local-host/local-users.ts";
@@ -57,6 +58,7 @@ export class LocalOperator {
   readonly #folder: string;
   readonly #host: LocalHost;
   readonly #reconciler: ClusterReconciler;
+  #users: UserReconciler | null = null;
   /** Ends the sleep between two reconciles early. */
   #wake: () => void = () => undefined;
   #isRung = false;
@@ -75,6 +77,11 @@ export class LocalOperator {
       {
         ...dependencies,
         host: this.#host,
+        restores: new LocalRestores({
+          folder: this.#folder,
+          isHandled: (user, cluster) => this.#users?.isHandled(user, cluster) === true,
+          event: dependencies.event,
+        }),
         rotation: new LocalRotation({ folder: this.#folder }),
         newClusterId: () => randomBytes(16).toString("hex"),
       },
@@ -156,6 +163,7 @@ export class LocalOperator {
     const users = new UserAdminClient();
     const onCreated = (): void => this.#ring();
     const reconciler = new UserReconciler({ host, clusters, users, logger, nowMs, onCreated });
+    this.#users = reconciler;
     const forgetCluster = (): void => clusters.forget(this.#options.key);
     const store = new LocalStore({ folder });
     return runUserLoop({ store, reconciler, forgetCluster, logger }, signal);

@@ -1,3 +1,5 @@
+import { KubernetesRestores } from "./backup/kubernetes-restores.ts";
+import { restoreVersion } from "./crd/restore.ts";
 import { restoreSnapshot } from "./backup/restore-snapshot.ts";
 import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
@@ -45,6 +47,7 @@ import { registerUserMetrics } from "./kubernetes-host/user-metrics.ts";
 import { UserReconciler } from "./users/user-reconciler.ts";
 import {
   clusterOfWatched,
+  declaredOfWatched,
   progressOfWatched,
   WATCHED_USERS,
 } from "./kubernetes-host/watched-users.ts";
@@ -147,7 +150,7 @@ export class OperatorProcess {
         restoreSnapshot,
       },
     );
-    this.#reconciler = this.#createReconciler({ client, host }, dependencies);
+    this.#reconciler = this.#createReconciler({ client, host, users: () => users }, dependencies);
     metrics.followOthers(() => this.#reconciler.leftToOthers);
     metrics.followClosedNamespaces(() => this.#loop.closedNamespaces);
     metrics.followReadiness(() => this.#notReadyCauses().length === 0);
@@ -155,7 +158,7 @@ export class OperatorProcess {
     registerUserMetrics({ registry, users: () => this.#users.objects });
     registerMirrorMetrics({ registry, mirrors: () => this.#mirrors.objects });
     const userHost = new KubernetesUsers({ client, host, events: this.#events });
-    const users = new UserReconciler({
+    const users: UserReconciler = new UserReconciler({
       host: userHost,
       clusters: new SharedClusters({
         host: userHost,
@@ -229,7 +232,10 @@ export class OperatorProcess {
         reconciler: this.#ending.spare(this.#reconciler),
         onChange: (key, { hidden, primary }, object) => {
           this.#reconciler.noticeChange(key, { isHidden: hidden === true });
-          if (primary && (closureVersion(object) ?? rotationVersion(object)) !== null) {
+          if (
+            primary &&
+            (closureVersion(object) ?? rotationVersion(object) ?? restoreVersion(object)) !== null
+          ) {
             this.#lookAtDependents(key);
           }
         },
@@ -330,7 +336,9 @@ export class OperatorProcess {
     }
   }
 
-  /** Queues the RaftUsers and RaftMirrors of a cluster that was closed, opened or rotated. */
+  /**
+   * Queues the RaftUsers and RaftMirrors of a cluster that was closed, opened, rotated or restored.
+   */
   #lookAtDependents(cluster: ClusterKey): void {
     for (const loop of [this.#users, this.#mirrors]) {
       for (const object of loop.objects) {
@@ -353,7 +361,15 @@ export class OperatorProcess {
   }
 
   #createReconciler(
-    { client, host }: { readonly client: KubeClient; readonly host: KubernetesHost },
+    {
+      client,
+      host,
+      users,
+    }: {
+      readonly client: KubeClient;
+      readonly host: KubernetesHost;
+      readonly users: () => UserReconciler;
+    },
     dependencies: OperatorProcessDependencies,
   ): ClusterReconciler {
     const { lease } = this.#options;
@@ -377,6 +393,15 @@ export class OperatorProcess {
             },
             signal,
           ),
+        restores: new KubernetesRestores({
+          client,
+          users: (cluster) =>
+            this.#users.seesAll
+              ? declaredOfWatched(this.#users.objects, cluster.metadata, (user) =>
+                  users().isHandled(user, cluster),
+                )
+              : null,
+        }),
         rotation: new KubernetesRotation({
           client,
           users: async ({ metadata }) =>

@@ -21,6 +21,7 @@ import {
   type RecoveryRequest,
   needsIdentity,
 } from "../api/identity-request.ts";
+import { CLIENTS_HELD, ClientHold } from "./identity/client-hold.ts";
 import { whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
 import {
@@ -103,6 +104,7 @@ export class NodeProcess implements ProcessControl {
   readonly #anonymousCalls = new AnonymousCalls();
   #scaleCommand: string | null = null;
   readonly #history: HistorySetting;
+  readonly #hold: ClientHold;
   /**
    * The queue that runs the admin calls Bootstrap, Join and Recover one at a time, each together
    * with the start of the Raft node that follows it.
@@ -111,6 +113,7 @@ export class NodeProcess implements ProcessControl {
 
   constructor(options: NodeProcessOptions, dependencies: NodeProcessDependencies) {
     this.#options = options;
+    this.#hold = new ClientHold(options.dataDir);
     const hasTenants = (): boolean => (this.#assigned?.kv?.auth.state.tenants.size ?? 0) > 0;
     this.#history = new HistorySetting(options.history, { ...dependencies, hasTenants });
     this.#dependencies = dependencies;
@@ -227,6 +230,7 @@ export class NodeProcess implements ProcessControl {
       revision: this.#assigned?.kv?.revision() ?? null,
       auth: authStatusOf(this.#assigned?.kv?.auth.state, this.#anonymousCalls),
       givenUpClusterIds: this.#dependencies.abandoned.givenUp,
+      holdsClients: this.#hold.isHeld && this.#options.stateMachine.kind === "kv",
     };
   }
 
@@ -253,6 +257,19 @@ export class NodeProcess implements ProcessControl {
 
   setAbandonedClusters(clusterIds: readonly string[]): void {
     this.#dependencies.abandoned.set(clusterIds);
+  }
+
+  noteReplaced(clusterId: string): void {
+    this.#dependencies.abandoned.add(clusterId);
+    void this.#followAbandonment();
+  }
+
+  async admitClientsOf(clusterId: string): Promise<void> {
+    const identity = this.#storage.identity();
+    if (this.#hold.isHeld && identity.kind === "assigned" && identity.clusterId === clusterId) {
+      await this.#hold.release();
+      await this.#followMembership();
+    }
   }
 
   setTlsPolicy(policy: TlsPolicy): void {
@@ -463,6 +480,9 @@ export class NodeProcess implements ProcessControl {
     if (this.#assigned === null) {
       return { kind: "starting" };
     }
+    if (this.#hold.isHeld) {
+      return { kind: "withdrawn", sentence: CLIENTS_HELD };
+    }
     return runningCondition(this.#assigned.node.status(), this.#integrity.whyUnready());
   }
 
@@ -663,7 +683,10 @@ export class NodeProcess implements ProcessControl {
     this.#integrity.noteMember();
     const canServe = withdrawalOf(this.#state) === null && !this.#integrity.isUnfit;
     const isMember =
-      canServe && this.#assigned?.node.isMember() === true && !this.#waitsForRecovery();
+      canServe &&
+      !this.#hold.isHeld &&
+      this.#assigned?.node.isMember() === true &&
+      !this.#waitsForRecovery();
     if (isMember !== this.#areClientsAdmitted && !isEnding(this.#state)) {
       this.#areClientsAdmitted = isMember;
       this.#dependencies.logger.info(

@@ -23,6 +23,7 @@ export const SLOW: readonly string[] = [
   "test/simulation/archive/timelines.test.ts",
   "test/simulation/damage/damage.test.ts",
   "test/simulation/mirror/scenes.test.ts",
+  "test/simulation/restore-in-place.test.ts",
   "test/unit/api/kv/costly-txns.test.ts",
   "test/unit/api/kv/large-deletions.test.ts",
   "test/unit/api/kv/range-stream.test.ts",

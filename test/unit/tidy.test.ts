@@ -151,7 +151,7 @@ const allowedInOperator: Readonly<Record<string, readonly string[]>> = {
   "local-host": ["users", "rotation", "cluster-certificates", "facts", "crd"],
   "raftctl-pods": ["kubernetes-host", "kube-runtime", "crd"],
   mirrors: ["raftctl-pods", "kubernetes-host", "kube-runtime", "crd"],
-  backup: ["raftctl-pods", "kubernetes-host", "kube-runtime", "crd"],
+  backup: ["raftctl-pods", "kubernetes-host", "kube-runtime", "facts", "crd"],
 };
 
 const LINES_MAX = 700;

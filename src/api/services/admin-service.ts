@@ -9,6 +9,7 @@ import { compactLogMethod } from "../admin/compact-log.ts";
 import { hashStateMethod } from "../admin/hash-state.ts";
 import {
   checkAbandoned,
+  checkClusterId,
   checkIdentityRequest,
   checkPeerAddress,
   checkRecoveryRequest,
@@ -125,6 +126,10 @@ export function createAdminService(
       unaryMethod(ADMIN.Status, async (request) => {
         const { claimBytes, peerPlaces, scaleCommand, historyBounds, tlsPolicy } = request;
         const abandoned = checkAbandoned(request.abandonedClusters);
+        const { replacedClusterId, admittedClusterId } = request;
+        if (replacedClusterId !== "") {
+          checkClusterId(replacedClusterId, "replaced_cluster_id");
+        }
         const places = checkPlaces(peerPlaces);
         const command = checkAdvisedCommand("scale_command", scaleCommand);
         const bounds = checkHistoryBounds(historyBounds);
@@ -150,6 +155,12 @@ export function createAdminService(
         }
         if (schedule !== null) {
           integrity?.setSchedule(schedule);
+        }
+        if (replacedClusterId !== "") {
+          control.noteReplaced?.(replacedClusterId);
+        }
+        if (admittedClusterId !== "") {
+          await control.admitClientsOf?.(admittedClusterId);
         }
         const status = control.status();
         const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
@@ -249,6 +260,7 @@ function toStatusResponse(
     historyBounds: status.historyBounds,
     restartReason: status.restartReason ?? "",
     givenUpClusterIds: [...status.givenUpClusterIds],
+    holdsClients: status.holdsClients ?? false,
     tls: toTlsStatus(status.tls),
     lastTerm: status.lastTerm,
     revision: status.revision ?? 0,

@@ -37,7 +37,7 @@ const CHANGING_MS = 5000;
 const TROUBLED_MS = 15_000;
 /**
  * How often the continuous backup is polled while its cluster is being suspended (scaled to zero
- * pods). The interval is short, because the suspension waits for the last changes to be uploaded.
+ * pods) or restored in place. The interval is short, because both wait for the last changes.
  */
 const SUSPENDING_MS = 1000;
 /** The most entries that the CRD allows in `status.earlierArchives`. */
@@ -105,6 +105,9 @@ export class ArchiveReconciler implements Reconciler {
     if (suspensionStage(cluster) !== null) {
       // While the cluster is being suspended (scaled to zero pods), reconcile again soon. This
       // includes the last stage, because only the next reconcile stops the continuous backup's pod.
+      return { requeueAfterMs: SUSPENDING_MS };
+    }
+    if (cluster.status?.restore?.phase === "Archiving") {
       return { requeueAfterMs: SUSPENDING_MS };
     }
     return { requeueAfterMs: isAsked ? nextLookMs({ ...report, ...trial }) : null };

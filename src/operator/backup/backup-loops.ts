@@ -9,6 +9,7 @@ import {
 } from "../kube-runtime/main-loop.ts";
 import { keyOf, optionalWatch, watchByLabel } from "../kube-runtime/optional-watches.ts";
 import { closureVersion } from "../crd/closed-cluster.ts";
+import { restoreVersion } from "../crd/restore.ts";
 import { ArchiveReconciler } from "./archive-reconciler.ts";
 import { askArchive } from "./archive-report.ts";
 import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-reconciler.ts";
@@ -26,15 +27,16 @@ function hasBackups(cluster: KubeObject): boolean {
 }
 
 /**
- * The watch that triggers the backup controllers when a RaftCluster's spec changes, or when a
- * mirror closes or opens it. Clusters without backups trigger nothing, because each reconcile costs
- * a request to the API server.
+ * The watch that triggers the backup controllers when a RaftCluster's spec changes, when a mirror
+ * closes or opens it, and with each phase of a restore in place. Clusters without backups trigger
+ * nothing, because each reconcile costs a request to the API server.
  */
 const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
   primary: true,
   keeps: (cluster) => ({ hasBackups: hasBackups(cluster) }),
   toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
-  versionOf: (cluster) => `${cluster.metadata.generation} ${closureVersion(cluster)}`,
+  versionOf: (cluster) =>
+    `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)}`,
 });
 
 /**

@@ -55,7 +55,9 @@ export function serverSideEncryptionOptions({ s3 }: Destination): readonly strin
  * appends the advice to change `spec.image`.
  */
 export function withImageAdvice(message: string): string {
-  return /unknown option --(?:encryption-key|s3-sse|s3-kms-key-id|skip-hash-check)/.test(message)
+  return /unknown option --(?:encryption-key|s3-sse|s3-kms-key-id|skip-hash-check|in-place)/.test(
+    message,
+  )
     ? `${message}; the cluster's image is too old for this setting, so set spec.image to the operator's image`
     : message;
 }

@@ -51,13 +51,25 @@ export interface RestoreSource {
   readonly skipHashCheck?: true;
 }
 
+/** How the Job of a restore in place differs from that of a new cluster. */
+export interface InPlaceJob {
+  readonly name: string;
+  /** The ordinal of the volume claim to fill. */
+  readonly ordinal: number;
+  readonly args: readonly string[];
+}
+
 /**
  * Builds the Job that restores a snapshot to the volume of a cluster's first member. The Job's name
  * contains a hash of the request, so that a corrected request gets a new Job.
  */
 export function buildRestoreJob(
   cluster: RaftCluster,
-  { source, image }: { readonly source: RestoreSource; readonly image: string },
+  {
+    source,
+    image,
+    inPlace,
+  }: { readonly source: RestoreSource; readonly image: string; readonly inPlace?: InPlaceJob },
 ): Manifest & { readonly spec: unknown } {
   const { name } = cluster.metadata;
   const {
@@ -71,7 +83,10 @@ export function buildRestoreJob(
     skipHashCheck,
     encryption,
   } = source;
-  const metadata = ownedMeta(cluster, `${name}-restore-${hashOf({ source, image }).slice(0, 8)}`);
+  const metadata = ownedMeta(
+    cluster,
+    inPlace?.name ?? `${name}-restore-${hashOf({ source, image }).slice(0, 8)}`,
+  );
   return {
     apiVersion: "batch/v1",
     kind: "Job",
@@ -92,6 +107,7 @@ export function buildRestoreJob(
             ...(timeline === undefined ? [] : [`--timeline=${timeline}`]),
             ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
             ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
+            ...(inPlace?.args ?? []),
           ],
           encryption,
           resources: {
@@ -111,7 +127,7 @@ export function buildRestoreJob(
             { name: "spool", emptyDir: {} },
             {
               name: DATA_VOLUME_NAME,
-              persistentVolumeClaim: { claimName: claimName(name, 0) },
+              persistentVolumeClaim: { claimName: claimName(name, inPlace?.ordinal ?? 0) },
             },
           ],
         }),

@@ -249,6 +249,60 @@ export interface AbandonedStatus {
   }[];
 }
 
+export type RestorePhase =
+  | "Restoring"
+  | "Starting"
+  | "Prepared"
+  | "Archiving"
+  | "Stopping"
+  | "Bootstrapping"
+  | "Opening"
+  | "Complete"
+  | "Undoing"
+  | "Cancelled"
+  | "Failed";
+
+/** What a restore in place has found in the backup. A long list ends with "and N more". */
+export interface RestoreReport {
+  readonly backupRevision: number;
+  /** The revision at which the new cluster continues. */
+  readonly revision: number;
+  /** The managed users in the backup that have no RaftUser. */
+  readonly disabledUsers: readonly string[];
+  /** The key prefixes of the present tenants that the backup lacks. */
+  readonly missingTenants: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** The latest restore in place, which may still be in progress. */
+export interface RestoreStatus {
+  /** The id of the request. */
+  readonly id: string;
+  readonly phase: RestorePhase;
+  /** The time at which the restore entered its current phase. */
+  readonly since: string;
+  readonly message: string;
+  /** The id of the new cluster. */
+  readonly clusterID: string;
+  readonly replacedClusterID: string;
+  /** The highest known revision of the old cluster when the restore was prepared. */
+  readonly replacedRevision?: number;
+  /** The ordinal of the new volume. */
+  readonly ordinal: number;
+  /** The old cluster has pods for the ordinals from `firstOrdinal` to `size` - 1. */
+  readonly firstOrdinal: number;
+  readonly size: number;
+  readonly volumeUID?: string;
+  readonly storeID?: string;
+  readonly report?: RestoreReport;
+  /** The revision that the continuous backup has to reach before the old cluster is abandoned. */
+  readonly targetRevision?: number;
+  /** The old pods that do not respond, and that the owner has not confirmed to be down. */
+  readonly unreachable?: readonly string[];
+  /** Why the restore is being undone. It is absent if the restore was cancelled. */
+  readonly failure?: string;
+}
+
 /** A credential of a whole cluster that the operator can rotate. */
 export type Credential = "admin-token" | "members-ca" | "users-ca";
 
@@ -455,6 +509,7 @@ export interface RaftClusterStatus {
   readonly joinTimeout?: JoinTimeoutStatus;
   readonly move?: MoveStatus;
   readonly recovery?: RecoveryStatus;
+  readonly restore?: RestoreStatus;
   readonly rotation?: RotationStatus;
   readonly abandoned?: AbandonedStatus;
   readonly conditions?: readonly Condition[];

@@ -247,6 +247,10 @@ export interface EventReasons {
     | "Recovered"
     | "RecoveryRefused"
     | "RecoveryGivenUp"
+    | "ReplacingCluster"
+    | "Restored"
+    | "RestoreCancelled"
+    | "RestoreFailed"
     | "AbandonmentCleared";
   backups:
     | "BackupComplete"

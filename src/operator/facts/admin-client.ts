@@ -50,6 +50,8 @@ export interface NodeMember {
 export type NodeStatus =
   | {
       readonly state: "Unassigned";
+      /** Set if the volume was restored in place, and the node can begin a cluster with it. */
+      readonly holdsClients?: true;
       readonly storeId: string;
       readonly version: string;
       readonly tls?: NodeTls;
@@ -217,6 +219,10 @@ export interface StatusCallOptions extends AdminCallOptions {
    */
   readonly abandonedClusterIds?: readonly string[];
   readonly checkSchedule?: CheckSchedule;
+  /** A cluster that a restore in place has abandoned. No later call takes this back. */
+  readonly replacedClusterId?: string;
+  /** The cluster whose restored member may open its client port. */
+  readonly admittedClusterId?: string;
 }
 
 /** How often and how fast a node checks its data. `integrity.proto` describes the fields. */
@@ -467,6 +473,8 @@ export class AdminClient implements AdminApi {
       historyBoundsAreDefault: options.historyBoundsAreDefault ?? false,
       tlsPolicy,
       checkSchedule: options.checkSchedule ?? null,
+      replacedClusterId: options.replacedClusterId ?? "",
+      admittedClusterId: options.admittedClusterId ?? "",
       abandonedClusters: clusterIds === undefined ? null : { clusterIds: [...clusterIds] },
     };
     const answer = await call(target, ADMIN.Status, request, options);
@@ -655,6 +663,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     return {
       state: "Unassigned",
       storeId,
+      ...(answer.holdsClients ? { holdsClients: true } : {}),
       version,
       ...tlsFrom(answer, address),
       ...credentialsFrom(answer),

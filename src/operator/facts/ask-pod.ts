@@ -104,6 +104,8 @@ export interface PodRequest {
   readonly tlsPolicy: TlsPolicy | undefined;
   readonly abandonedClusterIds: readonly string[] | undefined;
   readonly checkSchedule?: CheckSchedule | undefined;
+  readonly replacedClusterId?: string | undefined;
+  readonly admittedClusterId?: string | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -115,6 +117,7 @@ async function askPod(
   const { token, deadlineMs, claimBytes, peerPlaces, scaleCommand, signal } = options;
   const { historyBounds, historyBoundsAreDefault, tlsPolicy } = options;
   const { abandonedClusterIds, checkSchedule, security } = options;
+  const { replacedClusterId, admittedClusterId } = options;
   if (token === null) {
     return { kind: "unreachable", reason: "the admin token does not exist yet" };
   }
@@ -132,6 +135,8 @@ async function askPod(
       ...(tlsPolicy === undefined ? {} : { tlsPolicy }),
       ...(abandonedClusterIds === undefined ? {} : { abandonedClusterIds }),
       ...(checkSchedule === undefined ? {} : { checkSchedule }),
+      ...(replacedClusterId === undefined ? {} : { replacedClusterId }),
+      ...(admittedClusterId === undefined ? {} : { admittedClusterId }),
     });
     return { kind: "answered", status };
   } catch (error) {

@@ -7,6 +7,8 @@ import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { askSecurely, notDialled, type PodAnswer, type PodRequest } from "./ask-pod.ts";
 import { historyBoundsOf, isCompactionAsked } from "../crd/compaction.ts";
 import type { CompleteBackup, HostObservation, PodObservation } from "./host.ts";
+import type { RestoreObservation } from "./restore-host.ts";
+import { activeRestore, isIrreversible } from "../crd/restore.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 
 export type { NodeReport } from "./ask-pod.ts";
@@ -59,6 +61,11 @@ export interface ClusterObservation
    * did not refuse.
    */
   readonly authRefusal?: string;
+  /**
+   * The state of the restore in place that is in progress, or null if there is none. It is absent
+   * where restores are not looked at.
+   */
+  readonly restore?: RestoreObservation | null;
   /** The result of the last check of the certificates. It is absent if they were not checked. */
   readonly certificateState?: CertificateState;
 }
@@ -135,7 +142,10 @@ function settingsOf(
   // their current ones. It also sends none if the resource's status was lost (it has no cluster
   // id), until the status records those limits again.
   const hasNewSettings = !spec.paused && status?.clusterID !== undefined;
+  const restore = activeRestore(cluster);
   return {
+    replacedClusterId: restore && isIrreversible(restore) ? restore.replacedClusterID : undefined,
+    admittedClusterId: restore === null ? status?.clusterID : undefined,
     peerPlaces,
     scaleCommand,
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,

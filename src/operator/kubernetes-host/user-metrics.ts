@@ -10,6 +10,7 @@ export function shownUser(object: KubeObject): Readonly<Record<string, unknown>>
   return {
     clusterName: textAt(object, "spec", "clusterName"),
     clusterNamespace: textAt(object, "spec", "clusterNamespace"),
+    access: textAt(object, "spec", "access"),
     reason: textAt(conditionOf(object, "Ready"), "reason"),
     secretName: textAt(object, "status", "secretName"),
     rotationId: textAt(object, "status", "rotationID"),

@@ -13,6 +13,7 @@ import { integerAt, listAt } from "../../utils/json.ts";
 import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { closureVersion } from "../crd/closed-cluster.ts";
+import { restoreVersion } from "../crd/restore.ts";
 import { rotationVersion } from "../crd/rotation.ts";
 import { versionWithoutStatus } from "../kube-runtime/optional-watches.ts";
 import { shownStatus } from "./cluster-metrics.ts";
@@ -28,7 +29,7 @@ export const WATCHED_KINDS: readonly WatchedKind[] = [
     // Only the operator writes the status, so its changes are ignored. The exceptions are that the
     // cluster is closed or opened and that a rotation advances, because RaftUsers follow both.
     versionOf: (cluster) =>
-      `${versionWithoutStatus(cluster)} ${closureVersion(cluster)} ${rotationVersion(cluster)}`,
+      `${versionWithoutStatus(cluster)} ${closureVersion(cluster)} ${rotationVersion(cluster)} ${restoreVersion(cluster)}`,
     keeps: shownStatus,
     toKey: ({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name }),
   },

@@ -5,6 +5,8 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { keyOf, optionalWatch, versionWithoutStatus } from "../kube-runtime/optional-watches.ts";
 import type { UserProgress } from "../rotation/rotation-host.ts";
+import type { DeclaredUser } from "../facts/restore-host.ts";
+import { namespacePrefixOf, userNameOf } from "../users/raft-user.ts";
 import { shownUser } from "./user-metrics.ts";
 
 /**
@@ -23,6 +25,29 @@ export function clusterOfWatched(user: KubeObject): ClusterKey {
     namespace: textAt(user, "clusterNamespace") ?? user.metadata.namespace ?? "",
     name: textAt(user, "clusterName") ?? "",
   };
+}
+
+/**
+ * Returns those of the cached RaftUsers that have got credentials for this cluster. The others have
+ * no clients yet, and may not even be admitted.
+ */
+export function declaredOfWatched(
+  users: readonly KubeObject[],
+  cluster: ClusterKey,
+  isHandled: (user: ClusterKey) => boolean,
+): readonly DeclaredUser[] {
+  return users
+    .filter((user) => keyText(clusterOfWatched(user)) === keyText(cluster))
+    .filter((user) => textAt(user, "secretName") !== null)
+    .map((user) => {
+      const key = keyOf(user);
+      const isTenant = textAt(user, "access") === "Tenant";
+      return {
+        name: userNameOf({ metadata: key }),
+        keyPrefix: isTenant ? `${namespacePrefixOf(key)}${key.name}/` : null,
+        isHandled: isHandled(key),
+      };
+    });
 }
 
 /** Returns how far a rotation has reached those of the cached RaftUsers that use this cluster. */

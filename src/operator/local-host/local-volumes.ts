@@ -34,8 +34,12 @@ export class LocalVolumes {
     this.#folder = options.folder;
   }
 
+  folderOf(ordinal: number): string {
+    return join(this.#folder, String(ordinal));
+  }
+
   dataFolder(ordinal: number): string {
-    return join(this.#folder, String(ordinal), "data");
+    return join(this.folderOf(ordinal), "data");
   }
 
   async list(clusterName: string): Promise<readonly VolumeObservation[]> {
@@ -64,12 +68,11 @@ export class LocalVolumes {
   }
 
   /** Creates the volume if it does not exist; returns its uid. */
-  async ensure(ordinal: number): Promise<string> {
+  async ensure(ordinal: number, uid: string = randomUUID()): Promise<string> {
     const existing = await this.uid(ordinal);
     if (existing !== null) {
       return existing;
     }
-    const uid = randomUUID();
     await mkdir(this.dataFolder(ordinal), { recursive: true, mode: 0o700 });
     // The file with the volume's uid is written last and atomically, because a folder only counts
     // as a volume once it has that file. A crash therefore cannot leave a half-created volume.
@@ -102,6 +105,13 @@ export class LocalVolumes {
     await rename(join(this.#folder, String(volume.ordinal)), path);
     await syncFolder(this.#folder);
     return path;
+  }
+
+  /** Moves the folder of a whole volume to an ordinal that has none, in one step. */
+  async moveIn(path: string, ordinal: number): Promise<void> {
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    await rename(path, this.folderOf(ordinal));
+    await syncFolder(this.#folder);
   }
 
   /** Removes the folders of volumes whose deletion was interrupted, for example by a crash. */

@@ -29,12 +29,15 @@ export async function runUserLoop(
   while (!signal.aborted) {
     try {
       await sleep(delayMs, undefined, { signal });
-      const areAllDue = performance.now() >= allDueAtMs;
+      const { resource, users = [] } = await store.read();
+      // A restored cluster keeps its clients waiting until it has the present credentials.
+      const isAwaited = resource?.status?.restore?.phase === "Opening";
+      const areAllDue = isAwaited || performance.now() >= allDueAtMs;
       if (areAllDue) {
         allDueAtMs = performance.now() + STEADY_MS;
       }
       forgetCluster();
-      for (const user of (await store.read()).users ?? []) {
+      for (const user of users) {
         if (areAllDue || isPassing(readinessOf(user).reason)) {
           await reconciler.reconcile(user.metadata, signal);
         }

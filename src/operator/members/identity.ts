@@ -1,5 +1,6 @@
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import type { BootstrapOperation, RaftClusterStatus } from "../crd/api-types.ts";
+import { activeRestore } from "../crd/restore.ts";
 import type { AssignedNodeStatus } from "../facts/admin-client.ts";
 import type { PodObservation } from "../facts/host.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
@@ -10,7 +11,7 @@ import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
  * limit after three recoveries. A volume with a higher number is a copy that somebody keeps, such
  * as `data-demo-20260131`.
  */
-const DISCOVERED_ORDINALS_MAX = 4 * MEMBERS_MAX;
+export const DISCOVERED_ORDINALS_MAX: number = 4 * MEMBERS_MAX;
 
 export interface AssignedPod {
   readonly pod: PodObservation;
@@ -280,8 +281,8 @@ function identifyReserved(
   if (node.state === "Unassigned") {
     // Before it bootstraps a new cluster, the operator again needs every pod to report what is on
     // its volume, because somebody may have added a volume with data since the planned bootstrap
-    // was recorded in the status.
-    const silent = silentPods(observation);
+    // was recorded in the status. A restore in place has already dealt with the other volumes.
+    const silent = activeRestore(observation.cluster) === null ? silentPods(observation) : [];
     if (silent.length > 0) {
       return { kind: "bootstrapUnknown", message: untilKnown(silent) };
     }

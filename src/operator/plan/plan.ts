@@ -22,6 +22,8 @@ import {
   stalePods,
   wronglyAbandonedId,
 } from "./recovery.ts";
+import { activeRestore } from "../crd/restore.ts";
+import { decideRestore } from "./restore.ts";
 import { planRoll } from "./roll.ts";
 import { transferFrom } from "../members/scale-in.ts";
 import type { MembershipIntent } from "../members/intent.ts";
@@ -200,7 +202,13 @@ function decide(facts: Facts): Step {
     return suspensionStep(facts);
   }
   const roll = (): Step | null => (isSkipped("deletePod") ? null : planRoll(facts));
-  return ensureStep(facts) ?? recoveryStep(facts) ?? roll() ?? decideIdentity(facts);
+  return (
+    ensureStep(facts) ??
+    restoreStep(facts) ??
+    recoveryStep(facts) ??
+    roll() ??
+    decideIdentity(facts)
+  );
 }
 
 /**
@@ -248,9 +256,25 @@ function imageRecord({
   return nodeImages === undefined ? {} : { nodeImages };
 }
 
+function restoreStep(facts: Facts): Step | null {
+  const { newClusterId, failure, skipped } = facts.context;
+  const isRefused = skipped?.has("fillRestoreVolume") === true && failure?.needsPerson === true;
+  const refusal = isRefused && failure.step === "fillRestoreVolume" ? failure.message : null;
+  const decision = decideRestore({ ...facts, newClusterId, refusal });
+  if (decision?.kind !== "record") {
+    return decision?.step ?? null;
+  }
+  const { fields, events, abandon = [], stale = [] } = decision;
+  const { operation } = facts.observation.cluster.status ?? {};
+  // Abandoning the old cluster also ends a recovery of it that was waiting for its survivor.
+  const before = fields.abandoned === undefined ? facts : withoutRecovery(facts);
+  const written = decided(before, { ...(operation && { operation }), ...fields }, events);
+  return { kind: "advanceRestore", abandon, stale, ...written };
+}
+
 function recoveryStep(facts: Facts): Step | null {
   const { observation, context } = facts;
-  const decision = decideRecovery(observation);
+  const decision = activeRestore(observation.cluster) === null ? decideRecovery(observation) : null;
   switch (decision?.kind) {
     case undefined:
       return null;
@@ -329,7 +353,7 @@ function withoutRecovery(facts: Facts): Facts {
   return { ...facts, observation: { ...facts.observation, cluster: { ...cluster, status } } };
 }
 
-function wait({ context }: Facts, reason: WaitReason): Wait {
+function wait({ context, observation }: Facts, reason: WaitReason): Wait {
   const quiet: readonly WaitReason[] = [
     "Steady",
     "Paused",
@@ -338,7 +362,9 @@ function wait({ context }: Facts, reason: WaitReason): Wait {
     "VolumeLost",
   ];
   const { steadyRequeueMs, progressRequeueMs } = context.defaults;
-  const requeueAfterMs = quiet.includes(reason) ? steadyRequeueMs : progressRequeueMs;
+  const isRestoring = reason !== "Paused" && activeRestore(observation.cluster) !== null;
+  const requeueAfterMs =
+    quiet.includes(reason) && !isRestoring ? steadyRequeueMs : progressRequeueMs;
   return { kind: "wait", requeueAfterMs: reason === "NotOurs" ? null : requeueAfterMs, reason };
 }
 
@@ -619,6 +645,7 @@ function decided(
     | "nodeImages"
     | "members"
     | "recovery"
+    | "restore"
     | "abandoned"
   >,
   events: readonly ClusterEvent[],

@@ -1,6 +1,7 @@
-import type { RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
+import type { RaftClusterStatus, ClusterEvent, RestoreStatus } from "../crd/api-types.ts";
 import type { BootstrapCall, RecoverCall } from "../facts/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
+import type { FillOrder } from "../facts/restore-host.ts";
 import type {
   DeleteVolumeStep,
   DiscardVolumeStep,
@@ -120,6 +121,18 @@ export type Step =
    * if it was listed by mistake, so that its members may serve clients again.
    */
   | { readonly kind: "clearWrongAbandonment"; readonly clusterId: string }
+  /**
+   * Records the next phase of a restore in place. The clusters in `abandon` are listed as abandoned
+   * first, and the pods in `stale` are deleted, because nothing would retry that afterwards.
+   */
+  | ({
+      readonly kind: "advanceRestore";
+      readonly abandon: readonly string[];
+      readonly stale: readonly PodRemoval[];
+    } & StatusStep)
+  /** Lists clusters as abandoned for all nodes, including those that start later. */
+  | { readonly kind: "abandonCluster"; readonly clusterIds: readonly string[] }
+  | RestoreHostStep
   | JoinStep
   | LeaderStep
   | {
@@ -172,6 +185,12 @@ export type Step =
       readonly requeueAfterMs: number | null;
       readonly reason: WaitReason;
     };
+
+/** The steps that provide the new volume of a restore in place, as `RestoreHost` describes them. */
+export type RestoreHostStep =
+  | { readonly kind: "fillRestoreVolume"; readonly order: FillOrder }
+  | { readonly kind: "clearRestore"; readonly restore: RestoreStatus }
+  | { readonly kind: "moveRestoredVolume"; readonly restore: RestoreStatus };
 
 export type StepKind = Step["kind"];
 

@@ -1,10 +1,12 @@
 import type { MemberStatus, OperationStatus } from "../crd/api-types.ts";
 import { isSuspended } from "../crd/api-types.ts";
+import { activeRestore } from "../crd/restore.ts";
 import { fallsShort } from "../members/assess.ts";
 import { discoverySize } from "../members/identity.ts";
 import { majorityOf, type MembershipView, type PlanFacts } from "../members/membership-view.ts";
 import { isMemberless } from "../members/memberless.ts";
 import { lowestNeededOrdinal, ordinalsToRead, rangeOf } from "../members/ordinals.ts";
+import { podsDuring } from "../members/restore-places.ts";
 import { leavesOrdinal } from "../members/scale-out.ts";
 
 /**
@@ -19,6 +21,10 @@ export function workloadSize(facts: PlanFacts): number {
   const { operation, clusterID } = cluster.status ?? {};
   if (isSuspended(cluster.spec)) {
     return 0;
+  }
+  const restore = activeRestore(cluster);
+  if (restore !== null) {
+    return podsDuring(restore, observation).size;
   }
   if (clusterID === undefined) {
     return discoverySize(observation);
@@ -51,6 +57,10 @@ export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
   }
   if (isSuspended(cluster.spec)) {
     return 0;
+  }
+  const restore = activeRestore(cluster);
+  if (restore !== null) {
+    return podsDuring(restore, facts.observation).firstOrdinal;
   }
   const incoming = operation === undefined ? [] : ordinalsOf(operation, facts.view);
   const first = Math.min(lowestNeededOrdinal(facts), ...incoming.filter((ordinal) => ordinal >= 0));

@@ -7,11 +7,14 @@ import type { Host } from "../facts/host.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { type ActingStep, crashPointName } from "./crash-points.ts";
 import type { LeaderStep, NodeTarget } from "../members/intent.ts";
+import type { RestoreHost } from "../facts/restore-host.ts";
+import { actOnRestore } from "./restore-steps.ts";
 import type { Step } from "../plan/step.ts";
 
 export interface ActDependencies {
   readonly host: Host;
   readonly admin: AdminApi;
+  readonly restores?: RestoreHost | undefined;
   readonly crashPoint: (name: string) => void;
 }
 
@@ -92,6 +95,19 @@ async function execute(
       }
       await writeStatus(step, host, request);
       return;
+    case "advanceRestore":
+      await abandon(step.abandon, host, request);
+      for (const pod of step.stale) {
+        await host.deletePod(cluster, pod, signal);
+      }
+      await writeStatus(step, host, request);
+      return;
+    case "abandonCluster":
+      return abandon(step.clusterIds, host, request);
+    case "fillRestoreVolume":
+    case "clearRestore":
+    case "moveRestoredVolume":
+      return actOnRestore(step, dependencies.restores, { cluster, signal });
     case "bootstrap":
       return admin.bootstrap(await targetOf(step, host, request), step.call, {
         deadlineMs,
@@ -208,6 +224,16 @@ async function ensure(
     await host.writeStatus(cluster, cluster.status, signal);
   }
   return host.ensure(cluster, { ...workload, observedSize, observedVersion }, signal);
+}
+
+async function abandon(
+  clusterIds: readonly string[],
+  host: Host,
+  { observation, signal }: ActRequest,
+): Promise<void> {
+  for (const clusterId of clusterIds) {
+    await host.setAbandoned(observation.cluster, { clusterId, isOver: false }, signal);
+  }
 }
 
 function recordEvents(host: Host, cluster: RaftCluster, events: readonly ClusterEvent[]): void {

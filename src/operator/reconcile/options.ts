@@ -1,6 +1,7 @@
 import type { AdminApi } from "../facts/admin-client.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
+import type { RestoreHost } from "../facts/restore-host.ts";
 import type { RotationHost } from "../rotation/rotation-host.ts";
 import type { LeaderWatch } from "./leader-watch.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -41,6 +42,8 @@ export interface ClusterReconcilerDependencies {
   readonly admin: AdminApi;
   /** If this is left out, requests to rotate credentials are ignored. */
   readonly rotation?: RotationHost;
+  /** If this is left out, requests to restore in place are ignored. */
+  readonly restores?: RestoreHost;
   readonly logger: Logger;
   /** Unix time in milliseconds. */
   readonly now: () => number;

@@ -22,6 +22,7 @@ import type { ClusterMemories } from "./cluster-memories.ts";
 import type { ClusterMemory } from "./cluster-memory.ts";
 import { leaveToOther } from "./leave-to-other.ts";
 import { withLatestBackup } from "./latest-backup.ts";
+import { withRestore } from "./restore-steps.ts";
 import { nextReconcileMs } from "./next-reconcile.ts";
 import type { ClusterReconcilerDependencies, ClusterReconcilerOptions } from "./options.ts";
 import { changeAuth, nextAuthChange } from "./change-auth.ts";
@@ -123,6 +124,7 @@ export class ReconcilePass {
     this.#act = {
       host: dependencies.host,
       admin: dependencies.admin,
+      restores: dependencies.restores,
       crashPoint: dependencies.crashPoint ?? ((): void => undefined),
     };
     const hold = this.#memories.find(this.#key)?.podHold ?? null;
@@ -163,7 +165,11 @@ export class ReconcilePass {
     }
     const { admin } = this.#dependencies;
     const deadlineMs = this.#options.adminDeadlineMs;
-    const answers = await ask(seen, { admin, deadlineMs }, this.#signal);
+    const answers = await withRestore(
+      await ask(seen, { admin, deadlineMs }, this.#signal),
+      this.#dependencies.restores,
+      this.#signal,
+    );
     const question = { observation: answers, memory: this.#memoryOf(answers) };
     const asked = {
       ...(await withLatestBackup(answers, this.#dependencies, this.#signal)),

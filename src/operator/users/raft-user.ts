@@ -68,7 +68,13 @@ export function userNameOf({ metadata }: { readonly metadata: ClusterKey }): str
  * Returns the key prefix to which a user with `spec.access: Tenant` is confined, or null for any
  * other user.
  */
-export function keyPrefixOf({ metadata, spec }: RaftUser): string | null {
+export function keyPrefixOf({
+  metadata,
+  spec,
+}: {
+  readonly metadata: ClusterKey;
+  readonly spec: RaftUserSpec;
+}): string | null {
   return spec.access === "Tenant" ? `${namespacePrefixOf(metadata)}${metadata.name}/` : null;
 }
 

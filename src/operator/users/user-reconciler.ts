@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { Logger } from "../../utils/logger.ts";
+import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { AdminError } from "../facts/admin-client.ts";
@@ -16,7 +17,7 @@ import { planUser, type UserStep } from "./plan-user.ts";
 import { clusterKeyOf, keyPrefixOf, type RaftUser, userNameOf } from "./raft-user.ts";
 import type { UserFacts } from "./user-facts.ts";
 import { buildUserSecret } from "./user-secret.ts";
-import { eventOf, normalEvent, statusWith } from "./user-status.ts";
+import { eventOf, isPassing, normalEvent, statusWith } from "./user-status.ts";
 
 /**
  * How often a ready user is reconciled on Kubernetes. The operator may not watch Secrets, so a
@@ -69,9 +70,16 @@ export class UserReconciler implements Reconciler {
    * sent once more.
    */
   readonly #put = new Map<string, { readonly digest: string; readonly atMs: number }>();
+  /** For each RaftUser, the id of the cluster in which it was last put in force or refused. */
+  readonly #handled = new Map<string, string | undefined>();
 
   constructor(dependencies: UserReconcilerDependencies) {
     this.#dependencies = dependencies;
+  }
+
+  /** Whether a restored cluster has no more reason to keep its clients waiting for this user. */
+  isHandled(user: ClusterKey, { status }: RaftCluster): boolean {
+    return this.#handled.get(keyText(user)) === status?.clusterID;
   }
 
   async reconcile(
@@ -82,6 +90,7 @@ export class UserReconciler implements Reconciler {
       const user = await this.#dependencies.host.readUser(key, signal);
       if (user === null) {
         this.#put.delete(keyText(key));
+        this.#handled.delete(keyText(key));
         return { requeueAfterMs: null };
       }
       const last = await this.#advance(user, signal).catch(reportRefusal);
@@ -121,9 +130,18 @@ export class UserReconciler implements Reconciler {
   async #advance(user: RaftUser, signal: AbortSignal): Promise<LastStep | null> {
     const facts = await lookAtUser(user, this.#dependencies, signal);
     const step = this.#plan(facts, { isLastChance: false });
-    return step.kind === "report" || step.kind === "nothing"
-      ? step
-      : await this.#attempt(facts, step, signal);
+    const last =
+      step.kind === "report" || step.kind === "nothing"
+        ? step
+        : await this.#attempt(facts, step, signal);
+    const reason = last?.kind === "report" ? last.verdict.reason : "Waiting";
+    if (facts.cluster.kind === "found" && !isPassing(reason) && reason !== "ClusterPaused") {
+      this.#handled.set(
+        keyText(user.metadata),
+        facts.cluster.observation.cluster.status?.clusterID,
+      );
+    }
+    return last;
   }
 
   #plan(facts: UserFacts, { isLastChance }: { readonly isLastChance: boolean }): UserStep {

@@ -1,3 +1,4 @@
+import { activeRestore } from "../crd/restore.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { MembershipDecision } from "../members/decision.ts";
 import { type PlanFacts, planFacts } from "../members/membership-view.ts";
@@ -39,8 +40,10 @@ export function judge(
   { nowMs, mayMove }: Circumstances,
 ): Verdicts {
   const members = planFacts(observation, nowMs);
-  const membership = decideMembership(members);
-  const isIdle = !observation.cluster.spec.paused && membership.kind === "idle";
+  // A restore in place relies on knowing all pods of the old cluster, so none is added or removed.
+  const isFrozen = activeRestore(observation.cluster) !== null;
+  const membership: MembershipDecision = isFrozen ? { kind: "idle" } : decideMembership(members);
+  const isIdle = !isFrozen && !observation.cluster.spec.paused && membership.kind === "idle";
   const move = isIdle && mayMove ? planMove(members) : null;
   const facts = { ...members, mayMove, membership, move };
   return { ...facts, conditions: judgeConditions({ ...facts, failure: null }) };

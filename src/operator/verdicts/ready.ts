@@ -4,6 +4,7 @@ import {
   SPEC_CHANGE_REASONS,
   type SpecChangeReason,
 } from "../crd/reasons.ts";
+import { activeRestore } from "../crd/restore.ts";
 import { restartReasonOf } from "../facts/ask-pod.ts";
 import { isRestarting } from "./restarting.ts";
 import { deletionSentence } from "./silence.ts";
@@ -44,13 +45,18 @@ export function readyVerdict(input: ReadyFacts): VerdictOf<"Ready"> {
 }
 
 /**
- * Returns False for the status condition Ready if the cluster is being deleted, or if its volumes
- * are lost or belong to another cluster. Otherwise it returns null.
+ * Returns False for the status condition Ready if the cluster is being deleted or restored, or if
+ * its volumes are lost or belong to another cluster. Otherwise it returns null.
  */
 function whyNoCluster(facts: ConditionFacts): VerdictOf<"Ready"> | null {
   const { identity } = facts.assessment;
   if (facts.observation.cluster.metadata.deletionTimestamp !== undefined) {
     return no("Deleting", deletionSentence(facts));
+  }
+  const restore = activeRestore(facts.observation.cluster);
+  if (restore !== null) {
+    const trouble = facts.failure === null ? "" : `; ${facts.failure.message}`;
+    return no("Restoring", `${restore.message}${trouble}`);
   }
   switch (identity.kind) {
     case "mismatch":
@@ -195,6 +201,9 @@ export function progressingVerdict(input: {
   }
   if (stalled.status === "True") {
     return no(copied(stalled.reason), stalled.message);
+  }
+  if (activeRestore(cluster) !== null) {
+    return yes("Restoring", ready.message);
   }
   if (facts.failure?.progress !== undefined) {
     return yes(facts.failure.progress, facts.failure.message);

@@ -106,6 +106,7 @@ export function computeStatus(
     ...(joinTimeout?.generation === cluster.metadata.generation ? { joinTimeout } : {}),
     ...(move === null ? {} : { move }),
     ...(before.recovery === undefined ? {} : { recovery: before.recovery }),
+    ...(before.restore === undefined ? {} : { restore: before.restore }),
     ...(before.rotation === undefined ? {} : { rotation: before.rotation }),
     ...(abandoned === undefined ? {} : { abandoned }),
     conditions,

@@ -41,7 +41,7 @@ async function expectShown(
 }
 
 it.skipIf(!existsSync(PROGRAM))(
-  "a running kube-apiserver shows the right objects after writes were lost (needs kube-apiserver)",
+  "a running kube-apiserver shows the right objects after a recovery and two restores (needs kube-apiserver)",
   async () => {
     const raftctl = await RaftctlProcess.create(SPEC);
     const up = ["local", "up", "-f", raftctl.manifest, "--detach"];
@@ -74,5 +74,16 @@ it.skipIf(!existsSync(PROGRAM))(
     await create(server, "new");
     await expectShown(plane, ["kept", "new"]);
     expect(JSON.parse(recovered)).toMatchObject({ revisionRaised: true });
+
+    // Both restores begin with the same backup, so only a raised revision tells them apart.
+    const backup = join(raftctl.root, "it.snapshot");
+    await done(raftctl, "snapshot", "save", backup);
+    await create(server, "mistake");
+    await expectShown(plane, ["kept", "mistake", "new"]);
+    for (const name of ["once", "twice"]) {
+      await done(raftctl, "restore", "it", "--from", backup, "--yes");
+      await create(server, name);
+      await expectShown(plane, ["kept", "new", name]);
+    }
   },
 );

@@ -7,7 +7,6 @@ import { conditionOf, waitFor } from "./kubernetes.ts";
 import { PAGES } from "./manual-pages.ts";
 import { GREETING, type Reader } from "./manual-reader.ts";
 import { forThisCluster } from "./manual-shell.ts";
-import { checkHealthyRestore } from "./restores.ts";
 import { check } from "./scenario.ts";
 
 const [PAGE] = PAGES.losses;
@@ -40,7 +39,10 @@ const LOSSES: Readonly<Record<string, Loss>> = {
     await destroyVolumes(reader, [0, 1, 2]);
     await follow();
     await checkEarlierFolder(reader);
-    await checkHealthyRestore(reader.context, reader.demo);
+    // The next section creates the cluster again, which looks at every volume that is left.
+    const { status } = await waitReady(reader.context, reader.demo, NOTICED_MAX_MS);
+    const old = status?.abandoned?.volumes.map(({ name }) => name) ?? [];
+    await reader.run(`kubectl delete pvc ${old.join(" ")}`);
     check((await whatClientsNeed(reader)) === before, "the address or the CA has changed");
   },
   "The wrong `kubectl delete`": async (reader, follow) => {

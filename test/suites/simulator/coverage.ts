@@ -16,6 +16,7 @@ export const COUNTERS = [
   "lostQuorums",
   "recoveries",
   "restores",
+  "restoresInPlace",
   "backups",
   "membersAdded",
   "membersRemoved",

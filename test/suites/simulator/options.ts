@@ -83,6 +83,8 @@ export interface SimOptions {
   readonly operator: boolean;
   /** True: the operator finds a cluster on the volumes; false: it makes one. */
   readonly operatorAdopts: boolean;
+  /** True if a person restores a backup in place. */
+  readonly restoresInPlace?: boolean;
   readonly tickMs: number;
   /** Percent that a node's clock may run fast or slow. */
   readonly clockDriftPercent: number;

@@ -11,6 +11,7 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  * - `elections`, `reads` and `members`: leave out everything unrelated, so that rare sequences of
  *   events occur within thousands of steps and not millions.
  * - `restored`: volumes are restored to older copies.
+ * - `in-place`: the operator restores a backup in place. No seed draws it.
  * - `rows`: a row-based state machine, whose clients have sessions and whose rules change. No seed
  *   draws it.
  * - `damage`: large values are damaged and repaired, and the members compare their states. No seed
@@ -24,6 +25,7 @@ export const PROFILES = [
   "reads",
   "members",
   "restored",
+  "in-place",
   "rows",
   "damage",
 ] as const;
@@ -74,6 +76,14 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       return focusOnMembers(options, random);
     case "restored":
       return restoreVolumes(options, random);
+    case "in-place":
+      return {
+        ...options,
+        operator: true,
+        operatorAdopts: true,
+        restoresInPlace: true,
+        voters: Math.min(options.voters, 3),
+      };
     case "rows":
       return runRows(options, random);
     case "damage":

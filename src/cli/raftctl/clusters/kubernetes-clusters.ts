@@ -2,6 +2,7 @@ import { Registry } from "prom-client";
 import { FINALIZER, type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { ROTATE } from "../../../operator/crd/rotation.ts";
+import { RESTORE } from "../../../operator/crd/restore.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { ClusterConfigError } from "../../../operator/kube-runtime/cluster-config.ts";
 import { toRaftCluster } from "../../../operator/kubernetes-host/raft-cluster.ts";
@@ -228,6 +229,17 @@ export class KubernetesClusters {
   ): Promise<void> {
     const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
     const annotations = { [RECOVER_FROM]: survivor };
+    await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
+  }
+
+  /** Sets or removes the request for a restore in place, even if the status has changed. */
+  async requestRestore(
+    { metadata: { name, uid } }: RaftCluster,
+    request: string | null,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const annotations = { [RESTORE]: request };
+    const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
     await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
   }
 

@@ -4,6 +4,8 @@ export type OptionName =
   | "data-dir"
   | "bump-revision"
   | "raise-revision-above"
+  | "in-place"
+  | "down"
   | "to-revision"
   | "to-time"
   | "timeline"
@@ -130,6 +132,14 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "raise-revision-above": {
     placeholder: "N",
     help: "continue far above revision N, the backup and its earlier restores, so that clients reload; N is the highest revision that you know, or 0 (default $RAFTCTL_RAISE_REVISION_ABOVE)",
+  },
+  "in-place": {
+    placeholder: "JSON",
+    help: "with --data-dir, prepare the volume for the command restore; only the operator needs this",
+  },
+  down: {
+    placeholder: "PODS",
+    help: "confirm that these unreachable pods are down and stay so; several separated by commas",
   },
   "skip-hash-check": {
     help: "accept a file without a digest, such as a copy of etcd's member/snap/db",

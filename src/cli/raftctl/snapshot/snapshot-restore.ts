@@ -21,6 +21,7 @@ import { integerOption, usage } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
 import { plainDocument } from "../local/local-prepare.ts";
+import { parseAccess, restoreInPlace } from "./in-place-volume.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 import { resultLine } from "../shell/result.ts";
@@ -56,6 +57,13 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     otherwise: 0,
   });
   const above = revisionToExceed(context);
+  const inPlace = command.values.get("in-place");
+  const access = inPlace === undefined ? null : parseAccess(inPlace);
+  if (access !== null && dataDir === undefined) {
+    throw usage(
+      "--in-place needs --data-dir: to restore a cluster in place, use the command restore",
+    );
+  }
   if (dataDir === undefined) {
     // Check that the new cluster's name is free before reading the backup, because a pipe can be
     // read only once and a download takes long.
@@ -70,6 +78,11 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     await restoreCluster(context, { name: made, snapshot });
     const sentence = `${made} is restored at revision ${revision}: start it with ${hintLine(context, `local up ${made}`)}`;
     terminal.out(resultLine(context, sentence, { ...placeOf(context, made).key, revision }));
+    return EXIT_CODE.ok;
+  }
+  if (access !== null) {
+    const { signal } = context;
+    terminal.out(JSON.stringify(await restoreInPlace(dataDir, { snapshot, access, signal })));
     return EXIT_CODE.ok;
   }
   await restore(context, dataDir, snapshot);

@@ -85,7 +85,7 @@ async function fromFolder(
 }
 
 /** @throws CliError */
-function targetOf(command: Command): RestoreTarget {
+export function targetOf(command: Command): RestoreTarget {
   const range = { min: 1, max: Number.MAX_SAFE_INTEGER, otherwise: 0 };
   const revision = integerOption(command, "to-revision", range);
   const time = command.values.get("to-time");

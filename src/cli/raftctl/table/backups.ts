@@ -8,6 +8,8 @@ import {
   JSON_OUTPUT,
   KUBERNETES,
   LOCAL,
+  OPTIONAL_CLUSTER,
+  REQUEST,
   S3,
   TRANSFER_TIMEOUT,
 } from "./row.ts";
@@ -50,6 +52,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       ...EARLIER,
       "raise-revision-above",
       "bump-revision",
+      "in-place",
       "data-dir",
       "skip-hash-check",
       "encryption-key",
@@ -73,6 +76,47 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     synonyms: "apply import load recover",
     run: async (context) =>
       (await import("../snapshot/snapshot-restore.ts")).snapshotRestore(context),
+  },
+  {
+    name: "restore",
+    ...OPTIONAL_CLUSTER,
+    usage: "[NAME] [--from BACKUP]",
+    options: [
+      "from",
+      ...EARLIER,
+      "keep-revision",
+      "dry-run",
+      "yes",
+      "down",
+      "continue",
+      "cancel",
+      "skip-hash-check",
+      "encryption-key",
+      "s3-endpoint",
+      "s3-virtual-host",
+      ...REQUEST,
+    ],
+    explains: {
+      from: "a file or FOLDER/ of backups; in Kubernetes, a RaftBackup or a path in the backup destination (default there: the newest backup)",
+      "to-time":
+        "restore the state at this second of a continuous backup, such as 2026-03-10T14:31:59Z",
+      "keep-revision":
+        "continue at the backup's revision and keep its history; clients that watch or cache keys must then be restarted",
+      "dry-run": "test the backup on a new volume and show the plan, but change nothing",
+      continue: "follow and confirm the restore that is in progress",
+      cancel: "end the restore that is in progress, unless the old cluster has been abandoned",
+      timeout: "how long to wait for the preparation, and then for the new cluster",
+    },
+    timeoutSeconds: 3600,
+    summary: "replace the data of a cluster by a backup",
+    details:
+      "The backup is first restored to a new volume while the cluster serves. The command then shows what would be lost, and asks for confirmation. The cluster keeps its name, address and certificates, and the old volumes are kept.",
+    examples: {
+      "Restore a snapshot into the local cluster demo": "raftctl restore demo --from demo.snapshot",
+      "Take a cluster in Kubernetes back to a certain time":
+        "raftctl restore prod --to-time 2026-03-10T14:31:59Z --context east",
+    },
+    run: async (context) => (await import("../restore/restore.ts")).restoreCluster(context),
   },
   {
     name: "snapshot verify",

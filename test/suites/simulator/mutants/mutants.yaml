@@ -1500,6 +1500,18 @@ mutants:
           hidesHistory: true,
         after: |-
           hidesHistory: false,
+  - name: restore-takes-silence-for-a-stop
+    group: operator
+    rule: "a restored cluster begins only once each old member has stopped serving, or is known to be down"
+    source: "docs/operating/something-is-lost.md"
+    killedBy: sim
+    profile: in-place
+    edits:
+      - file: src/operator/members/restore-places.ts
+        before: |-
+          ?.report.kind !== "answered")
+        after: |-
+          ?.report.kind !== "answered" && at < 0)
   - name: volume-of-the-old-cluster-deleted
     group: operator
     rule: "a volume that a cluster without its quorum has left is neither deleted nor reused"

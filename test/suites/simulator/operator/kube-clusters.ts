@@ -46,7 +46,7 @@ function writeStatus(
   const status = (request.body?.["status"] ?? {}) as RaftClusterStatus;
   const stored = api.writeStatus(seen, status);
   checks.writingStatus(before, status);
-  for (const field of ["recovery", "operation"] as const) {
+  for (const field of ["recovery", "restore", "operation"] as const) {
     const text = JSON.stringify(status[field] ?? null);
     if (JSON.stringify(before?.[field] ?? null) !== text) {
       tell(parts, caller, `writes ${field} ${text}`);

@@ -115,6 +115,12 @@ export class NodeControl implements ProcessControl {
     this.#life.schedule(0, () => this.#life.followAbandonment());
   }
 
+  noteReplaced(clusterId: string): void {
+    if (this.#life.parts?.clusterId === clusterId) {
+      this.#life.hearOfSuccessor();
+    }
+  }
+
   async recover(request: RecoveryRequest): Promise<void> {
     await this.#serially(async () => await this.#recoverNow(request));
   }
@@ -150,6 +156,7 @@ export class NodeControl implements ProcessControl {
       lastTerm: 0,
       revision: null,
       auth: null,
+      holdsClients: this.#life.volume.isFilled,
       givenUpClusterIds: this.#simulation.abandonment.givenUpBy(this.#life),
     };
   }
@@ -260,6 +267,7 @@ export class NodeControl implements ProcessControl {
       this.#checks.assigning(request, step);
       if (step === "bootstrap") {
         this.#checks.restore.bootstrapping(this.#life);
+        this.#checks.inPlace.bootstrapping(this.#life, clusterId);
       }
       await this.#life.assign({ clusterId, nodeId, initial });
     } else if (initial !== null && storage.initialState().confState.voters.length === 0) {

@@ -8,6 +8,7 @@ import type { Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import { type StoredClaim, type StoredPod, templateOf } from "./api-state.ts";
+import { InPlaceChecks } from "./in-place-checks.ts";
 import { RecoveryChecks } from "./recovery-checks.ts";
 import { RestoreChecks } from "./restore-checks.ts";
 
@@ -39,6 +40,7 @@ export class OperatorChecks implements Check {
   readonly #api: ApiServer;
   readonly recovery: RecoveryChecks;
   readonly restore: RestoreChecks;
+  readonly inPlace: InPlaceChecks;
   #bootstrapped: string | null = null;
   /**
    * Ordinals whose pods operators have deleted: which pod that was, and which life of which
@@ -54,6 +56,7 @@ export class OperatorChecks implements Check {
     this.#api = dependencies.api;
     this.recovery = new RecoveryChecks(dependencies);
     this.restore = new RestoreChecks(dependencies);
+    this.inPlace = new InPlaceChecks(dependencies);
   }
 
   /** There is a cluster before any operator. */
@@ -67,7 +70,7 @@ export class OperatorChecks implements Check {
   assigning(request: Assigned, by: "bootstrap" | "join"): void {
     const { clusterId, nodeId, storeId } = request;
     const text = `node ${nodeId} of ${clusterId} on ${storeId}`;
-    if (by === "bootstrap") {
+    if (by === "bootstrap" && !this.inPlace.isRestored(clusterId)) {
       this.#bootstrapped ??= text;
       if (this.#bootstrapped !== text) {
         this.#violate("one-bootstrap", `${text} is bootstrapped after ${this.#bootstrapped}`);
@@ -159,6 +162,7 @@ export class OperatorChecks implements Check {
   /** Of the resource that was seen, and with the present status as the server has it. */
   writingStatus(before: RaftClusterStatus | undefined, after: RaftClusterStatus): void {
     this.restore.writingStatus(after);
+    this.inPlace.writingStatus(before, after);
     const isSame = before?.clusterID === after.clusterID;
     if (isSame && Number(after.nextNodeID ?? 0) < Number(before?.nextNodeID ?? 0)) {
       this.#violate(
@@ -177,6 +181,9 @@ export class OperatorChecks implements Check {
     const image = seen.spec.image ?? seen.status?.image ?? set?.image ?? "";
     const { recovery } = seen.status ?? {};
     if (recovery !== undefined && this.#simulation.isReplaced(recovery.abandonedClusterID)) {
+      return;
+    }
+    if (seen.status?.restore?.phase === "Stopping") {
       return;
     }
     if (pod.template === templateOf(seen, image)) {

@@ -6,6 +6,7 @@ import { ApiServer } from "./api-server.ts";
 import { firstOrdinalOf, KEY } from "./api-state.ts";
 import { Backups } from "./backups.ts";
 import { Calendar } from "./calendar.ts";
+import { InPlaceRestore } from "./in-place-restore.ts";
 import { Jobs } from "./jobs.ts";
 import { KubeApi } from "./kube-api.ts";
 import { OperatorChecks } from "./operator-checks.ts";
@@ -17,6 +18,9 @@ import { QuorumLoss } from "./quorum-loss.ts";
 import { Restoration } from "./restoration.ts";
 import { User } from "./user.ts";
 import { VolumeGrowth } from "./volume-growth.ts";
+
+/** The old and the new cluster need places side by side, and only one of them succeeds another. */
+const FOR_RESTORES = { replicasMax: 3, quorumLossTicks: Infinity } as const;
 
 /**
  * Members come and go by the real operator: an API server, pods and volumes, operators that die,
@@ -41,6 +45,7 @@ export class OperatorDriver implements MembershipDriver {
   readonly #quorumLoss: QuorumLoss;
   readonly #restoration: Restoration;
   readonly #backups: Backups;
+  readonly #inPlace: InPlaceRestore;
   readonly #kube: KubeApi;
   readonly #jobs: Jobs;
   #isGoingOn = false;
@@ -51,7 +56,11 @@ export class OperatorDriver implements MembershipDriver {
   ) {
     const { simulation } = dependencies;
     const random = simulation.world.random("operator-options");
-    this.options = { ...drawOperatorOptions(random, simulation.options.voters), ...overrides };
+    this.options = {
+      ...drawOperatorOptions(random, simulation.options.voters),
+      ...(simulation.options.restoresInPlace === true && FOR_RESTORES),
+      ...overrides,
+    };
     this.#simulation = simulation;
     // The members of a larger cluster would find no places in a row beside its abandoned volumes.
     const membersMax = Math.max(this.options.replicas, this.options.replicasMax);
@@ -72,8 +81,9 @@ export class OperatorDriver implements MembershipDriver {
     this.#quorumLoss = new QuorumLoss(parts);
     this.#restoration = new Restoration(parts);
     this.#backups = new Backups(parts);
+    this.#inPlace = new InPlaceRestore(parts);
     const programs = {
-      restore: (job: FakeObject) => this.#restoration.fill(job),
+      restore: (job: FakeObject) => this.#inPlace.fill(job) ?? this.#restoration.fill(job),
       backup: (job: FakeObject) => this.#backups.save(job),
     };
     this.#jobs = new Jobs({ programs }, parts);
@@ -90,7 +100,9 @@ export class OperatorDriver implements MembershipDriver {
     coverage.add("operatorSeeds");
     this.#simulation.isAbandoned = (clusterId) =>
       this.api.state.abandoned.split("\n").includes(clusterId);
-    this.#simulation.onSuccession((first) => this.#checks.recovery.succeeded(first));
+    if (options.restoresInPlace !== true) {
+      this.#simulation.onSuccession((first) => this.#checks.recovery.succeeded(first));
+    }
     checks.add(this.#checks);
     this.pods.start();
     if (options.operatorAdopts) {
@@ -99,6 +111,9 @@ export class OperatorDriver implements MembershipDriver {
       this.#restoration.start();
     }
     this.#jobs.start();
+    if (options.restoresInPlace === true) {
+      this.#inPlace.start();
+    }
     if (this.options.backupMeanTicks < Infinity) {
       this.#backups.start(this.options);
     }
@@ -117,6 +132,7 @@ export class OperatorDriver implements MembershipDriver {
     this.#quorumLoss.rest();
     this.#restoration.rest();
     this.#backups.rest();
+    this.#inPlace.rest();
     this.#jobs.hold();
     this.pods.hold();
     for (const operator of this.#operators) {
@@ -133,12 +149,14 @@ export class OperatorDriver implements MembershipDriver {
       this.#quorumLoss.goOn();
       this.#restoration.goOn();
       this.#backups.goOn();
+      this.#inPlace.goOn();
       this.#jobs.goOn();
       for (const operator of this.#operators) {
         operator.goOn();
       }
     }
     const unsettled =
+      this.#inPlace.findUnsettled() ??
       this.#findUnready() ??
       this.#findWrongMembers() ??
       this.#growth.findUnsettled() ??

@@ -1,5 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { KubernetesRestores } from "../../../../src/operator/backup/kubernetes-restores.ts";
+import { activeRestore } from "../../../../src/operator/crd/restore.ts";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
@@ -80,6 +82,8 @@ export class SimOperatorProcess {
   readonly #pointsPassed = new Set<string>();
   readonly #pointRandom: Random;
   #lives = 0;
+  /** The phase of the restore in place in which the present step has begun, if there is one. */
+  #restorePhase: string | null = null;
 
   constructor(
     options: OperatorOptions & { readonly name: string },
@@ -156,6 +160,9 @@ export class SimOperatorProcess {
       {
         host,
         admin,
+        ...(simulation.options.restoresInPlace === true && {
+          restores: new KubernetesRestores({ client: connect(), users: () => [] }),
+        }),
         logger: SILENT_LOGGER,
         now: () => clock.unixMs,
         newClusterId: () => `cluster-${random.below(1_000_000_000)}`,
@@ -254,12 +261,24 @@ export class SimOperatorProcess {
     }
   }
 
-  #passCrashPoint(wire: OperatorWire, point: string): void {
+  #passCrashPoint(wire: OperatorWire, name: string): void {
+    const { cluster } = this.#dependencies.api.state;
+    if (name.startsWith("operator-before-")) {
+      this.#restorePhase = (cluster && activeRestore(cluster)?.phase) ?? null;
+    }
+    // One kind of step records all phases of a restore, and the operator should die in each.
+    const isOfRestore = this.#restorePhase !== null && name.startsWith("operator-");
+    const point = isOfRestore ? `${name} in ${this.#restorePhase}` : name;
     if (wire.isDead) {
       throw new OperatorDied("the operator is dead");
     }
     this.#stepsToDeath -= 1;
-    if (this.#stepsToDeath <= 0 || this.#isFatal(point)) {
+    // It dies once at every step of a restore, even after the other faults have ended.
+    const isNew = isOfRestore && !name.endsWith("write-status") && !this.#pointsPassed.has(point);
+    if (isNew) {
+      this.#pointsPassed.add(point);
+    }
+    if (isNew || this.#stepsToDeath <= 0 || this.#isFatal(point)) {
       this.#die(point);
       throw new OperatorDied(`the operator died at ${point}`);
     }
@@ -285,8 +304,11 @@ export class SimOperatorProcess {
     this.#life.wire.die();
     coverage.add("operatorCrashes");
     world.trace.emit({ kind: "operator", text: `${this.#options.name} is killed ${at}` });
+    const wasCalm = this.#isCalm;
     world.schedule(this.#random.exponential(2 * this.#tickUs), () => {
-      if (!this.#isCalm) {
+      if (wasCalm) {
+        this.goOn();
+      } else if (!this.#isCalm) {
         this.#life = this.#createLife();
         this.#wakeAfter(this.#life, 0);
       }

@@ -21,6 +21,8 @@ import type { OperatorChecks } from "./operator-checks.ts";
  * runs at place n; its claim is that place's volume.
  */
 export class Pods {
+  /** The places whose admin port no operator can reach, although their process may run. */
+  readonly unreachable: Set<number> = new Set();
   readonly #api: ApiServer;
   readonly #simulation: Simulation;
   readonly #checks: OperatorChecks;
@@ -29,6 +31,7 @@ export class Pods {
   readonly #controls = new WeakMap<Life, NodeControl>();
   /** Of a place: its machine does nothing and reports nothing. */
   readonly #deadMachines = new Set<number>();
+  readonly #keptOff = new Set<number>();
   /** Uids of pods whose start or end is under way. */
   readonly #busy = new Set<string>();
   readonly #lives = new Map<number, Life>();
@@ -63,8 +66,12 @@ export class Pods {
   /** All machines are well, and processes are where pods are. */
   goOn(): void {
     this.#isHeld = false;
-    this.#deadMachines.clear();
     for (const process of this.#simulation.processes) {
+      if (this.#keptOff.has(process.place)) {
+        this.#stopProcess(process.place, "its machine stays off");
+        continue;
+      }
+      this.#deadMachines.delete(process.place);
       const pod = this.#api.state.pods.get(process.place);
       process.isWanted = pod?.phase === "running" && pod.terminationDueUs === null;
       if (pod === undefined || pod.phase === "pending") {
@@ -117,17 +124,33 @@ export class Pods {
     world.schedule(durationUs, () => this.reviveMachine(place));
   }
 
+  /** Switches the machine of this place off, and on again once `isOff` is false. */
+  keepOff(place: number, isOff: () => boolean): void {
+    this.#keptOff.add(place);
+    this.#deadMachines.add(place);
+    this.#stopProcess(place, "its machine was switched off");
+    const look = (): void => {
+      if (isOff() || this.#isHeld) {
+        this.#simulation.world.schedule(5 * this.#tickUs, look);
+      } else {
+        this.#keptOff.delete(place);
+        this.reviveMachine(place);
+      }
+    };
+    look();
+  }
+
   /** As `kubectl delete pod --force`, on a machine that is off for certain. */
   deleteByForce(place: number): void {
     const pod = this.#api.state.pods.get(place);
-    if (pod !== undefined && this.#deadMachines.has(place)) {
+    if (pod !== undefined && this.#deadMachines.has(place) && !this.#keptOff.has(place)) {
       this.#deadMachines.delete(place);
       this.#api.removePod(place);
     }
   }
 
   reviveMachine(place: number): void {
-    if (this.#isHeld) {
+    if (this.#keptOff.has(place) || this.#isHeld) {
       return;
     }
     if (this.#deadMachines.delete(place)) {

@@ -56,9 +56,9 @@ export class SimAdmin implements AdminApi {
   }
 
   async status(target: AdminTarget, options: StatusCallOptions): Promise<NodeStatus> {
-    const { abandonedClusterIds: clusterIds } = options;
+    const { abandonedClusterIds: clusterIds, replacedClusterId = "" } = options;
     const abandonedClusters = clusterIds === undefined ? null : { clusterIds: [...clusterIds] };
-    const request = v1.StatusRequest.encode({ abandonedClusters }).finish();
+    const request = v1.StatusRequest.encode({ abandonedClusters, replacedClusterId }).finish();
     const answer = await this.#call("Status", request, { target, options });
     return statusFrom(v1.StatusResponse.decode(answer), target.address);
   }
@@ -175,6 +175,9 @@ export class SimAdmin implements AdminApi {
   #isReached(target: number): boolean {
     const { place } = this.#options;
     const { network } = this.#simulation;
+    if (this.#pods.unreachable.has(target)) {
+      return false;
+    }
     return place === null || !(network.isCut(place, target) || network.isCut(target, place));
   }
 

@@ -1,0 +1,81 @@
+import type { RaftCluster, RestoreStatus } from "../../../operator/crd/api-types.ts";
+import { podName } from "../../../operator/crd/names.ts";
+import type { RestoreFrom } from "../../../operator/crd/restore.ts";
+import { rangeOf } from "../../../operator/members/ordinals.ts";
+import { nameOf } from "../backups/backup-folders.ts";
+
+/** Describes a backup in Kubernetes, and the state in it that was chosen. */
+export function backupText({ source = {}, path = "", toTime, toRevision }: RestoreFrom): string {
+  const place = nameOf({ source, path });
+  if (toTime !== undefined) {
+    return `the state of ${toTime} in ${place}`;
+  }
+  if (toRevision !== undefined) {
+    return `revision ${toRevision} in ${place}`;
+  }
+  return path.endsWith("/") ? `the newest state in ${place}` : place;
+}
+
+/** Returns the names that the members' pods have after the restore. */
+export function newPodNames(
+  { metadata, spec: { replicas } }: RaftCluster,
+  { ordinal, firstOrdinal }: RestoreStatus,
+  { isLocal }: { readonly isLocal: boolean },
+): readonly string[] {
+  const first = ordinal < firstOrdinal ? Math.max(0, ordinal + 1 - replicas) : ordinal;
+  return rangeOf(isLocal ? 0 : first, replicas).map((at) => podName(metadata.name, at));
+}
+
+/** Says what a prepared restore brings back and what it loses, for the owner to confirm. */
+export function planLines(
+  cluster: RaftCluster,
+  restore: RestoreStatus,
+  { backup, isLocal }: { readonly backup: string; readonly isLocal: boolean },
+): readonly string[] {
+  const { report, replacedRevision = 0, unreachable = [] } = restore;
+  const {
+    backupRevision = 0,
+    revision = 0,
+    disabledUsers = [],
+    missingTenants = [],
+  } = report ?? {};
+  const before = (cluster.status?.members ?? []).map((member) => member.podName).toSorted();
+  const after = newPodNames(cluster, restore, { isLocal });
+  const present =
+    replacedRevision === 0
+      ? "the present revision is not known"
+      : `the cluster has reached revision ${replacedRevision}`;
+  const rows: readonly (readonly [string, string] | false)[] = [
+    ["Restored", `${backup}, with revision ${backupRevision}; a member can run on it`],
+    ["Lost", `all writes that this backup lacks, including those from now on; ${present}`],
+    [
+      "Revision",
+      revision === backupRevision
+        ? `stays ${revision} and is used again, so restart all clients that watch or cache keys`
+        : `continues at ${revision}, and clients that watch keys are told to start over`,
+    ],
+    [
+      "Pods",
+      before.join() === after.toSorted().join()
+        ? "keep their names and addresses"
+        : `change their names to ${after.join(", ")}${isLocal ? "" : "; the Service keeps its address"}`,
+    ],
+    ["Old volumes", "are kept until you delete them"],
+    disabledUsers.length > 0 && [
+      "Disabled users",
+      `${disabledUsers.join(", ")}: they have no RaftUser, and keep their keys`,
+    ],
+    missingTenants.length > 0 && [
+      "Empty tenants",
+      `${missingTenants.join(", ")}: the backup does not have them`,
+    ],
+    unreachable.length > 0 && [
+      "Unreachable",
+      `${unreachable.join(", ")}: if they still run, they may accept writes beside the new cluster`,
+    ],
+    ...(report?.warnings ?? []).map((warning) => ["Warning", warning] as const),
+  ];
+  return rows
+    .filter((row) => row !== false)
+    .map(([name, text]) => `${`${name}:`.padEnd(16)}${text}`);
+}

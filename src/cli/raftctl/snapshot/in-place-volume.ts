@@ -1,0 +1,90 @@
+import type { RestoreReport } from "../../../operator/crd/api-types.ts";
+import type { PresentAccess } from "../../../operator/facts/restore-host.ts";
+import { holdClients } from "../../../process/identity/client-hold.ts";
+import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
+import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { isRecord, listAt, parseJson } from "../../../utils/json.ts";
+import { someNames } from "../../../utils/some-names.ts";
+import { usage } from "../shell/command-line.ts";
+import { asCliError } from "./snapshot-status.ts";
+
+/** The report has three lists, and has to fit into a pod's termination message of 4096 bytes. */
+const LIST_BYTES_MAX = 1200;
+
+/** Parses the value of `--in-place`. @throws CliError */
+export function parseAccess(text: string): PresentAccess {
+  const found = parseJson(text);
+  const given = isRecord(found) ? found["mode"] : null;
+  const mode = (["Off", "Allow", "Require"] as const).find((one) => one === given);
+  if (!isRecord(found) || mode !== given) {
+    throw usage(
+      `--in-place must be a JSON object whose mode, if any, is Off, Allow or Require, found ${JSON.stringify(text.slice(0, 80))}`,
+    );
+  }
+  const names = (field: string): readonly string[] => listAt(found, field).map(String);
+  return {
+    ...(mode === undefined ? {} : { mode }),
+    ...("users" in found ? { users: names("users"), tenants: names("tenants") } : {}),
+  };
+}
+
+/**
+ * Fills the new volume of a restore in place. Its member serves no client until the operator admits
+ * them, and no managed user can log in until the operator has sent its present credentials.
+ *
+ * @throws CliError
+ */
+export async function restoreInPlace(
+  dataDir: string,
+  order: {
+    readonly snapshot: Snapshot;
+    readonly access: PresentAccess;
+    readonly signal: AbortSignal;
+  },
+): Promise<RestoreReport> {
+  const { access, signal } = order;
+  const found: SavedUsers[] = [];
+  const mode = access.mode ?? null;
+  const snapshot = lockingUsers(order.snapshot, { mode, found: (users) => found.push(users) });
+  let notes: readonly string[];
+  try {
+    notes = await restoreVolume(dataDir, { snapshot, signal });
+    if (found.length === 0) {
+      // An earlier attempt has filled the volume, so the backup is only read for the report.
+      notes = await snapshot.stageTo({ write: async () => signal.throwIfAborted() });
+    }
+    await holdClients(dataDir);
+  } catch (error) {
+    throw asCliError(error, dataDir);
+  }
+  const { managed = [], others = [], tenants = [] } = found[0] ?? {};
+  const [declared, saved] = [new Set(access.users), new Set(tenants)];
+  const isCompared = access.users !== undefined;
+  const warnings = [
+    mode === null &&
+      "no member reports the present authentication mode, so that of the backup applies",
+    !isCompared &&
+      managed.length > 0 &&
+      "the RaftUsers are not known, so they were not compared with the users of the backup",
+    others.length > 0 &&
+      `these users were not created from a RaftUser, and get the passwords and roles of the backup again: ${someNames(others, 10)}`,
+    ...notes,
+  ].filter((warning) => warning !== false);
+  return {
+    revision: snapshot.revision,
+    backupRevision: snapshot.raisedFrom ?? snapshot.revision,
+    disabledUsers: shortened(isCompared ? managed.filter((name) => !declared.has(name)) : []),
+    missingTenants: shortened((access.tenants ?? []).filter((prefix) => !saved.has(prefix))),
+    warnings: shortened(warnings),
+  };
+}
+
+function shortened(items: readonly string[]): readonly string[] {
+  let bytes = 0;
+  const kept = items.filter((item) => {
+    bytes += Buffer.byteLength(JSON.stringify(item)) + 1;
+    return bytes <= LIST_BYTES_MAX;
+  });
+  return kept.length === items.length ? items : [...kept, `and ${items.length - kept.length} more`];
+}

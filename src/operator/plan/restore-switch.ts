@@ -1,0 +1,159 @@
+import { someNames } from "../../utils/some-names.ts";
+import type { RestoreStatus } from "../crd/api-types.ts";
+import { rfc3339 } from "../crd/rfc3339.ts";
+import { servingPods, unreachablePods } from "../members/restore-places.ts";
+import { planAuthMode } from "../verdicts/auth-mode.ts";
+import {
+  enter,
+  hasLasted,
+  type RestoreDecision,
+  type RestoreFacts,
+  type RestoreRecord,
+  waitWith,
+} from "./restore-decision.ts";
+
+/**
+ * How long clients are kept out for users whose credentials are not in force yet. Those users are
+ * disabled until then, so ending the wait lets nobody in who should stay out.
+ */
+const USERS_MAX_MS = 300_000;
+
+/**
+ * Records that the old cluster is abandoned, which is the point of no return. An unfinished
+ * recovery from quorum loss may have begun another cluster unnoticed, which is abandoned too.
+ */
+export function abandonOld(facts: RestoreFacts, warning: string | null): RestoreRecord {
+  const { abandoned, recovery } = facts.observation.cluster.status ?? {};
+  const { replacedClusterID } = facts.restore;
+  const clusterIDs = new Set([...(abandoned?.clusterIDs ?? []), replacedClusterID]);
+  if (recovery !== undefined) {
+    clusterIDs.add(recovery.clusterID);
+  }
+  const { fields, ...record } = enter(facts, "Stopping", {
+    message: `stopping the old cluster ${replacedClusterID}${warning === null ? "" : `; ${warning}`}`,
+    ...(warning === null ? {} : withWarning(facts.restore, warning)),
+  });
+  const volumes = abandoned?.volumes ?? [];
+  return { ...record, fields: { ...fields, abandoned: { clusterIDs: [...clusterIDs], volumes } } };
+}
+
+function withWarning({ report }: RestoreStatus, warning: string): Partial<RestoreStatus> {
+  return report === undefined
+    ? {}
+    : { report: { ...report, warnings: [...report.warnings, warning] } };
+}
+
+/** Decides the next step of a restore in place whose old cluster has been abandoned. */
+export function continueSwitch(facts: RestoreFacts): RestoreDecision | null {
+  const { observation, restore, assessment } = facts;
+  const volume = observation.volumes.find(({ uid }) => uid === restore.volumeUID);
+  const { report } = observation.pods.find(({ pod }) => pod.ordinal === restore.ordinal) ?? {};
+  const isEmptied = report?.kind === "answered" && report.status.storeId !== restore.storeID;
+  if (volume === undefined || volume.terminating || isEmptied) {
+    const message =
+      "the restored volume was lost after the old cluster had been abandoned: restore again; the old volumes are kept";
+    return enter(facts, "Failed", { message });
+  }
+  if (restore.phase === "Stopping") {
+    return observation.setsVolumesAside ? stopProcesses(facts, volume.ordinal) : stopMembers(facts);
+  }
+  if (assessment.leader === null) {
+    const why = report?.kind === "unreachable" ? ` (${report.reason})` : "";
+    return waitWith(facts, `starting the new cluster ${restore.clusterID}${why}`);
+  }
+  return restore.phase === "Bootstrapping"
+    ? enter(facts, "Opening", { message: "putting the present users in force" })
+    : open(facts);
+}
+
+/**
+ * Returns the old pods that do not respond, and that the owner has not confirmed to be down. The
+ * host of a local cluster ends the processes itself, so it needs no answer from them.
+ */
+export function unconfirmedPods({
+  observation,
+  restore,
+  request,
+}: RestoreFacts): readonly string[] {
+  return observation.setsVolumesAside
+    ? []
+    : unreachablePods(restore, observation).filter(
+        (name) => request?.down?.includes(name) !== true,
+      );
+}
+
+/** Each call for a member's status has told it that its cluster is abandoned. */
+function stopMembers(facts: RestoreFacts): RestoreDecision | null {
+  const { observation, restore } = facts;
+  const { cluster, adminToken, abandonedClusterIds: listed = [] } = observation;
+  const clusterIds = cluster.status?.abandoned?.clusterIDs ?? [];
+  if (adminToken !== null && !listed.includes(restore.replacedClusterID)) {
+    return { kind: "step", step: { kind: "abandonCluster", clusterIds } };
+  }
+  const unreachable = unconfirmedPods(facts);
+  const awaited = [...servingPods(observation), ...unreachable];
+  return awaited.length > 0
+    ? waitWith(facts, `waiting for ${someNames(awaited)} to stop serving`, unreachable)
+    : reserveNew(facts, {});
+}
+
+function stopProcesses(facts: RestoreFacts, ordinal: number): RestoreDecision | null {
+  const { observation, restore } = facts;
+  if (observation.pods.length > 0 || observation.workload?.size !== 0) {
+    return null;
+  }
+  return ordinal === 0
+    ? reserveNew(facts, { ordinal, size: 1 })
+    : { kind: "step", step: { kind: "moveRestoredVolume", restore } };
+}
+
+/** Makes the new cluster the resource's own, which is then bootstrapped like any other. */
+function reserveNew(facts: RestoreFacts, place: Partial<RestoreStatus>): RestoreRecord {
+  const { cluster, pods, volumes } = facts.observation;
+  const { abandoned, nextNodeID: nodeID = "1" } = cluster.status ?? {};
+  const message = `starting the new cluster ${facts.restore.clusterID}`;
+  const { restore } = enter(facts, "Bootstrapping", { message, ...place }).fields;
+  const { clusterID, ordinal, storeID = "" } = restore;
+  const clusterIDs = abandoned?.clusterIDs ?? [];
+  const old = volumes.filter(({ uid }) => uid !== restore.volumeUID);
+  return {
+    kind: "record",
+    fields: {
+      restore,
+      clusterID,
+      nextNodeID: String(Number(nodeID) + 1),
+      members: [],
+      operation: { type: "Bootstrap", nodeID, ordinal, storeID, startedAt: rfc3339(facts.nowMs) },
+      abandoned: {
+        clusterIDs,
+        volumes: old.map((one) => ({ name: one.name, uid: one.uid, ordinal: one.ordinal })),
+      },
+    },
+    events: [],
+    abandon: clusterIDs,
+    // If the machine of an unreachable pod returned, the Service would send clients to it.
+    stale: pods
+      .filter(({ pod, report }) => report.kind === "unreachable" && !pod.terminating)
+      .filter(({ pod }) => pod.ordinal !== ordinal)
+      .map(({ pod }) => ({ ordinal: pod.ordinal, uid: pod.uid, evict: false })),
+  };
+}
+
+/** The member keeps its client port closed until the status says that the restore is complete. */
+function open(facts: RestoreFacts): RestoreDecision | null {
+  const { observation, restore, seen } = facts;
+  if (planAuthMode(observation).kind !== "done" && observation.authRefusal === undefined) {
+    return waitWith(facts, "putting spec.auth.mode in force");
+  }
+  const awaited = seen.users?.filter(({ isHandled }) => !isHandled).map(({ name }) => name);
+  const hasUsers = observation.cluster.spec.auth !== undefined;
+  const isDone = awaited === undefined ? !hasUsers : awaited.length === 0;
+  const who = awaited === undefined ? "the RaftUsers" : someNames(awaited, 10);
+  if (!isDone && !hasLasted(facts, USERS_MAX_MS)) {
+    return waitWith(facts, `putting the credentials of ${who} in force`);
+  }
+  return enter(facts, "Complete", {
+    message: `cluster ${restore.clusterID} serves the backup, and continues at revision ${restore.report?.revision}`,
+    ...(isDone ? {} : withWarning(restore, `${who} cannot log in until they are reconciled`)),
+  });
+}

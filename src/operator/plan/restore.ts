@@ -1,0 +1,285 @@
+import { assertNever } from "../../utils/assert.ts";
+import { someNames } from "../../utils/some-names.ts";
+import type { RestoreStatus } from "../crd/api-types.ts";
+import { STAGE_LIMITS_MS } from "../crd/archive-suspension.ts";
+import { CLOSED_TEXTS } from "../crd/closed-cluster.ts";
+import { podName } from "../crd/names.ts";
+import {
+  activeRestore,
+  isIrreversible,
+  type RestoreRequest,
+  restoreRequestOf,
+} from "../crd/restore.ts";
+import { rfc3339 } from "../crd/rfc3339.ts";
+import type { ClusterObservation } from "../facts/ask.ts";
+import { presentAccess } from "../facts/restore-host.ts";
+import { assignedPods, DISCOVERED_ORDINALS_MAX } from "../members/identity.ts";
+import type { PlanFacts } from "../members/membership-view.ts";
+import { restoreOrdinal } from "../members/restore-places.ts";
+import { authRecord } from "../verdicts/auth-mode.ts";
+import { closedNow } from "../verdicts/closed.ts";
+import {
+  enter,
+  hasLasted,
+  type RestoreDecision,
+  type RestoreFacts,
+  type RestoreInputs,
+  waitWith,
+} from "./restore-decision.ts";
+import { abandonOld, continueSwitch, unconfirmedPods } from "./restore-switch.ts";
+import { workloadFirstOrdinal, workloadSize } from "./workload.ts";
+
+/** No member is added or replaced during a restore, so a forgotten one must end by itself. */
+const UNCONFIRMED_MAX_MS = 3_600_000;
+
+/**
+ * Decides the next step of a restore in place, or returns null if there is none to take now. This
+ * file has the phases that leave the old cluster untouched, and restore-switch.ts has the others.
+ *
+ *     Restoring -> Starting -> Prepared -> Archiving -> Stopping -> Bootstrapping -> Opening
+ *         |___________|___________|___________|                                        |
+ *                     Undoing -> Cancelled, Failed                                 Complete
+ */
+export function decideRestore(inputs: RestoreInputs): RestoreDecision | null {
+  const { cluster, restore: seen } = inputs.observation;
+  const found = restoreRequestOf(cluster);
+  const restore = activeRestore(cluster);
+  if (seen === undefined) {
+    return null;
+  }
+  if (restore === null || seen === null) {
+    return restore === null ? reserve(inputs, found) : null;
+  }
+  const request = found?.id === restore.id && "clusterID" in found ? found : null;
+  const facts = { ...inputs, restore, request, seen };
+  if (restore.phase !== "Restoring" && seen.filling.kind !== "absent") {
+    return { kind: "step", step: { kind: "clearRestore", restore } };
+  }
+  if (isIrreversible(restore)) {
+    return continueSwitch(facts);
+  }
+  if (restore.phase === "Undoing") {
+    return undo(facts);
+  }
+  if (request === null) {
+    return enter(facts, "Undoing", { message: "the restore is being cancelled" });
+  }
+  const obstacle = whyNotRestorable(facts);
+  if (obstacle !== null) {
+    return fail(facts, obstacle);
+  }
+  return restore.phase === "Restoring" ? fill(facts, request) : prove(facts, request);
+}
+
+function reserve(
+  inputs: RestoreInputs,
+  request: ReturnType<typeof restoreRequestOf>,
+): RestoreDecision | null {
+  const { observation, nowMs } = inputs;
+  const { spec, status } = observation.cluster;
+  const replacedClusterID = status?.clusterID;
+  if (
+    request === null ||
+    replacedClusterID === undefined ||
+    request.id === status?.restore?.id ||
+    ("clusterID" in request && request.clusterID !== replacedClusterID)
+  ) {
+    return null;
+  }
+  const range = { firstOrdinal: workloadFirstOrdinal(inputs) ?? 0, size: workloadSize(inputs) };
+  const ordinal = restoreOrdinal(observation, range);
+  const restore: RestoreStatus = {
+    id: request.id,
+    phase: "Restoring",
+    since: rfc3339(nowMs),
+    message: "",
+    clusterID: inputs.newClusterId,
+    replacedClusterID,
+    ordinal,
+    ...range,
+  };
+  const noRoom = `the old volumes leave no ordinals below ${DISCOVERED_ORDINALS_MAX}: delete those in status.abandoned.volumes that you no longer need`;
+  const obstacle =
+    ("problem" in request ? request.problem : null) ??
+    whyNotRestorable(inputs) ??
+    (ordinal + spec.replicas > DISCOVERED_ORDINALS_MAX ? noRoom : null);
+  return obstacle === null
+    ? enter({ nowMs, restore }, "Restoring", { message: FILLING })
+    : enter({ nowMs, restore }, "Failed", { message: `nothing was changed: ${obstacle}` });
+}
+
+const FILLING = "writing the backup to a new volume";
+
+function whyNotRestorable({ observation, assessment: { identity } }: PlanFacts): string | null {
+  const closed = closedNow(observation);
+  if (closed !== null) {
+    return `the cluster is ${CLOSED_TEXTS[closed]}, and a restore would open it beside the cluster that serves the clients`;
+  }
+  return identity.kind === "mismatch" ? identity.message : null;
+}
+
+function fail(facts: RestoreFacts, failure: string): RestoreDecision {
+  return enter(facts, "Undoing", { message: `removing the new volume: ${failure}`, failure });
+}
+
+function isLate(facts: RestoreFacts): boolean {
+  return hasLasted(facts, facts.observation.cluster.spec.membership.joinTimeoutSeconds * 1000);
+}
+
+function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | null {
+  const { observation, restore, seen, image, refusal } = facts;
+  const { filling, volumeUid: volumeUID } = seen;
+  switch (filling.kind) {
+    case "absent": {
+      if (refusal !== null) {
+        return fail(facts, refusal);
+      }
+      const reported = assignedPods(observation).find(({ node }) => node.auth)?.node.auth?.mode;
+      const mode = authRecord(observation)?.mode ?? reported ?? observation.cluster.spec.auth?.mode;
+      const order = { restore, request, image, access: presentAccess(mode, seen.users) };
+      const above = highestRevision(observation);
+      return { kind: "step", step: { kind: "fillRestoreVolume", order: { ...order, above } } };
+    }
+    case "running": {
+      const problem = filling.problem === null ? "" : `: ${filling.problem}`;
+      return !filling.hasStarted && isLate(facts)
+        ? fail(facts, `the pod that reads the backup did not start${problem}`)
+        : waitWith(facts, `${FILLING}${problem}`);
+    }
+    case "failed":
+      return fail(facts, `the backup cannot be restored: ${filling.message}`);
+    case "complete": {
+      const { report } = filling;
+      if (volumeUID === null) {
+        return fail(facts, "the new volume was deleted");
+      }
+      // Without a report the restore runs again, which leaves a finished volume as it is.
+      return report === null
+        ? { kind: "step", step: { kind: "clearRestore", restore } }
+        : enter(facts, "Starting", {
+            message: "starting a pod on the new volume",
+            volumeUID,
+            report,
+          });
+    }
+    default:
+      return assertNever(filling);
+  }
+}
+
+/** The restore raises the revision far above this one, which also covers the writes until then. */
+function highestRevision({ cluster, pods }: ClusterObservation): number {
+  const { archive } = cluster.status ?? {};
+  return Math.max(
+    0,
+    ...(archive?.periods ?? []).map(({ untilRevision }) => untilRevision),
+    ...pods.map(({ report }) =>
+      report.kind === "answered" && report.status.state === "Assigned"
+        ? (report.status.revision ?? 0)
+        : 0,
+    ),
+  );
+}
+
+/**
+ * Checks that a node runs on the restored volume, in every reconcile until the old cluster is
+ * abandoned. The node has no identity yet, so it serves nobody.
+ */
+function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | null {
+  const { observation, restore, seen } = facts;
+  const name = podName(observation.cluster.metadata.name, restore.ordinal);
+  const { report } = observation.pods.find(({ pod }) => pod.ordinal === restore.ordinal) ?? {};
+  if (seen.volumeUid !== restore.volumeUID) {
+    return fail(facts, "the new volume was deleted");
+  }
+  if (report?.kind !== "answered") {
+    const why = report?.reason ?? observation.workload?.whyPodIsMissing ?? "it does not exist yet";
+    const message = `waiting for ${name} (${why})`;
+    if (restore.phase !== "Starting") {
+      return enter(facts, "Starting", { message });
+    }
+    return isLate(facts) ? fail(facts, `${name} did not start: ${why}`) : waitWith(facts, message);
+  }
+  const node = report.status;
+  if (node.state !== "Unassigned" || node.holdsClients !== true) {
+    return fail(
+      facts,
+      `${name} cannot begin a cluster with the backup: its image is too old, it runs its own state machine, or its volume has lost the data`,
+    );
+  }
+  if (restore.phase === "Starting" || node.storeId !== restore.storeID) {
+    return enter(facts, "Prepared", {
+      message: UNCONFIRMED,
+      storeID: node.storeId,
+      replacedRevision: highestRevision(observation),
+      unreachable: unconfirmedPods(facts),
+    });
+  }
+  return awaitOwner(facts, request);
+}
+
+const UNCONFIRMED = "a member can run on the restored volume; waiting for the confirmation";
+
+function awaitOwner(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | null {
+  const { restore } = facts;
+  const unreachable = unconfirmedPods(facts);
+  if (request.confirm !== restore.clusterID || unreachable.length > 0) {
+    const message =
+      request.confirm === restore.clusterID
+        ? `waiting for ${someNames(unreachable)} to respond, or for the confirmation that they are down`
+        : UNCONFIRMED;
+    if (restore.phase !== "Prepared") {
+      return enter(facts, "Prepared", { message, unreachable });
+    }
+    return hasLasted(facts, UNCONFIRMED_MAX_MS)
+      ? fail(facts, "the restore was not confirmed within an hour")
+      : waitWith(facts, message, unreachable);
+  }
+  return restore.phase === "Prepared" ? beginArchiving(facts) : awaitArchive(facts);
+}
+
+function beginArchiving(facts: RestoreFacts): RestoreDecision {
+  const { spec } = facts.observation.cluster;
+  const targetRevision = facts.assessment.leader?.node.revision;
+  const isArchived = spec.backup?.continuous !== undefined && !spec.backup.suspend;
+  if (!isArchived || targetRevision === undefined) {
+    return abandonOld(facts, null);
+  }
+  const message = `waiting until the archive has revision ${targetRevision} of the old cluster`;
+  return enter(facts, "Archiving", { message, targetRevision });
+}
+
+/**
+ * The target is not raised while clients go on writing. An archive that has reached it follows the
+ * cluster closely, and its pod uploads the rest before it moves to the new cluster's folder.
+ */
+function awaitArchive(facts: RestoreFacts): RestoreDecision | null {
+  const { periods = [] } = facts.observation.cluster.status?.archive ?? {};
+  const reached = periods.at(-1)?.untilRevision ?? 0;
+  if (reached >= (facts.restore.targetRevision ?? 0)) {
+    return abandonOld(facts, null);
+  }
+  return hasLasted(facts, STAGE_LIMITS_MS.CatchingUp)
+    ? abandonOld(
+        facts,
+        `the archive did not catch up within ${STAGE_LIMITS_MS.CatchingUp / 1000} s, so changes after revision ${reached} may be only on the old volumes`,
+      )
+    : null;
+}
+
+/** Removes the new volume once its pod has been told to stop. It never belonged to a cluster. */
+function undo(facts: RestoreFacts): RestoreDecision | null {
+  const { observation, restore, seen } = facts;
+  const pod = observation.pods.find((one) => one.pod.ordinal === restore.ordinal)?.pod;
+  const volume = observation.volumes.find(({ uid }) => uid === seen.volumeUid);
+  if (volume !== undefined && !volume.terminating) {
+    const { ordinal, uid, name } = volume;
+    const because = "the restore for which it was created has ended";
+    return pod === undefined || (pod.terminating && !observation.setsVolumesAside)
+      ? { kind: "step", step: { kind: "deleteVolume", ordinal, uid, name, because } }
+      : null;
+  }
+  return restore.failure === undefined
+    ? enter(facts, "Cancelled", { message: "nothing was changed: the restore was cancelled" })
+    : enter(facts, "Failed", { message: `nothing was changed: ${restore.failure}` });
+}

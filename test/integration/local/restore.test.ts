@@ -1,0 +1,104 @@
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
+
+const CLUSTER = `  replicas: 1
+  resources: { limits: { memory: 256Mi } }
+  tls: { client: { mode: Require } }
+`;
+const REQUIRE = "  auth: { mode: Require }\n";
+const user = (name: string, authentication: string): string =>
+  `---\napiVersion: raft.crabmq.io/v1alpha1\nkind: RaftUser\nmetadata: {name: ${name}}\nspec: {clusterName: it, authentication: {${authentication}}}\n`;
+const PASSWORD = "type: Password";
+const UP = ["local", "up", "--detach", "--timeout=600"];
+
+async function done(raftctl: RaftctlProcess, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await raftctl.run(...args);
+  expect(code, stderr).toBe(0);
+  return stdout;
+}
+
+it("restores a local cluster in place, and brings no revoked access back", async () => {
+  const raftctl = await RaftctlProcess.create(CLUSTER);
+  const apply = async (...users: readonly string[]): Promise<void> => {
+    await raftctl.specify(CLUSTER + REQUIRE + users.join(""));
+    await done(raftctl, ...UP, "--yes", "-f", raftctl.manifest);
+  };
+  const loginOf = async (name: string): Promise<string> => {
+    const env = await done(raftctl, "local", "env", "--user", name, "--json");
+    return `--login=default/${name}:${(JSON.parse(env) as { password: string }).password}`;
+  };
+  const read = async (login: string): Promise<string> => {
+    const { stdout, stderr } = await raftctl.run("kv", "get", "key", login);
+    return stdout + stderr;
+  };
+  await apply(user("kept", PASSWORD), user("gone", PASSWORD));
+  const [revoked, gone] = [await loginOf("kept"), await loginOf("gone")];
+  await done(raftctl, "kv", "put", "key", "saved", revoked);
+  await done(raftctl, "kv", "put", "key", "of gone", gone);
+  const file = join(raftctl.root, "it.snapshot");
+  await done(raftctl, "snapshot", "save", file);
+  await apply(user("kept", `${PASSWORD}, generation: 2`), user("new", PASSWORD));
+  const [present, added] = [await loginOf("kept"), await loginOf("new")];
+  await done(raftctl, "kv", "put", "key", "a mistake", present);
+  const before = await raftctl.ready();
+  const volumes = (): Promise<string[]> => readdir(join(before.folder, "volumes"));
+
+  const damaged = join(raftctl.root, "damaged.snapshot");
+  await writeFile(damaged, (await readFile(file)).subarray(0, -9));
+  expect((await raftctl.run("restore", "it", "--from", damaged, "--yes")).code).not.toBe(0);
+  expect(await raftctl.run("restore", "it", "--from", file)).toMatchObject({ code: 64 });
+  const plan = await done(raftctl, "restore", "it", "--from", file, "--dry-run");
+  expect(plan).toMatch(/^Disabled users: +default\/gone: /m);
+  expect(plan).toMatch(/^Empty tenants: +tenants\/default\/new\/: /m);
+  expect(plan).toMatch(/^Pods: +keep their names/m);
+  expect(await read(present)).toBe("a mistake\n");
+  expect(await volumes()).toEqual(["0"]);
+
+  const result = await done(raftctl, "restore", "it", "--from", file, "--yes", "--json");
+
+  expect(await read(present)).toBe("saved\n");
+  expect(await read(revoked)).toContain("authentication failed");
+  expect(await read(gone)).toContain("authentication failed");
+  await done(raftctl, "kv", "put", "key", "works", added);
+  expect(await done(raftctl, "kv", "get", "tenants/default/gone/key")).toBe("of gone\n");
+  const after = await raftctl.ready();
+  expect(after.endpoint).toBe(before.endpoint);
+  expect(JSON.parse(result)).toMatchObject({
+    restored: true,
+    clusterID: after.resource.status?.clusterID,
+    replacedClusterID: before.resource.status?.clusterID,
+    revision: expect.toSatisfy((revision: number) => revision > 1_000_000_000),
+  });
+  expect(await volumes()).toEqual(["0", expect.stringMatching(/^kept-0-/)]);
+  expect((await readdir(before.folder)).filter((name) => name.startsWith("restore-"))).toEqual([]);
+});
+
+it("restores a cluster whose only volume is lost, although its operator dies", async () => {
+  const raftctl = await RaftctlProcess.create(CLUSTER);
+  await done(raftctl, ...UP, "-f", raftctl.manifest);
+  await done(raftctl, "kv", "put", "key", "saved");
+  const file = join(raftctl.root, "it.snapshot");
+  await done(raftctl, "snapshot", "save", file);
+  const { folder } = await raftctl.ready();
+  await done(raftctl, "local", "stop", "it");
+  await rm(join(folder, "volumes", "0"), { recursive: true });
+  const crash = { RAFT_CRASH_AT: "operator-after-move-restored-volume" };
+  const doomed = raftctl.start(["local", "up", "it"], crash);
+  await eventually(async () =>
+    expect((await raftctl.cluster())?.runBy).toEqual(expect.any(Number)),
+  );
+
+  const first = await raftctl.run("restore", "it", "--from", file, "--keep-revision", "--yes");
+  expect(first.stderr).toContain("is not running");
+  await doomed.finished;
+  await done(raftctl, ...UP, "it");
+
+  expect(await done(raftctl, "kv", "get", "key")).toBe("saved\n");
+  expect((await raftctl.ready()).resource.status?.restore).toMatchObject({
+    phase: "Complete",
+    report: { revision: 2, backupRevision: 2 },
+  });
+});

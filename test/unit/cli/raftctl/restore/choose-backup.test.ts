@@ -1,0 +1,69 @@
+import { expect, it } from "vitest";
+import {
+  type BackupWish,
+  chooseBackup,
+} from "../../../../../src/cli/raftctl/restore/choose-backup.ts";
+import type { RaftBackup } from "../../../../../src/operator/backup/raft-backup.ts";
+import type { RaftCluster } from "../../../../../src/operator/crd/api-types.ts";
+import { FakeWorld, makeSpec } from "../../../operator/reconcile/fake-world.ts";
+
+const destination = { s3: { bucket: "b", credentialsSecretName: "keys" } };
+const [OLD, NEW] = ["default/demo/old/", "default/demo/new/"];
+const backup = { schedule: "@daily", destination, keep: 1, suspend: false };
+const CLUSTER: RaftCluster = {
+  ...new FakeWorld(makeSpec({ backup })).current(),
+  status: {
+    clusterID: "new",
+    archive: { folder: `s3://b/${NEW}`, recoverableFrom: "2026-03-10T12:00:00Z" },
+    earlierArchives: [{ folder: `s3://b/${OLD}`, recoverableFrom: "2026-03-01T00:00:00Z" }],
+  },
+};
+const NIGHTLY: RaftBackup = {
+  apiVersion: "raft.crabmq.io/v1alpha1",
+  kind: "RaftBackup",
+  metadata: { name: "nightly", namespace: "default", uid: "1", resourceVersion: "1" },
+  spec: { clusterName: "demo", destination, timeoutSeconds: 60, encryption: { secretName: "k" } },
+  status: { phase: "Complete", completedAt: "2026-03-09", location: `s3://b/${OLD}1.snapshot` },
+};
+
+function choose(wish: Partial<BackupWish>, cluster: RaftCluster = CLUSTER): object {
+  const usual = { from: undefined, timeline: undefined, skipHashCheck: false };
+  return chooseBackup(cluster, [NIGHTLY], { ...usual, target: { kind: "newest" }, ...wish });
+}
+
+function at(time: string): BackupWish["target"] {
+  return { kind: "time", timeMs: Date.parse(time) };
+}
+
+it("takes the archive by default, and the newest RaftBackup if there is none", () => {
+  expect(choose({})).toEqual({ source: destination, path: NEW });
+  expect(choose({}, { ...CLUSTER, status: { clusterID: "new" } })).toEqual({
+    source: destination,
+    path: `${OLD}1.snapshot`,
+    encryption: { secretName: "k" },
+  });
+});
+
+it("finds a time in the archive of the cluster that ran then", () => {
+  expect(choose({ target: at("2026-03-10T13:00:00Z") })).toMatchObject({ path: NEW });
+  expect(choose({ target: at("2026-03-10T11:00:00Z") })).toMatchObject({
+    path: OLD,
+    toTime: "2026-03-10T11:00:00Z",
+  });
+});
+
+it("reads a path with the settings of its folder", () => {
+  expect(choose({ from: "s3://b/default/demo/old" })).toEqual({
+    source: destination,
+    path: OLD,
+    encryption: { secretName: "k" },
+  });
+});
+
+it("says what is wrong with a backup that cannot be used", () => {
+  expect(() => choose({ from: "other" })).toThrow("the RaftBackup other does not exist");
+  expect(() => choose({ from: "s3://unknown/x/" })).toThrow("how to reach s3://unknown/x/");
+  expect(() => choose({ from: "nightly", target: at("2026-03-09T00:00:00Z") })).toThrow(
+    "--to-time needs the folder of a continuous backup",
+  );
+});

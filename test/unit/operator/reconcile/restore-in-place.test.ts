@@ -1,0 +1,304 @@
+import { describe, expect, it } from "vitest";
+import type { RaftCluster, RestoreStatus } from "../../../../src/operator/crd/api-types.ts";
+import { RESTORE, type RestoreRequest } from "../../../../src/operator/crd/restore.ts";
+import type {
+  DeclaredUser,
+  Filling,
+  RestoreHost,
+} from "../../../../src/operator/facts/restore-host.ts";
+import { ABANDONED_REASON } from "../../../../src/operator/members/restore-places.ts";
+import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
+import { ABANDONED } from "../../../../src/process/identity/recovery-refusal.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { type FakeWorld, KEY } from "./fake-world.ts";
+import { Killed, SIGNAL, startCluster, voterOrdinals } from "./scaling-world.ts";
+
+const REPORT = {
+  backupRevision: 5,
+  revision: 9,
+  disabledUsers: [],
+  missingTenants: [],
+  warnings: [],
+};
+
+/** A cluster of three, the Job that fills the new volume, and the owner who asks for restores. */
+class Scene implements RestoreHost {
+  readonly world: FakeWorld;
+  readonly oldId: string;
+  outcome: Filling = { kind: "complete", report: REPORT };
+  users: readonly DeclaredUser[] = [];
+  nowMs = 1_000_000;
+  /** The operator is killed when it reaches the crash point with this number. */
+  deathAt = Infinity;
+  readonly points: string[] = [];
+  /** The cluster ids that the nodes were last told to admit clients of. */
+  admitted: string | undefined;
+  #request: RestoreRequest | null = null;
+  #hasJob = false;
+  readonly #filled = new Map<string, string>();
+
+  private constructor(world: FakeWorld) {
+    this.world = world;
+    this.oldId = world.current().status?.clusterID ?? "";
+    const status = world.status.bind(world);
+    const bootstrap = world.bootstrap.bind(world);
+    const stopped = new Set<string>();
+    world.status = async (target, told) => {
+      const node = await status(target, told);
+      this.admitted = told?.admittedClusterId;
+      if (node.state === "Unassigned") {
+        const uid = world.volumes.get(Number(target.address))?.uid;
+        return [...this.#filled.values()].includes(uid ?? "")
+          ? { ...node, holdsClients: true }
+          : node;
+      }
+      if (told?.replacedClusterId === node.clusterId) {
+        stopped.add(node.storeId);
+      }
+      return stopped.has(node.storeId)
+        ? { ...node, ready: false, notReadyReason: ABANDONED }
+        : node;
+    };
+    world.bootstrap = (target, call) => {
+      expect([...world.abandoned]).toContain(this.restore?.replacedClusterID);
+      return bootstrap(target, call);
+    };
+  }
+
+  static async start(): Promise<Scene> {
+    return new Scene(await startCluster(3));
+  }
+
+  get restore(): RestoreStatus | undefined {
+    return this.world.current().status?.restore;
+  }
+
+  observe(
+    _cluster: RaftCluster,
+    { id, ordinal }: RestoreStatus,
+  ): ReturnType<RestoreHost["observe"]> {
+    const uid = this.world.volumes.get(ordinal)?.uid;
+    return Promise.resolve({
+      filling: this.#hasJob ? this.outcome : { kind: "absent" },
+      volumeUid: uid !== undefined && this.#filled.get(id) === uid ? uid : null,
+      users: this.users,
+    });
+  }
+
+  fill(_cluster: RaftCluster, { restore }: Parameters<RestoreHost["fill"]>[1]): Promise<void> {
+    expect(this.world.volumes.has(restore.ordinal)).toBe(false);
+    this.#filled.set(restore.id, this.world.addVolume(restore.ordinal).uid);
+    this.#hasJob = true;
+    return Promise.resolve();
+  }
+
+  clear(): Promise<void> {
+    this.#hasJob = false;
+    return Promise.resolve();
+  }
+
+  moveToFront(): Promise<void> {
+    return Promise.reject(new Error("this host cannot rename volumes"));
+  }
+
+  annotate(text: string | null): void {
+    const cluster = this.world.current();
+    const annotations = text === null ? {} : { [RESTORE]: text };
+    this.world.cluster = { ...cluster, metadata: { ...cluster.metadata, annotations } };
+  }
+
+  async ask(changes: Partial<RestoreRequest> = {}): Promise<void> {
+    this.#request = { id: "one", clusterID: this.oldId, ...this.#request, ...changes };
+    this.annotate(JSON.stringify(this.#request));
+    await this.run();
+  }
+
+  async confirm(changes: Partial<RestoreRequest> = {}): Promise<void> {
+    await this.ask({ confirm: this.restore?.clusterID ?? "", ...changes });
+  }
+
+  async run(): Promise<void> {
+    const crashPoint = (point: string): void => {
+      if (this.points.push(point) === this.deathAt) {
+        throw new Killed();
+      }
+    };
+    const create = (): ClusterReconciler =>
+      new ClusterReconciler(
+        { defaultImage: "raftcluster:1", transientMs: 0 },
+        {
+          host: this.world,
+          admin: this.world,
+          restores: this,
+          logger: SILENT_LOGGER,
+          now: () => this.nowMs,
+          newClusterId: () => crypto.randomUUID(),
+          crashPoint,
+        },
+      );
+    let reconciler = create();
+    for (let pass = 0; pass < 8; pass += 1) {
+      await reconciler.reconcile(KEY, SIGNAL).catch((error: unknown) => {
+        if (!(error instanceof Killed)) {
+          throw error;
+        }
+        reconciler = create();
+      });
+    }
+  }
+
+  expectUnchanged(phase: string, message: string): void {
+    const { world } = this;
+    expect(this.restore).toMatchObject({ phase, message: expect.stringContaining(message) });
+    expect(world.current().status?.clusterID).toBe(this.oldId);
+    expect([[...world.volumes.keys()], [...world.pods.keys()]]).toEqual([
+      [0, 1, 2],
+      [0, 1, 2],
+    ]);
+    expect([...world.abandoned]).toEqual([]);
+  }
+
+  expectRestored(ordinals: readonly number[]): void {
+    const { world } = this;
+    expect(this.restore?.phase, this.restore?.message).toBe("Complete");
+    expect(world.current().status?.clusterID).toBe(this.restore?.clusterID);
+    expect(world.condition("Ready"), world.message("Ready")).toBe("True/MembersReady");
+    expect([voterOrdinals(world), [...world.pods.keys()].toSorted((a, b) => a - b)]).toEqual([
+      ordinals,
+      ordinals,
+    ]);
+    expect(world.violations).toEqual([]);
+  }
+}
+
+describe("a restore in place", () => {
+  it("recognizes the sentence of a member whose cluster is abandoned", () => {
+    expect(ABANDONED.startsWith(ABANDONED_REASON)).toBe(true);
+  });
+
+  it("ends in the same state wherever the operator is killed", async () => {
+    const points = new Set<string>();
+    for (let deathAt = 1; ; deathAt += 1) {
+      const scene = await Scene.start();
+      scene.deathAt = deathAt;
+      await scene.ask();
+      expect(scene.world.condition("Available")).toBe("True/QuorumHealthy");
+      await scene.confirm();
+      scene.expectRestored([3, 4, 5]);
+      expect(scene.world.current().status?.abandoned?.volumes).toHaveLength(3);
+      const point = scene.points[deathAt - 1];
+      if (point === undefined || point.includes("reserve-addition")) {
+        break;
+      }
+      points.add(point);
+    }
+
+    for (const step of [
+      "advance-restore",
+      "fill-restore-volume",
+      "clear-restore",
+      "abandon-cluster",
+      "bootstrap",
+    ]) {
+      expect(points).toContain(`operator-after-${step}`);
+    }
+  });
+
+  it("is not repeated by an old request, and reuses low ordinals once they are free", async () => {
+    const scene = await Scene.start();
+    await scene.ask();
+    await scene.confirm();
+    const first = scene.restore;
+    await scene.ask({ id: "again" });
+    expect(scene.restore).toEqual(first);
+
+    [0, 1, 2].forEach((ordinal) => scene.world.volumes.delete(ordinal));
+    await scene.ask({ id: "two", clusterID: first?.clusterID ?? "" });
+    expect(scene.restore?.phase).toBe("Prepared");
+    await scene.confirm();
+
+    scene.expectRestored([0, 1, 2]);
+  });
+
+  it("works when all volumes are empty", async () => {
+    const scene = await Scene.start();
+    [0, 1, 2].forEach((ordinal) => scene.world.loseVolume(ordinal));
+    await scene.ask();
+    await scene.confirm();
+
+    scene.expectRestored([3, 4, 5]);
+  });
+
+  it("leaves the old cluster alone until the owner confirms that silent members are down", async () => {
+    const scene = await Scene.start();
+    scene.world.cutOff.add(1).add(2);
+    await scene.ask();
+    await scene.confirm({ down: ["demo-1"] });
+    expect(scene.restore).toMatchObject({ phase: "Prepared", unreachable: ["demo-2"] });
+    expect([...scene.world.abandoned]).toEqual([]);
+
+    await scene.confirm({ down: ["demo-1", "demo-2"] });
+
+    scene.expectRestored([3, 4, 5]);
+  });
+
+  it("waits for the archive before it abandons the old cluster", async () => {
+    const scene = await Scene.start();
+    const { world } = scene;
+    const backup = { schedule: "@daily", destination: {}, keep: 1, suspend: false };
+    world.setField({ backup: { ...backup, continuous: { days: 1 } } });
+    world.amendStatus = (status) => ({ ...status, revision: 70 });
+    await scene.ask();
+    await scene.confirm();
+    expect(scene.restore).toMatchObject({ phase: "Archiving", targetRevision: 70 });
+
+    const period = { from: "", until: "", fromRevision: 1, untilRevision: 70 };
+    world.setStatus({ ...world.current().status, archive: { periods: [period] } });
+    await scene.run();
+
+    scene.expectRestored([3, 4, 5]);
+  });
+
+  it("keeps clients out until the present users are in force", async () => {
+    const scene = await Scene.start();
+    scene.users = [{ name: "default/a", keyPrefix: null, isHandled: false }];
+    await scene.ask();
+    await scene.confirm();
+    expect([scene.restore?.phase, scene.admitted]).toEqual(["Opening", undefined]);
+
+    scene.users = [{ name: "default/a", keyPrefix: null, isHandled: true }];
+    await scene.run();
+
+    expect(scene.admitted).toBe(scene.restore?.clusterID);
+  });
+
+  it.each<[string, (scene: Scene) => unknown]>([
+    ["wrong key", (scene) => (scene.outcome = { kind: "failed", message: "wrong key" })],
+    ["demo-3 did not start", (scene) => scene.world.starting.add(3)],
+    ["was not confirmed within an hour", () => null],
+    [
+      "a mirror has fenced it",
+      (scene) => (scene.world.amendStatus = (status) => ({ ...status, closedAs: "fenced" })),
+    ],
+  ])("changes nothing if it fails with: %s", async (message, prepare) => {
+    const scene = await Scene.start();
+    prepare(scene);
+    await scene.ask();
+    scene.nowMs += 3_600_000;
+    await scene.run();
+
+    scene.expectUnchanged("Failed", message);
+  });
+
+  it("changes nothing if it is cancelled, or if its request is invalid", async () => {
+    const scene = await Scene.start();
+    await scene.ask();
+    scene.annotate(null);
+    await scene.run();
+    scene.expectUnchanged("Cancelled", "nothing was changed");
+
+    await scene.ask({ id: "two", from: { source: { volume: { claimName: "b" } }, path: "../x" } });
+
+    scene.expectUnchanged("Failed", "path segment ..");
+  });
+});
