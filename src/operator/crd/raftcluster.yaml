@@ -1875,7 +1875,17 @@ spec:
                   description: The latest restore in place, which `kubectl raft restore` starts.
                   type: object
                   required:
-                    [id, phase, since, message, clusterID, replacedClusterID, ordinal, firstOrdinal, size]
+                    [
+                      id,
+                      phase,
+                      since,
+                      message,
+                      clusterID,
+                      replacedClusterID,
+                      ordinal,
+                      firstOrdinal,
+                      size,
+                    ]
                   properties:
                     id:
                       description: The id of the request.
