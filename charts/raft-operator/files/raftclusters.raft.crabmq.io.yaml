@@ -1785,6 +1785,105 @@ spec:
                       description: When the recovery began.
                       type: string
                       format: date-time
+                restore:
+                  description: The latest restore in place, which `kubectl raft restore` starts.
+                  type: object
+                  required: [id, phase, since, message, clusterID, replacedClusterID, ordinal, firstOrdinal, size]
+                  properties:
+                    id:
+                      description: The id of the request.
+                      type: string
+                    phase:
+                      description: The current step of the restore, or how it has ended. From `Stopping` on, it cannot be cancelled.
+                      type: string
+                      enum:
+                        - Restoring
+                        - Starting
+                        - Prepared
+                        - Archiving
+                        - Stopping
+                        - Bootstrapping
+                        - Opening
+                        - Complete
+                        - Undoing
+                        - Cancelled
+                        - Failed
+                    since:
+                      description: When the phase began.
+                      type: string
+                      format: date-time
+                    message:
+                      description: What the restore is waiting for, or why it has ended.
+                      type: string
+                    clusterID:
+                      description: The id of the new cluster.
+                      type: string
+                    replacedClusterID:
+                      description: The id of the old cluster.
+                      type: string
+                    replacedRevision:
+                      description: The highest known revision of the old cluster when the restore was prepared.
+                      type: integer
+                      format: int64
+                    ordinal:
+                      description: The ordinal of the new volume and its pod.
+                      type: integer
+                    firstOrdinal:
+                      description: The lowest ordinal of the old cluster's pods.
+                      type: integer
+                    size:
+                      description: The highest ordinal of the old cluster's pods, plus one.
+                      type: integer
+                    volumeUID:
+                      description: The uid of the new volume claim.
+                      type: string
+                    storeID:
+                      description: The id of the data on the new volume.
+                      type: string
+                    report:
+                      description: What the restore has found in the backup.
+                      type: object
+                      required: [backupRevision, revision, disabledUsers, missingTenants, warnings]
+                      properties:
+                        backupRevision:
+                          description: The revision of the backup.
+                          type: integer
+                          format: int64
+                        revision:
+                          description: The revision at which the new cluster continues.
+                          type: integer
+                          format: int64
+                        disabledUsers:
+                          description: The managed users in the backup that have no RaftUser. They cannot log in.
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: string
+                        missingTenants:
+                          description: The key prefixes of the present tenants that the backup lacks.
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: string
+                        warnings:
+                          description: What else the owner should know.
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: string
+                    targetRevision:
+                      description: The revision that the continuous backup has to reach before the old cluster is abandoned.
+                      type: integer
+                      format: int64
+                    unreachable:
+                      description: The old pods that do not respond, and that the owner has not confirmed to be down.
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                    failure:
+                      description: Why the restore is being undone, unless it was cancelled.
+                      type: string
                 rotation:
                   description: The latest rotation of credentials, which `kubectl raft rotate` starts.
                   type: object
@@ -1821,7 +1920,7 @@ spec:
                       description: What the rotation is waiting for, or why it has ended.
                       type: string
                 abandoned:
-                  description: What is left of clusters that permanently lost their quorum and were replaced by a recovery.
+                  description: What is left of clusters that were replaced by a recovery from a lost quorum, or by a restore in place.
                   type: object
                   required: [clusterIDs, volumes]
                   properties:
