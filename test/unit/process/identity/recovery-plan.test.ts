@@ -84,3 +84,16 @@ it.each([
   expect(machine.auth.state.gateOf(WHOLE_KEYSPACE).state).not.toBe("open");
   expect(machine.revision()).toBe(2);
 });
+
+it("raises the revision of a cluster that requires a login", async () => {
+  const changes = [
+    { type: "userAdd", name: "root", hash: "h" },
+    { type: "roleAdd", name: "root" },
+    { type: "userGrantRole", name: "root", role: "root" },
+    { type: "enable" },
+  ] as const;
+  const commands = changes.map((change): KvCommand => ({ type: "auth", change }));
+  const { machine } = (await recovered(commands, [])).kv;
+  expect(machine.auth.state.mode).toBe("Require");
+  expect(machine.revision()).toBeGreaterThan(BILLION);
+});
