@@ -206,7 +206,7 @@ spec:
                       default: {}
                       properties:
                         whenDeleted:
-                          description: Whether the volumes are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes.
+                          description: Whether the volumes, the CAs and the admin token are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts what was retained.
                           type: string
                           enum: [Retain, Delete]
                           default: Retain
@@ -1006,6 +1006,9 @@ spec:
                         skipHashCheck:
                           description: Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked.
                           type: boolean
+                deletionProtection:
+                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. It needs Kubernetes 1.30 or newer, and the condition DeletionProtected says whether it is enforced.
+                  type: boolean
                 paused:
                   description: Pauses the operator for this cluster. Only the status is updated.
                   type: boolean
@@ -3177,7 +3180,7 @@ spec:
               topologyKey: kubernetes.io/hostname
             weight: 100
 ---
-# Generated from src/operator/crd/raftcluster.yaml by scripts/gen-definition.mjs: change that and run npm run gen.
+# Generated from src/operator/crd/raftcluster.yaml and src/operator/crd/deletion-protection.yaml by scripts/gen-definition.mjs: change that and run npm run gen.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -3276,6 +3279,81 @@ spec:
       messageExpression: "'spec.auxiliaryPods.resources.requests must not be above spec.auxiliaryPods.resources.limits, found %s'.format([variables.auxiliaryPods_resources_requests])"
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: raft.crabmq.io/v1alpha1
+    kind: RaftCluster
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups:
+          - raft.crabmq.io
+        apiVersions:
+          - v1alpha1
+        resources:
+          - raftclusters
+        operations:
+          - UPDATE
+          - DELETE
+        scope: "*"
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        resources:
+          - namespaces
+          - persistentvolumeclaims
+          - secrets
+        operations:
+          - DELETE
+        scope: "*"
+  variables:
+    - name: deleted
+      expression: "request.operation == 'DELETE' ? request.resource.resource : ''"
+    - name: name
+      expression: string(dyn(oldObject).metadata.name)
+    - name: cluster
+      expression: string(dyn(params).metadata.name)
+    - name: isProtected
+      expression: dyn(params).spec.?deletionProtection.orValue(false) == true
+    - name: isExempt
+      expression: dyn(oldObject).metadata.?annotations[?'raft.crabmq.io/deletable'].orValue('') == dyn(oldObject).metadata.uid
+    - name: members
+      expression: dyn(params).?status.?members.orValue([])
+    - name: isMembersClaim
+      expression: "size(variables.members) == 0 ? variables.name.matches('^data-' + variables.cluster + '-(0|[1-9][0-9]*)$') : variables.members.exists(member, variables.name == 'data-' + variables.cluster + '-' + string(member.ordinal))"
+    - name: isAbandoned
+      expression: dyn(params).?status.?abandoned.?volumes.orValue([]).exists(volume, volume.uid == dyn(oldObject).metadata.uid)
+    - name: advice
+      expression: "'the RaftCluster ' + variables.cluster + ' has spec.deletionProtection. To lift the protection, run: kubectl patch raft ' + variables.cluster + ' --namespace ' + string(dyn(params).metadata.namespace) + ' --type=merge --patch \\'{\"spec\": {\"deletionProtection\": false}}\\''"
+  validations:
+    - expression: "!(variables.deleted == 'raftclusters' && variables.name == variables.cluster && dyn(oldObject).spec.?deletionProtection.orValue(false) == true)"
+      reason: Forbidden
+      messageExpression: variables.advice
+    - expression: "!(variables.deleted == 'namespaces' && variables.isProtected)"
+      reason: Forbidden
+      messageExpression: "'in this namespace, ' + variables.advice"
+    - expression: "!(variables.deleted == 'persistentvolumeclaims' && variables.isProtected && variables.isMembersClaim && !variables.isAbandoned && !variables.isExempt)"
+      reason: Forbidden
+      messageExpression: "'this claim holds the data of a member, and ' + variables.advice"
+    - expression: "!(variables.deleted == 'secrets' && variables.isProtected && !variables.isExempt && ['-admin-token', '-authority', '-users'].exists(suffix, variables.name == variables.cluster + suffix))"
+      reason: Forbidden
+      messageExpression: "'this Secret holds a CA or the admin token, and ' + variables.advice"
+    - expression: "!(request.operation == 'UPDATE' && request.?dryRun.orValue(false) && 'raft.crabmq.io/protection-probe' in dyn(object).metadata.?annotations.orValue({}))"
+      reason: Forbidden
+      message: deletion protection is enforced
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: raftclusters.raft.crabmq.io
@@ -3285,5 +3363,21 @@ metadata:
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   policyName: raftclusters.raft.crabmq.io
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  policyName: deletion-protection.raft.crabmq.io
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
   validationActions:
     - Deny

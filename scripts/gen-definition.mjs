@@ -2,10 +2,11 @@
 // policy beside it, the schema and the types that the operator and `raftctl local` use, and the
 // reference page. The CRD of users gives all of these but the policy, and those of backups and
 // mirrors also no schema. With `--check` it fails if a committed file is out of date.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { codeOf, specCodeOf, typesOf } from "./definition/code.mjs";
-import { policyOf } from "./definition/policy.mjs";
+import { policyOf, protectionOf } from "./definition/policy.mjs";
 import { readDefinition } from "./definition/read.mjs";
 import { referenceOf } from "./definition/reference.mjs";
 import { settleFiles } from "./generated-files.mjs";
@@ -15,6 +16,7 @@ const SOURCE = "src/operator/crd/raftcluster.yaml";
 const BACKUP_SOURCE = "src/operator/crd/raftbackup.yaml";
 const USER_SOURCE = "src/operator/crd/raftuser.yaml";
 const MIRROR_SOURCE = "src/operator/crd/raftmirror.yaml";
+const PROTECTION_SOURCE = "src/operator/crd/deletion-protection.yaml";
 const headerOf = (source) =>
   `# Generated from ${source} by scripts/gen-definition.mjs: change that and run npm run gen.\n`;
 const HEADER = headerOf(SOURCE);
@@ -25,12 +27,13 @@ const user = readDefinition(join(root, USER_SOURCE));
 const mirror = readDefinition(join(root, MIRROR_SOURCE));
 const { js, dts } = codeOf(read);
 const userCode = specCodeOf(user.definition, USER_SOURCE);
-const policyText = policyOf(read.definition)
+const protection = parse(readFileSync(join(root, PROTECTION_SOURCE), "utf8"));
+const policyText = [...policyOf(read.definition), ...protectionOf(read.definition, protection)]
   .map((document) => stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 }))
   .join("---\n");
 const outputs = {
   "crds/raftclusters.raft.crabmq.io.yaml": `${HEADER}${read.text}`,
-  "crds/raftclusters-policy.yaml": `${HEADER}${policyText}`,
+  "crds/raftclusters-policy.yaml": `${headerOf(`${SOURCE} and ${PROTECTION_SOURCE}`)}${policyText}`,
   "src/gen/raftcluster.js": js,
   "src/gen/raftcluster.d.ts": dts,
   "docs/reference/raftcluster.md": referenceOf(read.definition, {

@@ -8,6 +8,9 @@ metadata:
 spec:
   replicas: 3
 
+  # Kubernetes refuses to delete the cluster, its namespace, its volumes and its CAs.
+  deletionProtection: true
+
   # Each member runs in a different zone. With fewer than three zones, a pod stays Pending.
   podTemplate:
     spec:

@@ -24,7 +24,7 @@ spec:
     # Default: the default StorageClass. Cannot be changed later.
     # storageClassName: standard
     retentionPolicy:
-      # What happens to the volumes when this resource is deleted. A cluster of the same name that is created later adopts retained volumes with their data.
+      # What happens to the volumes, the CAs and the admin token when this resource is deleted. A cluster of the same name that is created later adopts retained volumes with their data.
       whenDeleted: Retain
       # What happens to the volume of a member that is removed by scaling in, once its removal is committed and its pod is gone.
       whenScaled: Delete
@@ -135,6 +135,9 @@ spec:
   # bootstrap:
   #   restore:
   #     backupName: demo-first
+
+  # If true, Kubernetes refuses to delete the cluster, its namespace, its volumes and its CAs.
+  # deletionProtection: true
 
   # If true, the operator updates only the status.
   paused: false

@@ -79,6 +79,23 @@ export function policyOf({ metadata, spec }) {
   return [policy, binding];
 }
 
+/** The policy behind `spec.deletionProtection`, and a binding that passes it each RaftCluster. */
+export function protectionOf({ metadata: { annotations } }, { name, spec }) {
+  const apiVersion = "admissionregistration.k8s.io/v1";
+  const metadata = { name, annotations };
+  // Without a namespace, the parameters are looked up in the namespace of the request.
+  const paramRef = { selector: {}, parameterNotFoundAction: "Allow" };
+  return [
+    { apiVersion, kind: "ValidatingAdmissionPolicy", metadata, spec },
+    {
+      apiVersion,
+      kind: "ValidatingAdmissionPolicyBinding",
+      metadata,
+      spec: { policyName: name, paramRef, validationActions: ["Deny"] },
+    },
+  ];
+}
+
 /** The value at the path, or an empty map. Its type is left open: the definition says none. */
 function valueOf(object, path) {
   return `dyn(${object}).?${path.replaceAll(".", ".?")}.orValue({})`;

@@ -536,6 +536,27 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
+  DeletionProtected: {
+    whenTrue:
+      "The API server enforces [`spec.deletionProtection`](../operating/something-is-lost.md#deletion-protection).",
+    notes:
+      "A cluster has this condition only while that field is true. The operator checks it every five minutes.",
+    reasons: {
+      True: { ProtectionEnforced: ["The API server has refused the operator's test request."] },
+      False: {
+        ProtectionNotEnforced: [
+          "Kubernetes is older than 1.30, or the admission policy or its binding is missing. A new installation can also have this reason for about a minute.",
+          "On Kubernetes 1.30 or newer, apply `crds/raftclusters-policy.yaml`.",
+        ],
+      },
+      Unknown: {
+        ProtectionNotChecked: [
+          "The operator's test request, a dry run of a patch of the `RaftCluster`, failed for another reason.",
+          "If this lasts, fix the cause that the message names, such as an admission webhook that is down.",
+        ],
+      },
+    },
+  },
   CredentialsRotated: {
     whenTrue: "No [rotation of credentials](../operating/rotating-credentials.md) is unfinished.",
     notes:

@@ -83,7 +83,13 @@ export const EVENTS: {
       Restoring: ["The operator has begun to restore a backup, into a new cluster or in place."],
       Adopted: [
         "The operator has found an existing cluster on the volumes and taken it over, for example after the `RaftCluster` was created again.",
-        "If the resource was created again, [update the clients' certificates and set `spec.compaction`](../operating/something-is-lost.md#create-a-deleted-cluster-again).",
+      ],
+      SecretsReplaced: [
+        "The new cluster does not continue the data of the deleted one, so it gets new CAs and a new admin token instead of [the retained ones](../operating/something-is-lost.md#retained-secrets).",
+      ],
+      SecretNotRetained: [
+        "The admission plugin `OwnerReferencesPermissionEnforcement`, which OpenShift enables, keeps the operator from removing the owner of a Secret that should outlive the cluster.",
+        "Run the command in the message.",
       ],
       OtherOperator: [
         "This operator leaves the cluster alone, because another operator manages it.",

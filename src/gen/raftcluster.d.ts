@@ -85,7 +85,7 @@ export interface SpecFields {
     readonly storageClassName?: string;
     /** What happens to the volume of a member that is permanently removed. */
     readonly retentionPolicy: {
-      /** Whether the volumes are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes. */
+      /** Whether the volumes, the CAs and the admin token are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts what was retained. */
       readonly whenDeleted: "Retain" | "Delete";
       /** Whether a volume is kept or deleted when its member is removed by scaling in, or because the volume is damaged. In a local cluster, the default is Retain. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder. */
       readonly whenScaled: "Retain" | "Delete";
@@ -551,6 +551,8 @@ export interface SpecFields {
       readonly skipHashCheck?: boolean;
     };
   };
+  /** If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. It needs Kubernetes 1.30 or newer, and the condition DeletionProtected says whether it is enforced. */
+  readonly deletionProtection?: boolean;
   /** Pauses the operator for this cluster. Only the status is updated. */
   readonly paused: boolean;
   /** If true, all pods are stopped. The volumes, the members and the cluster's identity are kept, and the cluster resumes once this field is unset. */

@@ -2176,6 +2176,9 @@ export const RESOURCE_SCHEMA = {
       }
      }
     },
+    "deletionProtection": {
+     "type": "boolean"
+    },
     "paused": {
      "type": "boolean",
      "default": false

@@ -29,6 +29,7 @@ import { METRICS_ACCESS_DEFAULTS, MetricsAccess } from "./kube-runtime/metrics-a
 import { keyOf } from "./kube-runtime/optional-watches.ts";
 import { RuntimeMetrics } from "./kube-runtime/runtime-metrics.ts";
 import { registerClusterMetrics } from "./kubernetes-host/cluster-metrics.ts";
+import { checkProtection } from "./kubernetes-host/deletion-protection.ts";
 import { EndingNamespaces } from "./kubernetes-host/ending-namespaces.ts";
 import { KubernetesHost } from "./kubernetes-host/kubernetes-host.ts";
 import { KubernetesRotation } from "./kubernetes-host/kubernetes-rotation.ts";
@@ -402,6 +403,8 @@ export class OperatorProcess {
                 )
               : null,
         }),
+        checkProtection: (question, signal) =>
+          checkProtection(question, { client, nowMs: this.#clock.now() }, signal),
         rotation: new KubernetesRotation({
           client,
           users: async ({ metadata }) =>

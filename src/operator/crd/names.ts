@@ -50,6 +50,14 @@ export const FIRST_ORDINAL_ANNOTATION = "raft.crabmq.io/first-ordinal";
  * added to that list.
  */
 export const ABANDONED_AT_ANNOTATION = "raft.crabmq.io/abandoned-at-version";
+/** An annotation with the cluster's id, on the Secrets with its CAs and admin token. */
+export const CLUSTER_ID_ANNOTATION = "raft.crabmq.io/cluster-id";
+/** An annotation on the same Secrets, with the part of the status that outlives the resource. */
+export const RETAINED_ANNOTATION = "raft.crabmq.io/retained-status";
+/** An annotation that exempts an object from `spec.deletionProtection` if it holds its uid. */
+export const DELETABLE_ANNOTATION = "raft.crabmq.io/deletable";
+/** An annotation that the policy behind `spec.deletionProtection` refuses in a dry run. */
+export const PROTECTION_PROBE_ANNOTATION = "raft.crabmq.io/protection-probe";
 
 /** A label on the Job of a RaftBackup and on its pods. It holds the backup's name. */
 export const BACKUP_LABEL = "raft.crabmq.io/backup";
@@ -170,6 +178,11 @@ export function authoritySecretName(clusterName: string): string {
  */
 export function usersSecretName(clusterName: string): string {
   return `${clusterName}-users`;
+}
+
+/** Returns the names of the Secrets that are retained with the volumes. */
+export function retainedSecretNames(clusterName: string): readonly string[] {
+  return [tokenSecretName, authoritySecretName, usersSecretName].map((name) => name(clusterName));
 }
 
 /** Returns the name of the Secret with the new credentials of a rotation. No pod mounts it. */

@@ -274,7 +274,7 @@ spec:
                       default: {}
                       properties:
                         whenDeleted:
-                          description: Whether the volumes are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes.
+                          description: Whether the volumes, the CAs and the admin token are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts what was retained.
                           type: string
                           enum: [Retain, Delete]
                           default: Retain
@@ -1072,6 +1072,9 @@ spec:
                         skipHashCheck:
                           description: Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked.
                           type: boolean
+                deletionProtection:
+                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. It needs Kubernetes 1.30 or newer, and the condition DeletionProtected says whether it is enforced.
+                  type: boolean
                 paused:
                   description: Pauses the operator for this cluster. Only the status is updated.
                   type: boolean

@@ -149,6 +149,11 @@ export interface ClusterReasons {
   CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
   StorageLimited: { True: "AllUsersLimited"; False: "UsersWithoutStorageLimit" };
   ZonesBalanced: { True: "NoZoneHasMajority"; False: "MajorityInOneZone" };
+  DeletionProtected: {
+    True: "ProtectionEnforced";
+    False: "ProtectionNotEnforced";
+    Unknown: "ProtectionNotChecked";
+  };
   CredentialsRotated: {
     True: "Complete";
     False:
@@ -215,6 +220,8 @@ export interface EventReasons {
   members:
     | "Bootstrapping"
     | "Adopted"
+    | "SecretsReplaced"
+    | "SecretNotRetained"
     | "Restoring"
     | MemberChangeReason
     | "AddingLearner"

@@ -9,6 +9,8 @@ import { historyBoundsOf, isCompactionAsked } from "../crd/compaction.ts";
 import type { CompleteBackup, HostObservation, PodObservation } from "./host.ts";
 import type { RestoreObservation } from "./restore-host.ts";
 import { activeRestore, isIrreversible } from "../crd/restore.ts";
+import type { RetainedStatus } from "../crd/retention.ts";
+import type { ProtectionCheck } from "./protection.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 
 export type { NodeReport } from "./ask-pod.ts";
@@ -44,6 +46,10 @@ export interface ClusterObservation
    * every node reads. The default is an empty list.
    */
   readonly abandonedClusterIds?: readonly string[];
+  /** What was kept of the status of the last cluster with this name, if anything. */
+  readonly retained?: RetainedStatus;
+  /** Whether `spec.deletionProtection` is enforced. It is null or absent if that is not set. */
+  readonly protection?: ProtectionCheck | null;
   /** The certificates that the nodes load, or null if they have none that can be used. */
   readonly certificates?: Credentials | null;
   /**

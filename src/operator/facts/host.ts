@@ -1,5 +1,6 @@
 import type { CertificateStore } from "../cluster-certificates/certificate-store.ts";
 import type { ClusterKey } from "../crd/names.ts";
+import type { RetainedStatus } from "../crd/retention.ts";
 import type { RaftCluster, RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
 
 /**
@@ -275,6 +276,8 @@ export interface SharedFiles {
    * serve clients.
    */
   readonly abandonedClusterIds: readonly string[];
+  /** What was kept of the status of the last cluster with this name, if anything. */
+  readonly retained?: RetainedStatus;
 }
 
 /** A backup of a cluster that was saved successfully. */

@@ -1,12 +1,12 @@
 import type { StoredCertificates } from "../cluster-certificates/certificate-store.ts";
 import type { ClusterKey } from "../crd/names.ts";
-import type { Host, HostObservation, PodObservation } from "./host.ts";
+import type { Host, HostObservation, PodObservation, SharedFiles } from "./host.ts";
 
 /**
  * One observation of a cluster as its host (Kubernetes or this computer) sees it, with the
  * credentials that are needed to call its nodes.
  */
-export interface Look extends HostObservation {
+export interface Look extends HostObservation, Pick<SharedFiles, "retained"> {
   /**
    * The token for the nodes' admin ports. It is null if there is no node to call, or until the
    * operator has created the token.

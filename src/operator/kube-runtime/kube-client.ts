@@ -218,12 +218,13 @@ export class KubeClient {
     ref: ObjectRef,
     patch: Readonly<Record<string, unknown>>,
     signal: AbortSignal,
+    { isDryRun = false }: { readonly isDryRun?: boolean } = {},
   ): Promise<KubeObject> {
     const call = `PATCH ${describeRef(ref)}`;
     const answer = await this.#call(
       {
         method: "PATCH",
-        url: `${objectPath(ref)}?${this.#owned()}`,
+        url: `${objectPath(ref)}?${this.#owned()}${isDryRun ? "&dryRun=All" : ""}`,
         contentType: "application/merge-patch+json",
         body: JSON.stringify(patch),
       },

@@ -14,7 +14,12 @@ import {
   buildCertificateSecret,
   buildTlsSecret,
 } from "./manifests/certificate-secrets.ts";
-import { authoritySecretName, issuedSecretName, tlsSecretName } from "../crd/names.ts";
+import {
+  authoritySecretName,
+  issuedSecretName,
+  retainedSecretNames,
+  tlsSecretName,
+} from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { requestCertificate } from "./certificate-request.ts";
@@ -103,7 +108,8 @@ export class CertificateSecrets implements CertificateStore {
 
   /**
    * Reads the data of a Secret that the operator owns. A Secret that has lost its owner reference
-   * gets it back here, because a valid certificate is not written again for weeks.
+   * gets it back here, because a valid certificate is not written again for weeks. The owner of a
+   * CA is left to `RetainedSecrets`.
    *
    * @throws HostError INVALID if somebody else created the Secret.
    */
@@ -116,7 +122,9 @@ export class CertificateSecrets implements CertificateStore {
     const found = await this.#client.get(ref, signal);
     if (found !== null) {
       checkUsable(cluster, ref, found);
-      await this.#objects.adopt(cluster, { kind: SECRETS, found }, signal);
+      if (!retainedSecretNames(cluster.metadata.name).includes(name)) {
+        await this.#objects.adopt(cluster, { kind: SECRETS, found }, signal);
+      }
     }
     return decoded(found);
   }

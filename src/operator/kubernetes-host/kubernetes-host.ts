@@ -51,6 +51,7 @@ import {
 import { CertificateSecrets } from "./certificate-secrets.ts";
 import { whyNotGrowing, podsToRemount, resizeClaim } from "./claim-size.ts";
 import { listClaims } from "./claims.ts";
+import { allowDeletion } from "./deletion-protection.ts";
 import { evict } from "./eviction.ts";
 import { fieldsSetByHand, undoingPatch } from "./hand-changes.ts";
 import { KubernetesNodes, type BetterNodes } from "./kubernetes-nodes.ts";
@@ -66,6 +67,7 @@ import { checkOurs, checkUsable, isOurs, isOwned, OwnedObjects } from "./owned-o
 import { toRaftCluster } from "./raft-cluster.ts";
 import { whyPodIsMissing } from "./refused-pods.ts";
 import { writeAll } from "./refused-writes.ts";
+import { RetainedSecrets } from "./retained-secrets.ts";
 import { SharedSecret, tokenRef } from "./shared-secret.ts";
 import { StatefulSetWriter } from "./stateful-set-writer.ts";
 
@@ -127,6 +129,7 @@ export class KubernetesHost implements Host {
   readonly #statefulSets: StatefulSetWriter;
   readonly #kubernetesNodes: KubernetesNodes;
   readonly #sharedSecret: SharedSecret;
+  readonly #retainedSecrets: RetainedSecrets;
 
   constructor(options: KubernetesHostOptions, dependencies: KubernetesHostDependencies) {
     this.#options = options;
@@ -140,6 +143,12 @@ export class KubernetesHost implements Host {
     this.certificates = new CertificateSecrets({ client: this.#client, objects: this.#objects });
     this.#statefulSets = new StatefulSetWriter({ client: this.#client, objects: this.#objects });
     this.#sharedSecret = new SharedSecret({ client: this.#client });
+    this.#retainedSecrets = new RetainedSecrets({
+      client: this.#client,
+      objects: this.#objects,
+      host: this,
+      newToken: this.#newToken,
+    });
     this.#kubernetesNodes = new KubernetesNodes({
       client: this.#client,
       nowMs: () => dependencies.clock.now(),
@@ -294,8 +303,9 @@ export class KubernetesHost implements Host {
     ];
     const writeStatefulSet = (): Promise<void> =>
       this.#statefulSets.write(cluster, { workload, manifest: statefulSet }, signal);
+    const keepSecrets = (): Promise<void> => this.#retainedSecrets.keep(cluster, signal);
     if (workload.observedSize !== null) {
-      return writeAll([...writes, writeStatefulSet]);
+      return writeAll([...writes, keepSecrets, writeStatefulSet]);
     }
     // The cluster has no StatefulSet yet, so its other objects are written first, and the first
     // failure stops the reconcile. Nothing is gained by continuing: there are no pods to repair
@@ -313,6 +323,7 @@ export class KubernetesHost implements Host {
       },
       signal,
     );
+    await keepSecrets();
     await writeStatefulSet();
   }
 
@@ -327,6 +338,9 @@ export class KubernetesHost implements Host {
     const finalizers = cluster.metadata.finalizers ?? [];
     if (!finalizers.includes(FINALIZER)) {
       return;
+    }
+    if (!(await this.#isOrphaned(cluster, signal))) {
+      await this.#retainedSecrets.beforeDeletion(cluster, signal);
     }
     try {
       await this.#writeFinalizers(
@@ -394,11 +408,11 @@ export class KubernetesHost implements Host {
     signal: AbortSignal,
   ): Promise<void> {
     const { namespace, name } = cluster.metadata;
-    await this.#deleteExactly(
-      { kind: VOLUME_CLAIMS, namespace, name: claimName(name, volume.ordinal) },
-      volume.uid,
-      signal,
-    );
+    const ref = { kind: VOLUME_CLAIMS, namespace, name: claimName(name, volume.ordinal) };
+    if (cluster.spec.deletionProtection === true) {
+      await allowDeletion(this.#client, { ref, uid: volume.uid }, signal);
+    }
+    await this.#deleteExactly(ref, volume.uid, signal);
   }
 
   /**
@@ -455,6 +469,7 @@ export class KubernetesHost implements Host {
     status: RaftClusterStatus,
     signal: AbortSignal,
   ): Promise<RaftCluster> {
+    await this.#retainedSecrets.beforeStatus(cluster, status, signal);
     return toRaftCluster(
       await this.#client.replaceStatus(refOf(cluster), { ...cluster, status }, signal),
     );
@@ -508,7 +523,6 @@ export class KubernetesHost implements Host {
       return;
     }
     checkUsable(cluster, ref, found);
-    await this.#objects.adopt(cluster, { kind: SECRETS, found }, signal);
   }
 
   async #applyBudget(

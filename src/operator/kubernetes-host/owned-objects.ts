@@ -54,8 +54,8 @@ export class OwnedObjects {
       /** Throws if the object must not be changed. */
       readonly check?: (found: KubeObject | null) => void;
       /**
-       * If true, the write does not add the RaftCluster's owner reference to an existing object
-       * that lacks it. The method `OwnedObjects.adopt` adds the reference in a separate request.
+       * If true, the write neither adds nor removes the RaftCluster's owner reference of an
+       * existing object. That may be forbidden, so it is done in a separate request.
        */
       readonly keepsOwners?: boolean;
     },
@@ -71,8 +71,8 @@ export class OwnedObjects {
       }
       check(found);
       await this.#beforeOwning(cluster, found, signal);
-      const isLeft = wanted.keepsOwners === true && found !== null && !isOwned(cluster, found);
-      const written = isLeft ? withoutOwner(manifest) : manifest;
+      const isLeft = wanted.keepsOwners === true && found !== null;
+      const written = isLeft ? withOwnerOf(found, { cluster, manifest }) : manifest;
       try {
         await this.#client.apply(kind, versioned(written, found), signal);
         return;
@@ -199,8 +199,14 @@ export function checkOurs(cluster: RaftCluster, ref: ObjectRef, found: KubeObjec
   }
 }
 
-function withoutOwner(manifest: Manifest): Manifest {
-  return { ...manifest, metadata: { ...manifest.metadata, ownerReferences: [] } };
+function withOwnerOf(
+  found: KubeObject,
+  { cluster, manifest }: { readonly cluster: RaftCluster; readonly manifest: Manifest },
+): Manifest {
+  const ownerReferences = isOwned(cluster, found)
+    ? ownedMeta(cluster, found.metadata.name).ownerReferences
+    : [];
+  return { ...manifest, metadata: { ...manifest.metadata, ownerReferences } };
 }
 
 function versioned(manifest: Manifest, found: KubeObject | null): Manifest {

@@ -21,6 +21,7 @@ import { textIn } from "../kube-runtime/secret-text.ts";
 import type { StoredTokens } from "../rotation/rotation-host.ts";
 import { checkUsable } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
+import { recordOn } from "./secret-record.ts";
 
 const ACCEPTED_KEY = `${TOKEN_KEY}${ACCEPTED_SUFFIX}`;
 
@@ -54,7 +55,9 @@ export class SharedSecret {
         { code: "INVALID", what: ref.name },
       );
     }
-    return { adminToken, abandonedClusterIds: parseAbandoned(textIn(secret, ABANDONED_KEY)) };
+    const abandonedClusterIds = parseAbandoned(textIn(secret, ABANDONED_KEY));
+    const retained = recordOn(secret)?.retained;
+    return { adminToken, abandonedClusterIds, ...(retained === undefined ? {} : { retained }) };
   }
 
   async changeTokens(

@@ -6,6 +6,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { FINALIZER, RECOVER_FROM } from "../crd/api-types.ts";
 import type { RaftCluster, RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
+import { retainedOf } from "../crd/retention.ts";
 import type {
   Host,
   HostObservation,
@@ -400,7 +401,9 @@ export class LocalHost implements Host {
 
   async sharedFiles(): Promise<SharedFiles> {
     const list = await readIfThere(join(this.#folder, ABANDONED_KEY));
+    const { deleted } = await this.#store.read();
     return {
+      ...(deleted === undefined ? {} : { retained: retainedOf(deleted.status) }),
       adminToken: await readToken(this.#folder),
       abandonedClusterIds: parseAbandoned(list ?? ""),
     };

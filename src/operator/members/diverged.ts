@@ -1,4 +1,3 @@
-import type { RaftCluster } from "../crd/api-types.ts";
 import { assignedPods } from "./identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 
@@ -24,18 +23,4 @@ export function divergedSentence(observation: ClusterObservation): string {
       ];
     })
     .join("; ");
-}
-
-/**
- * Whether a member's data had diverged from the majority's when the deletion of the cluster began;
- * nodes are not asked any more by then. If so, all volumes are kept whatever the retention policy
- * says, because only the user can tell which one holds data that no other has.
- */
-export function hadDiverged({ status }: RaftCluster): boolean {
-  return (
-    status?.conditions?.some(
-      ({ type, status: value, reason }) =>
-        type === "Degraded" && value === "True" && reason === "MemberDiverged",
-    ) === true
-  );
 }

@@ -100,8 +100,19 @@ export function leaderOf(own: readonly AssignedPod[]): AssignedPod | null {
     );
 }
 
-function identifyNew(observation: ClusterObservation): Identity {
+/**
+ * Leaves out the volumes that a deleted RaftCluster had already abandoned, unless no other volume
+ * has data.
+ */
+function adoptablePods(observation: ClusterObservation): readonly AssignedPod[] {
   const assigned = assignedPods(observation);
+  const { clusterIDs: abandoned = [] } = observation.retained?.abandoned ?? {};
+  const current = assigned.filter(({ node }) => !abandoned.includes(node.clusterId));
+  return current.length === 0 ? assigned : current;
+}
+
+function identifyNew(observation: ClusterObservation): Identity {
+  const assigned = adoptablePods(observation);
   const clusterIds = [...new Set(assigned.map(({ node }) => node.clusterId))].sort();
   const [clusterId] = clusterIds;
   if (clusterId !== undefined) {

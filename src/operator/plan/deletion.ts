@@ -1,5 +1,5 @@
 import { FINALIZER } from "../crd/api-types.ts";
-import { hadDiverged } from "../members/diverged.ts";
+import { retainsVolumes } from "../crd/retention.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Step } from "./step.ts";
 
@@ -22,8 +22,7 @@ export function planDeletion(observation: ClusterObservation): Step | "Deleting"
   if (workload !== null || pods.length > 0) {
     return "Deleting";
   }
-  const { whenDeleted } = cluster.spec.storage.retentionPolicy;
-  if (whenDeleted === "Delete" && volumes.length > 0 && !hadDiverged(cluster)) {
+  if (!retainsVolumes(cluster) && volumes.length > 0) {
     const volume = volumes.find(({ terminating }) => !terminating);
     return volume === undefined
       ? "Deleting"

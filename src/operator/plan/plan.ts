@@ -29,6 +29,7 @@ import { transferFrom } from "../members/scale-in.ts";
 import type { MembershipIntent } from "../members/intent.ts";
 import type { Step, StepKind, WaitReason, WorkloadTarget } from "./step.ts";
 import { minAvailable, workloadFirstOrdinal, workloadSize } from "./workload.ts";
+import { retainedFor } from "../crd/retention.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { computeStatus, differsMaterially } from "../verdicts/status.ts";
 import { planResize } from "./volume-growth.ts";
@@ -320,6 +321,7 @@ function recoveryStep(facts: Facts): Step | null {
       const { nextNodeID = "1", members = [] } = observation.cluster.status ?? {};
       const highest = Math.max(Number(nextNodeID) - 1, survivor.node.highestNodeId);
       const decisions = {
+        ...retainedFor(observation.retained, recovery.abandonedClusterID),
         clusterID: recovery.clusterID,
         nextNodeID: String(highest + 1),
         members: members.filter(({ storeID }) => storeID === recovery.storeID),
@@ -607,22 +609,24 @@ function adopt(facts: Facts, clusterId: string): Step {
   // The operator is taking over a running cluster whose status was lost. The nodes still know how
   // much key history to keep, so these limits are recorded in the status again. That is skipped if
   // the spec sets limits, because a copy of them in the status would stay in force after the user
-  // removes them from the spec.
+  // removes them from the spec. Nodes that have restarted know no limits, so those that were
+  // retained with the volumes apply then.
   const compaction = isCompactionAsked(cluster.spec)
     ? undefined
     : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);
-  const isKept = compaction === undefined && !isBounded(historyBoundsOf(cluster));
+  const recovered = {
+    ...retainedFor(facts.observation.retained, clusterId),
+    ...(compaction === undefined ? {} : { compaction }),
+  };
+  const status = { ...cluster.status, ...recovered };
+  const isKept = !isBounded(historyBoundsOf({ spec: cluster.spec, status }));
   const event: ClusterEvent = {
     type: "Normal",
     reason: "Adopted",
     action: "Adopt",
     message: `took over cluster ${clusterId}, found on the volumes${isKept ? "; all of its history is kept unless spec.compaction is set" : ""}`,
   };
-  const decisions = {
-    clusterID: clusterId,
-    nextNodeID: String(highest + 1),
-    ...(compaction === undefined ? {} : { compaction }),
-  };
+  const decisions = { clusterID: clusterId, nextNodeID: String(highest + 1), ...recovered };
   return { kind: "adopt", ...decided(facts, decisions, [event]) };
 }
 

@@ -2,6 +2,7 @@ import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { HostError } from "../crd/host-error.ts";
 import type { ListedUsers } from "../facts/ask.ts";
+import type { ProtectionMemory } from "../facts/protection.ts";
 import { OPERATOR_GONE_MS } from "./other-operator.ts";
 import type { Ensured } from "../plan/plan.ts";
 import type { StepKind, WorkloadTarget } from "../plan/step.ts";
@@ -84,6 +85,7 @@ export class ClusterMemory {
   readonly transients: Transients;
   podHold: PodHold | null = null;
   managedUsers: ListedUsers | null = null;
+  protection: ProtectionMemory["protection"] = null;
   /** The result of the last check of the certificates. */
   certificates: { readonly state: CertificateState; readonly seenMs: number } | null = null;
 

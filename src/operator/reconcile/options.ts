@@ -2,6 +2,7 @@ import type { AdminApi } from "../facts/admin-client.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import type { RestoreHost } from "../facts/restore-host.ts";
+import type { ProtectionCheck, ProtectionQuestion } from "../facts/protection.ts";
 import type { RotationHost } from "../rotation/rotation-host.ts";
 import type { LeaderWatch } from "./leader-watch.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -68,6 +69,11 @@ export interface ClusterReconcilerDependencies {
     question: UndeclaredUsersQuestion,
     signal: AbortSignal,
   ) => Promise<readonly string[] | null>;
+  /** Checks whether `spec.deletionProtection` is enforced. Only Kubernetes can enforce it. */
+  readonly checkProtection?: (
+    question: ProtectionQuestion,
+    signal: AbortSignal,
+  ) => Promise<ProtectionCheck | null>;
   /** Polls the leaders of clusters that have no change in progress, until their next reconcile. */
   readonly leaders?: Pick<LeaderWatch, "follow" | "forget">;
   /**

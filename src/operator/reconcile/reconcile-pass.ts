@@ -170,10 +170,15 @@ export class ReconcilePass {
       this.#dependencies.restores,
       this.#signal,
     );
-    const question = { observation: answers, memory: this.#memoryOf(answers) };
+    const question = {
+      observation: answers,
+      cluster: seen.cluster,
+      memory: this.#memoryOf(answers),
+    };
     const asked = {
       ...(await withLatestBackup(answers, this.#dependencies, this.#signal)),
       undeclaredUsers: (await this.#dependencies.undeclaredUsers?.(question, this.#signal)) ?? null,
+      protection: (await this.#dependencies.checkProtection?.(question, this.#signal)) ?? null,
     };
     const observation = await this.#keepAuthMode(await this.#keepCredentials(asked));
     if (observation === null) {

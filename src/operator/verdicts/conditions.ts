@@ -7,6 +7,7 @@ import { availableVerdict, initializedVerdict } from "./available.ts";
 import { backupsVerdict } from "./backups-scheduled.ts";
 import { credentialsRotatedVerdict } from "./credentials-rotated.ts";
 import { dataIntactVerdict } from "./data-intact.ts";
+import { deletionProtectedVerdict } from "./deletion-protected.ts";
 import { encryptedVerdict } from "./encrypted-verdict.ts";
 import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems.ts";
 import { progressingVerdict, readyVerdict } from "./ready.ts";
@@ -40,6 +41,7 @@ type OptionalType =
   | "CertificatesLoaded"
   | "StorageLimited"
   | "ZonesBalanced"
+  | "DeletionProtected"
   | "CredentialsRotated"
   | "BackupsScheduled";
 
@@ -70,6 +72,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     CertificatesLoaded: certificatesLoadedVerdict(observation),
     StorageLimited: storageLimitedVerdict(observation),
     ZonesBalanced: zonesBalancedVerdict(facts),
+    DeletionProtected: deletionProtectedVerdict(observation),
     CredentialsRotated: credentialsRotatedVerdict(observation.cluster),
     BackupsScheduled: backupsVerdict(observation, nowMs),
   };
@@ -115,6 +118,7 @@ export function reportConditions(
     ["CertificatesLoaded", verdicts.CertificatesLoaded],
     ["StorageLimited", verdicts.StorageLimited],
     ["ZonesBalanced", verdicts.ZonesBalanced],
+    ["DeletionProtected", verdicts.DeletionProtected],
     ["CredentialsRotated", verdicts.CredentialsRotated],
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];

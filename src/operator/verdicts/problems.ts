@@ -1,5 +1,5 @@
 import { findProblems } from "./degraded.ts";
-import { hadDiverged } from "../members/diverged.ts";
+import { hadDiverged } from "../crd/retention.ts";
 import { LASTING_BLOCK_REASONS } from "../crd/reasons.ts";
 import { volumeGrowth } from "./volume-growth.ts";
 import { isRestarting } from "./restarting.ts";

@@ -21,6 +21,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Authenticated",
   "StorageLimited",
   "UsersDeclared",
+  "DeletionProtected",
   "BackupsScheduled",
   "CertificatesLoaded",
 ]);
@@ -53,7 +54,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
  * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

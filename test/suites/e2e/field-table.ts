@@ -253,6 +253,11 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { compaction: { maxRevisions: -1 } },
     says: "spec.compaction.maxRevisions must be 0, which is no limit, or from 1000",
   },
+  {
+    what: "deletionProtection as text",
+    spec: { deletionProtection: "always" },
+    says: "spec.deletionProtection",
+  },
   { what: "paused as text", spec: { paused: "no way" }, says: "spec.paused" },
   {
     what: "tls",

@@ -46,11 +46,13 @@ const LOSSES: Readonly<Record<string, Loss>> = {
     check((await whatClientsNeed(reader)) === before, "the address or the CA has changed");
   },
   "The wrong `kubectl delete`": async (reader, follow) => {
-    const before = await whatClientsNeed(reader);
+    const readCa = (): Promise<string> =>
+      reader.run(String.raw`kubectl get secret/demo-tls --output=jsonpath='{.data.ca\.crt}'`);
+    const before = await readCa();
     await reader.run(`cp '${reader.context.root}/manifests/samples/raftcluster.yaml' demo.yaml`);
     await reader.run("kubectl delete raft demo");
     await follow();
-    check((await whatClientsNeed(reader)) !== before, "the page says that clients need a new CA");
+    check((await readCa()) === before, "the CA has changed");
   },
   "Yesterday's data": async (reader, follow) => {
     await put(reader.context, reader.demo, { ...GREETING, value: "a mistake" });

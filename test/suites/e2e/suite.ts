@@ -78,6 +78,13 @@ export class Suite {
   async #deleteNamespaces(namespaces: readonly string[]): Promise<void> {
     const { kubernetes } = this.#dependencies;
     for (const namespace of namespaces) {
+      const where = `--namespace=${namespace}`;
+      const only = "--output=jsonpath={.items[?(@.spec.deletionProtection)].metadata.name}";
+      const { stdout: names } = await kubernetes.try(["get", "raftclusters", where, only]);
+      for (const name of names.split(/\s+/).filter((one) => one !== "")) {
+        const patch = '--patch={"spec": {"deletionProtection": false}}';
+        await kubernetes.try(["patch", "raftcluster", name, where, "--type=merge", patch]);
+      }
       await kubernetes.try([
         "delete",
         "raftclusters",

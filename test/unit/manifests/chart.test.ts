@@ -159,7 +159,7 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
     const kinds = render(values, { kubernetes }).map(({ kind }) => kind);
 
     expect(kinds.filter((kind) => kind.startsWith("Validating")).toSorted()).toEqual(
-      has ? POLICY_KINDS.flatMap((kind) => [kind, kind]) : [],
+      has ? POLICY_KINDS.flatMap((kind) => [kind, kind, kind]) : [],
     );
   });
 

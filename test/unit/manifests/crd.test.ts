@@ -118,6 +118,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   connectionsMax: 100,
   compaction: { maxAgeSeconds: 60, maxRevisions: 1000 },
   integrityChecks: { intervalSeconds: 60, bytesPerSecond: 1_048_576 },
+  deletionProtection: true,
   paused: false,
   suspend: false,
   backup: {

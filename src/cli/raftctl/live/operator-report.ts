@@ -26,6 +26,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   Encrypted: null,
   Authenticated: null,
   UsersDeclared: "True",
+  DeletionProtected: "True",
   CredentialsRotated: "True",
   BackupsScheduled: null,
 };

@@ -10,6 +10,7 @@ import {
   logFolder,
   runLock,
 } from "../../../operator/local-host/local-host.ts";
+import { retainsVolumes } from "../../../operator/crd/retention.ts";
 import { LocalStore, STATE_FILE } from "../../../operator/local-host/local-store.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { LocalOperator } from "../../../operator/local-operator.ts";
@@ -54,7 +55,7 @@ export async function localDelete(context: CommandContext): Promise<ExitCode> {
   if (waits) {
     await finishDeletion(context, deletion);
   }
-  const retains = resource.spec.storage.retentionPolicy.whenDeleted === "Retain";
+  const retains = retainsVolumes(resource);
   // Tell the user that the deleted cluster's volumes are kept only if there are any. A cluster that
   // never ran has none, even if its retention policy is Retain.
   const dataKept = retains && (await hasVolumes(folder, key));

@@ -72,6 +72,7 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ["spec.auth.namespaceSelector", ALL_ADMITTED],
   ["spec.auth.maxRetained", ALL_ADMITTED],
   ["spec.membership.runAbandonedMembers", noted("its abandoned members always run")],
+  ["spec.deletionProtection", noted("local delete is not refused, but keeps the volumes")],
   ["spec.backup", noted("use raftctl snapshot save or raftctl archive for its backups")],
   [
     "spec.tls.issuerRef",

@@ -3,7 +3,7 @@ import type { RaftCluster } from "../../crd/api-types.ts";
 import type { CertificateFiles } from "../../cluster-certificates/inspect.ts";
 import type { KeyPair } from "../../cluster-certificates/issue.ts";
 import type { StoredCertificates } from "../../cluster-certificates/certificate-store.ts";
-import { ownedMeta, type Manifest } from "./manifest.ts";
+import { secretMeta, type Manifest } from "./manifest.ts";
 import { authoritySecretName, tlsSecretName } from "../../crd/names.ts";
 
 export interface CertificateSecretManifest extends Manifest {
@@ -51,7 +51,7 @@ function secret(
   return {
     apiVersion: "v1",
     kind: "Secret",
-    metadata: ownedMeta(cluster, name),
+    metadata: secretMeta(cluster, name),
     type: "kubernetes.io/tls",
     data: Object.fromEntries(
       Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString("base64")]),

@@ -1,5 +1,6 @@
 import { API_GROUP, API_VERSION, KIND, type RaftCluster } from "../../crd/api-types.ts";
-import { objectLabels } from "../../crd/names.ts";
+import { objectLabels, retainedSecretNames } from "../../crd/names.ts";
+import { retainsVolumes } from "../../crd/retention.ts";
 
 export interface OwnerReference {
   readonly apiVersion: string;
@@ -45,4 +46,19 @@ export function ownedMeta(cluster: RaftCluster, name: string): ManifestMeta {
       },
     ],
   };
+}
+
+/**
+ * Argo CD can track objects by this label. It then prunes those without an owner whose label is the
+ * name of an Application, so retained Secrets must not have it.
+ */
+export const INSTANCE_LABEL = "app.kubernetes.io/instance";
+
+/** The metadata of a Secret, which has no owner if it has to outlive its cluster. */
+export function secretMeta(cluster: RaftCluster, name: string): ManifestMeta {
+  const owned = ownedMeta(cluster, name);
+  const { [INSTANCE_LABEL]: _tracked, ...labels } = owned.labels;
+  return retainsVolumes(cluster) && retainedSecretNames(cluster.metadata.name).includes(name)
+    ? { ...owned, labels, ownerReferences: [] }
+    : owned;
 }

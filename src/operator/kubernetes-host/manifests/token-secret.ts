@@ -1,5 +1,5 @@
 import type { RaftCluster } from "../../crd/api-types.ts";
-import { ownedMeta, type Manifest } from "./manifest.ts";
+import { secretMeta, type Manifest } from "./manifest.ts";
 import { TOKEN_KEY, tokenSecretName } from "../../crd/names.ts";
 
 export interface TokenSecretManifest extends Manifest {
@@ -15,7 +15,7 @@ export function buildTokenSecret(cluster: RaftCluster, token: string): TokenSecr
   return {
     apiVersion: "v1",
     kind: "Secret",
-    metadata: ownedMeta(cluster, tokenSecretName(cluster.metadata.name)),
+    metadata: secretMeta(cluster, tokenSecretName(cluster.metadata.name)),
     type: "Opaque",
     data: { [TOKEN_KEY]: Buffer.from(token, "utf8").toString("base64") },
   };

@@ -61,6 +61,10 @@ async function followPage(
       `there is no manifest for a restore in ${printed}`,
     );
   });
+  await step("the cluster cannot be deleted", async () => {
+    const { stderr } = await context.kubernetes.try(["delete", "raft/prod", "-n", namespace]);
+    check(stderr.includes("spec.deletionProtection"), `kubectl printed ${stderr}`);
+  });
   await step("each zone has one member", async () => {
     const pods = await membersOf(context, cluster);
     const machines = pods.map((pod) => textAt(pod, "spec", "nodeName"));

@@ -1,4 +1,4 @@
-import { claimName } from "../../../../src/operator/crd/names.ts";
+import { claimName, selectorText } from "../../../../src/operator/crd/names.ts";
 import { deleteCluster, expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
@@ -29,10 +29,10 @@ async function retainAndAdopt(context: ScenarioContext, namespace: string): Prom
     return status?.clusterID;
   });
 
-  await step("its claim stays, its other objects go", async () => {
+  await step("its claim, its CA and its token stay, and its other objects go", async () => {
     const claim = await kubernetes.get("pvc", { namespace, name: claimName(cluster.name, 0) });
     check(claim !== null && claim.metadata.deletionTimestamp === undefined, "the claim is gone");
-    await waitFor("StatefulSet, Services and Secret to go", 60_000, async () => {
+    await waitFor("the other objects to go", 60_000, async () => {
       const left = await kubernetes.kubectl([
         "get",
         "statefulset,service,secret,poddisruptionbudget",
@@ -43,7 +43,7 @@ async function retainAndAdopt(context: ScenarioContext, namespace: string): Prom
         "-o",
         "name",
       ]);
-      return left.trim() === "" ? true : null;
+      return left.trim() === "secret/kept-admin-token\nsecret/kept-authority" ? true : null;
     });
   });
 
@@ -63,7 +63,7 @@ async function deleteVolume(context: ScenarioContext, namespace: string): Promis
   const cluster = { namespace, name: "gone" };
   const spec = { storage: { size: "1Gi", retentionPolicy: { whenDeleted: "Delete" } } };
 
-  await step("deleted with whenDeleted: Delete: the claim goes", async () => {
+  await step("deleted with whenDeleted: Delete: the claim and the Secrets go", async () => {
     await kubernetes.apply(raftCluster(cluster, spec));
     await waitReady(context, cluster);
     await deleteCluster(context, cluster);
@@ -72,6 +72,10 @@ async function deleteVolume(context: ScenarioContext, namespace: string): Promis
         ? true
         : null,
     );
+    await waitFor("the Secrets to go", 60_000, async () => {
+      const selector = selectorText(cluster.name);
+      return (await kubernetes.list("secrets", { namespace, selector })).length === 0 || null;
+    });
   });
 }
 

@@ -3,13 +3,16 @@ import type { RaftClusterStatus } from "../../../../src/operator/crd/api-types.t
 import {
   RESTORED_ANNOTATION,
   RESTORED_FOR_ANNOTATION,
+  retainedSecretNames,
 } from "../../../../src/operator/crd/names.ts";
+import { recordOn } from "../../../../src/operator/kubernetes-host/secret-record.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import { listAt, textAt } from "../../../../src/utils/json.ts";
 import type { FakeObject } from "../../../support/fake-api-objects.ts";
 import type { Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
+import { KEY } from "./api-state.ts";
 
 /** In each snapshot, with the path of the snapshot as its value. */
 export const SNAPSHOT_KEY: Uint8Array = Buffer.from("restored");
@@ -20,7 +23,8 @@ export const SNAPSHOT_KEY: Uint8Array = Buffer.from("restored");
  * - `restore-before-members`: no pod of a member starts before the first volume is filled.
  * - `restored-data`: the cluster begins with the snapshot that its claim names, and keeps it.
  * - `restore-is-progress`: a restore without a problem is not reported as a failed step.
- * - `secrets-owned`: in the end, the Secrets that an earlier cluster left belong to this one.
+ * - `secrets-owned`: in the end, the Secrets that an earlier cluster left belong to this one. A
+ *   retained Secret has the cluster's id instead of an owner.
  */
 export class RestoreChecks {
   readonly #simulation: Simulation;
@@ -84,10 +88,16 @@ export class RestoreChecks {
 
   /** In the end. */
   settled(secrets: readonly FakeObject[]): void {
-    const uid = this.#api.state.cluster?.metadata.uid;
-    const orphan = secrets.find(
-      (secret) => textAt(listAt(secret, "metadata", "ownerReferences")[0], "uid") !== uid,
-    );
+    const { metadata, spec, status } = this.#api.state.cluster ?? {};
+    const isRetained = spec?.storage.retentionPolicy.whenDeleted === "Retain";
+    const orphan = secrets.find((secret) => {
+      const owner = textAt(listAt(secret, "metadata", "ownerReferences")[0], "uid");
+      // An operator that lost the race to bootstrap may have recorded its unused id too.
+      const ids = recordOn(secret)?.retained.clusterIDs ?? [];
+      return isRetained && retainedSecretNames(KEY.name).includes(secret.metadata.name)
+        ? owner !== null || !ids.includes(status?.clusterID ?? "")
+        : owner !== metadata?.uid;
+    });
     if (orphan !== undefined) {
       this.#simulation.world.violate(
         "secrets-owned",

@@ -227,11 +227,11 @@ describe("kubernetes host: ensure", () => {
       ["services", "demo-client"],
       ["poddisruptionbudgets", "demo"],
       ["serviceaccounts", "demo-node"],
-      ["secrets", "demo-admin-token"],
     ] as const) {
       const owners = world.server.get(plural, name)?.metadata.ownerReferences;
       expect(owners, name).toMatchObject([{ uid: cluster.metadata.uid, controller: true }]);
     }
+    expect(world.server.get("secrets", "demo-admin-token")?.metadata.ownerReferences).toEqual([]);
     const writers = world.server.requests
       .filter(({ method }) => method !== "GET")
       .map(({ query }) => query.get("fieldManager"));

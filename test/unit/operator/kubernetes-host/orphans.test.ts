@@ -182,6 +182,8 @@ describe("the Secrets that a resource made again finds", () => {
     expect(ownersOfSecrets(world), "the deleted resource adopts nothing").toEqual([]);
     await world.host.removeFinalizer((await world.observe()).cluster, SIGNAL);
     world.server.create("raftclusters", raftCluster("demo"));
+    const storage = { retentionPolicy: { whenDeleted: "Delete" } };
+    world.server.change("raftclusters", "demo", { spec: { storage } });
     return world;
   }
 

@@ -297,17 +297,10 @@ metadata:
   namespace: team-a
   labels:
     app.kubernetes.io/name: raftcluster
-    app.kubernetes.io/instance: demo
     app.kubernetes.io/component: node
     app.kubernetes.io/managed-by: raft-operator
     raft.crabmq.io/cluster: demo
-  ownerReferences:
-    - apiVersion: raft.crabmq.io/v1alpha1
-      kind: RaftCluster
-      name: demo
-      uid: 11111111-2222-3333-4444-555555555555
-      controller: true
-      blockOwnerDeletion: true
+  ownerReferences: []
 type: Opaque
 data:
   token: czNjcmV0

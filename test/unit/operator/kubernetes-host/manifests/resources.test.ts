@@ -117,8 +117,9 @@ describe("the resources of a cluster", () => {
     expect(buildClientService(sampleCluster({ clientService })).spec).toMatchObject(clientService);
   });
 
-  it("are owned by the cluster, all but the volume claims", () => {
+  it("are owned by the cluster, all but the volume claims and retained Secrets", () => {
     const cluster = sampleCluster({ networkPolicy: {} });
+    const retentionPolicy = { whenDeleted: "Delete", whenScaled: "Delete" } as const;
     const { statefulSet, ...others } = buildResources(cluster, {
       size: 1,
       image: IMAGE,
@@ -128,7 +129,7 @@ describe("the resources of a cluster", () => {
     for (const manifest of [
       statefulSet,
       ...Object.values(others),
-      buildTokenSecret(sampleCluster(), "t"),
+      buildTokenSecret(sampleCluster({ storage: { size: "1Gi", retentionPolicy } }), "t"),
     ]) {
       expect(manifest?.metadata.ownerReferences).toMatchObject([
         { uid: sampleCluster().metadata.uid, controller: true },

@@ -1,0 +1,74 @@
+import type { RaftCluster, RaftClusterStatus } from "./api-types.ts";
+
+/** What is kept of a cluster's status, so that a later RaftCluster on its volumes can continue. */
+export interface RetainedStatus extends Pick<RaftClusterStatus, "compaction" | "abandoned"> {
+  /** Every id that the cluster has had. A recovery or a restore gives it a new one. */
+  readonly clusterIDs: readonly string[];
+}
+
+/**
+ * Whether the volumes, the CAs and the admin token outlive the RaftCluster. A protected cluster
+ * keeps them too, since it can only be deleted by a way that the protection does not cover, such as
+ * the deletion of the CRD.
+ */
+export function retainsVolumes(cluster: RaftCluster): boolean {
+  const { storage, deletionProtection } = cluster.spec;
+  return (
+    storage.retentionPolicy.whenDeleted === "Retain" ||
+    deletionProtection === true ||
+    hadDiverged(cluster)
+  );
+}
+
+/**
+ * Whether a member's data had diverged from the majority's when the deletion of the cluster began;
+ * nodes are not asked any more by then. If so, all volumes are kept whatever the retention policy
+ * says, because only the user can tell which one holds data that no other has.
+ */
+export function hadDiverged({ status }: RaftCluster): boolean {
+  return (
+    status?.conditions?.some(
+      ({ type, status: value, reason }) =>
+        type === "Degraded" && value === "True" && reason === "MemberDiverged",
+    ) === true
+  );
+}
+
+/** Returns all cluster ids that a status names, with the one that is in service last. */
+export function clusterIdsIn(status: RaftClusterStatus | undefined): readonly string[] {
+  const { abandoned, recovery, clusterID } = status ?? {};
+  const ids = [
+    ...(abandoned?.clusterIDs ?? []),
+    recovery?.clusterID,
+    recovery?.abandonedClusterID,
+    clusterID,
+  ];
+  return distinct(ids.filter((id) => id !== undefined));
+}
+
+/** Returns what to keep of a status. Whatever it lacks is taken from what was kept `before`. */
+export function retainedOf(
+  status: RaftClusterStatus | undefined,
+  before?: RetainedStatus,
+): RetainedStatus {
+  const { compaction = before?.compaction, abandoned = before?.abandoned } = status ?? {};
+  return {
+    clusterIDs: distinct([...(before?.clusterIDs ?? []), ...clusterIdsIn(status)]),
+    ...(compaction === undefined ? {} : { compaction }),
+    ...(abandoned === undefined ? {} : { abandoned }),
+  };
+}
+
+/** Returns the status fields that were kept for the cluster with this id, which may be none. */
+export function retainedFor(
+  retained: RetainedStatus | undefined,
+  clusterId: string,
+): Omit<RetainedStatus, "clusterIDs"> {
+  const { clusterIDs = [], ...fields } = retained ?? {};
+  return clusterIDs.includes(clusterId) ? fields : {};
+}
+
+/** Keeps the last occurrence of each id. */
+function distinct(ids: readonly string[]): readonly string[] {
+  return ids.filter((id, at) => ids.lastIndexOf(id) === at);
+}

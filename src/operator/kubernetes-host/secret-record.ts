@@ -1,0 +1,61 @@
+import { integerAt, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
+import type { AbandonedStatus } from "../crd/api-types.ts";
+import { CLUSTER_ID_ANNOTATION, RETAINED_ANNOTATION } from "../crd/names.ts";
+import type { RetainedStatus } from "../crd/retention.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
+
+/** Says on a Secret with a CA or the admin token which cluster it was made for. */
+export interface SecretRecord {
+  /** The uid of the RaftCluster that used the Secret last. */
+  readonly resourceUid: string;
+  readonly retained: RetainedStatus;
+}
+
+/** Returns the annotations of a merge patch that writes the record, or that removes it for null. */
+export function annotationsOf(
+  record: SecretRecord | null,
+): Readonly<Record<string, string | null>> {
+  return {
+    [CLUSTER_ID_ANNOTATION]: record?.retained.clusterIDs.at(-1) ?? null,
+    [RETAINED_ANNOTATION]:
+      record && JSON.stringify({ uid: record.resourceUid, ...record.retained }),
+  };
+}
+
+/**
+ * Returns null if the Secret names no cluster: it has served none yet, an older operator wrote it,
+ * or its owner has removed the id to hand it to another cluster. Damaged parts are left out.
+ */
+export function recordOn({ metadata: { annotations } }: KubeObject): SecretRecord | null {
+  const clusterId = annotations?.[CLUSTER_ID_ANNOTATION];
+  if (clusterId === undefined) {
+    return null;
+  }
+  const value = parseJson(annotations?.[RETAINED_ANNOTATION] ?? "null");
+  const maxAgeSeconds = integerAt(value, "compaction", "maxAgeSeconds");
+  const maxRevisions = integerAt(value, "compaction", "maxRevisions");
+  const abandoned = valueAt(value, "abandoned");
+  return {
+    resourceUid: textAt(value, "uid") ?? "",
+    retained: {
+      clusterIDs: [...idsIn(value).filter((id) => id !== clusterId), clusterId],
+      ...(maxAgeSeconds === null || maxRevisions === null
+        ? {}
+        : { compaction: { maxAgeSeconds, maxRevisions } }),
+      ...(abandoned === undefined ? {} : { abandoned: toAbandoned(abandoned) }),
+    },
+  };
+}
+
+function toAbandoned(value: unknown): AbandonedStatus {
+  const volumes = listAt(value, "volumes").flatMap((volume) => {
+    const [name, uid] = [textAt(volume, "name"), textAt(volume, "uid")];
+    const ordinal = integerAt(volume, "ordinal");
+    return name === null || uid === null || ordinal === null ? [] : [{ name, uid, ordinal }];
+  });
+  return { clusterIDs: idsIn(value), volumes };
+}
+
+function idsIn(value: unknown): readonly string[] {
+  return listAt(value, "clusterIDs").filter((id) => typeof id === "string");
+}

@@ -1,0 +1,57 @@
+import { isSuspended, type RaftCluster, type RaftClusterStatus } from "../crd/api-types.ts";
+import { claimOrdinal, RESTORED_ANNOTATION, RESTORED_FOR_ANNOTATION } from "../crd/names.ts";
+import { clusterIdsIn } from "../crd/retention.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { recordOn } from "./secret-record.ts";
+
+/**
+ * Returns the cluster ids on a Secret that an earlier RaftCluster has left to this new one, or null
+ * for any other Secret. A cluster that is in service never loses its credentials.
+ */
+export function inheritedBy(cluster: RaftCluster, secret: KubeObject): readonly string[] | null {
+  const record = recordOn(secret);
+  const isNew = clusterIdsIn(cluster.status).length === 0;
+  return isNew && record !== null && record.resourceUid !== cluster.metadata.uid
+    ? record.retained.clusterIDs
+    : null;
+}
+
+interface Facts {
+  readonly cluster: RaftCluster;
+  /** The status that the cluster has, or is about to get. */
+  readonly status: RaftClusterStatus | undefined;
+  readonly claims: readonly KubeObject[];
+}
+
+/**
+ * Decides whether a RaftCluster may use a Secret with a CA or the admin token. That is undecided
+ * until its volumes have been read, which needs pods that already have these credentials.
+ */
+export function useOf(
+  secret: KubeObject,
+  { cluster, status, claims }: Facts,
+): "use" | "replace" | "undecided" {
+  const inherited = inheritedBy(cluster, secret);
+  const ids = clusterIdsIn(status);
+  if (inherited === null || ids.some((id) => inherited.includes(id))) {
+    return "use";
+  }
+  const { uid, name } = cluster.metadata;
+  const volumes = claims
+    .map(({ metadata }) => metadata)
+    .filter((claim) => claimOrdinal(name, claim.name) !== null);
+  // Only a finished restore counts, so that a mistyped path destroys no CA. The operator stores
+  // each backup in a folder that is named after the cluster's id.
+  const restored = volumes.find(
+    ({ annotations }) => annotations?.[RESTORED_FOR_ANNOTATION] === uid,
+  );
+  const path = restored?.annotations?.[RESTORED_ANNOTATION];
+  if (path !== undefined) {
+    return path.split("/").some((part) => inherited.includes(part)) ? "use" : "replace";
+  }
+  const startsEmpty =
+    volumes.length === 0 &&
+    cluster.spec.bootstrap?.restore === undefined &&
+    !isSuspended(cluster.spec);
+  return ids.length > 0 || startsEmpty ? "replace" : "undecided";
+}

@@ -1,0 +1,91 @@
+import { describe, expect, it } from "vitest";
+import { retainedOf } from "../../../../src/operator/crd/retention.ts";
+import type { ProtectionCheck } from "../../../../src/operator/facts/protection.ts";
+import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import type { FakeWorld } from "./fake-world.ts";
+import { expectReady, look, settle, startCluster } from "./scaling-world.ts";
+
+/** Deletes the resource and applies it again, with a host that retains its status. */
+async function recreate(world: FakeWorld): Promise<void> {
+  const { spec, status } = world.current();
+  const sharedFiles = world.sharedFiles.bind(world);
+  world.sharedFiles = async () => ({ ...(await sharedFiles()), retained: retainedOf(status) });
+  world.delete();
+  await settle(world);
+  expect(world.cluster).toBeNull();
+  // Nodes that have restarted no longer know their history limits.
+  world.amendStatus = ({ historyBounds: _forgotten, ...answer }) => answer;
+  world.cluster = world.newCluster(spec);
+  await settle(world);
+}
+
+describe("a cluster that is created again on its volumes", () => {
+  it("keeps its history limits", async () => {
+    const world = await startCluster(3);
+    const compaction = { maxAgeSeconds: 7200, maxRevisions: 4321 };
+    world.setStatus({ ...world.current().status, compaction });
+
+    await recreate(world);
+
+    expect(world.current().status?.compaction).toEqual(compaction);
+  });
+
+  it("continues beside the volumes that a recovery has abandoned", async () => {
+    const world = await startCluster(3);
+    world.starting.add(0).add(2);
+    await look(world);
+    world.askForRecovery(`demo-1/${world.volumes.get(1)?.storeId}`);
+    await settle(world);
+    world.starting.clear();
+    const { clusterID, abandoned } = world.current().status ?? {};
+    expect(abandoned?.volumes).toHaveLength(2);
+
+    await recreate(world);
+
+    expectReady(world, [3, 4, 5]);
+    expect(world.current().status).toMatchObject({ clusterID, abandoned });
+    expect([...world.pods.keys()].toSorted((one, other) => one - other)).toEqual([3, 4, 5]);
+  });
+});
+
+describe("a protected cluster", () => {
+  it("keeps its volumes if it is deleted anyway", async () => {
+    const world = await startCluster(3);
+    const retentionPolicy = { whenDeleted: "Delete", whenScaled: "Delete" } as const;
+    world.setField({ deletionProtection: true, storage: { size: "10Gi", retentionPolicy } });
+
+    world.delete();
+    await settle(world);
+
+    expect([world.cluster, world.volumes.size]).toEqual([null, 3]);
+  });
+
+  it("warns while the protection is not enforced", async () => {
+    const world = await startCluster(1);
+    let protection: ProtectionCheck = { kind: "notEnforced" };
+    const reconciler = new ClusterReconciler(
+      { defaultImage: "node:1" },
+      {
+        host: world,
+        admin: world,
+        logger: SILENT_LOGGER,
+        now: Date.now,
+        newClusterId: () => "unused",
+        checkProtection: () => Promise.resolve(protection),
+      },
+    );
+    const reconcile = () =>
+      reconciler.reconcile(world.current().metadata, new AbortController().signal);
+
+    await reconcile();
+    expect(world.condition("DeletionProtected")).toBe("False/ProtectionNotEnforced");
+    expect(world.events).toContainEqual(
+      expect.objectContaining({ type: "Warning", reason: "ProtectionNotEnforced" }),
+    );
+
+    protection = { kind: "enforced" };
+    await reconcile();
+    expect(world.condition("DeletionProtected")).toBe("True/ProtectionEnforced");
+  });
+});
