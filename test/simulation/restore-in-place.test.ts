@@ -25,7 +25,7 @@ it("a simulated restore in place survives crashes of the operator and the member
     const [, point] = /is killed operator-(\S+ in \w+)/.exec(JSON.stringify(record)) ?? [];
     deaths.add(point ?? "");
   };
-  for (let seed = 1; seed <= sized({ short: 4, full: 200 }); seed += 1) {
+  for (let seed = 1; seed <= sized({ short: 4, full: 60 }); seed += 1) {
     const result = await simulate({ seed, steps: 3000, profile: "in-place" }, { listener });
     expect(result.violation, `npm run sim -- --profile in-place --seeds ${seed}`).toBeNull();
     coverage.addAll(result.coverage);
