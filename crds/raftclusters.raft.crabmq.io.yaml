@@ -96,12 +96,6 @@ spec:
               message: "metadata.name must have at most 40 characters: names of pods and labels are made from it"
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: "metadata.name must start with a letter and hold only lower-case letters, digits and inner dashes (RFC 1035): names of Services are made from it"
-            # This rule is at the root because it reads the status: until the cluster exists, a
-            # mistyped class can be corrected.
-            - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.storage) || !has(oldSelf.spec.storage) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '')
-              message: "spec.storage.storageClassName cannot be changed, added or removed: volumes that exist keep their class"
-              fieldPath: .spec.storage.storageClassName
           properties:
             apiVersion:
               description: raft.crabmq.io/v1alpha1.
@@ -164,15 +158,19 @@ spec:
                     retentionPolicy: {whenDeleted: Retain, whenScaled: Delete}
                   properties:
                     size:
-                      description: The size of each volume, such as 10Gi. If you raise it, the volumes of a running cluster grow, provided that their StorageClass allows expansion. They never shrink.
+                      description: The size of each volume, such as 10Gi. If you raise it, the volumes of a running cluster grow, as `resizePolicy` says. They never shrink.
                       type: string
                       maxLength: 32
                       default: 10Gi
                       x-kubernetes-validations:
                         - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity('0'))
                           message: "spec.storage.size must be a positive quantity, such as 10Gi"
+                    resizePolicy:
+                      description: How volumes reach a larger `size`. With Expand, or if unset, the storage driver expands them, which their StorageClass must allow. With Replace, the operator moves the members to new volumes, one at a time.
+                      type: string
+                      enum: [Expand, Replace]
                     storageClassName:
-                      description: The StorageClass of the volumes. If unset, the default StorageClass is used.
+                      description: The StorageClass of the volumes. If unset, new volumes get the default StorageClass. If you change it to another class, the operator moves the members to volumes of that class, one at a time.
                       type: string
                       maxLength: 253
                       minLength: 1
@@ -191,7 +189,7 @@ spec:
                           enum: [Retain, Delete]
                           default: Retain
                         whenScaled:
-                          description: Whether a volume is kept or deleted when its member is removed by scaling in, or because the volume is damaged. In a local cluster, the default is Retain. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder.
+                          description: Whether a volume is kept or deleted when its member is removed by scaling in, or replaced automatically. In a local cluster, the default is Retain. With Retain, the operator replaces no member by itself, except a damaged member of a local cluster, whose folder it renames.
                           type: string
                           enum: [Retain, Delete]
                           default: Delete
@@ -685,7 +683,7 @@ spec:
                       maximum: 200
                       default: 1
                 membership:
-                  description: How members are added.
+                  description: How members are added and replaced.
                   type: object
                   default: {}
                   properties:
@@ -703,6 +701,19 @@ spec:
                       minimum: 60
                       maximum: 86400
                       default: 600
+                    autoReplace:
+                      description: When the operator replaces a failed member by itself, which deletes that member's volume. It needs at least three voters, of which all others are healthy and pass a scrub. It replaces none while the cluster is paused or `spec.storage.retentionPolicy.whenScaled` is Retain. A change restarts nothing.
+                      type: object
+                      properties:
+                        failingDisks:
+                          description: If true, a member is replaced once it has restarted three times and its last exit was caused by an I/O error. A full volume does not count. If the new member's disk fails too within a day, the operator stops and reports it.
+                          type: boolean
+                        unreachableAfterSeconds:
+                          description: A member is replaced once neither the operator nor the leader has reached it for this many seconds. A member whose process keeps exiting does not count. If unset, an unreachable member is never replaced.
+                          type: integer
+                          format: int32
+                          minimum: 60
+                          maximum: 2592000
                     runAbandonedMembers:
                       description: If true, each volume in status.abandoned.volumes gets a pod, so that you can read its data with `kubectl raft member read`. These pods serve no clients and never become ready. A change restarts nothing.
                       type: boolean
@@ -1691,8 +1702,11 @@ spec:
                     abandonedBecause:
                       description: Why the addition of a member is undone.
                       type: string
+                    cause:
+                      description: Why the member is removed in order to be replaced. One of Requested, Damaged, FailingDisk, Unreachable and VolumeChange.
+                      type: string
                     scrub:
-                      description: The scrub that the other voters must pass before a damaged member is removed.
+                      description: The scrub that the other voters must pass before a member is replaced.
                       type: object
                       required: [id, generation, configurationIndex, requestedAt]
                       properties:
@@ -1749,6 +1763,51 @@ spec:
                     message:
                       description: Why the member did not join.
                       type: string
+                replacements:
+                  description: What the operator remembers in order to decide which members it replaces.
+                  type: object
+                  properties:
+                    unreachable:
+                      description: The voters that are unreachable. They are only listed if spec.membership.autoReplace.unreachableAfterSeconds is set.
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required: [nodeID, time]
+                        properties:
+                          nodeID:
+                            description: The id of the voter.
+                            type: string
+                          time:
+                            description: Since when the voter has been unreachable.
+                            type: string
+                            format: date-time
+                    failedDisk:
+                      description: The last automatic replacement of a failing disk. While this record exists, the operator does not replace the disk of a newer member.
+                      type: object
+                      required: [firstNodeID, time]
+                      properties:
+                        firstNodeID:
+                          description: The lowest id of the members that were added since.
+                          type: string
+                        time:
+                          description: When the replacement began.
+                          type: string
+                          format: date-time
+                    volumeChange:
+                      description: The move of the members to other volumes that is in progress.
+                      type: object
+                      required: [firstNodeID]
+                      properties:
+                        storageClassName:
+                          description: The StorageClass that all volumes are to have.
+                          type: string
+                        size:
+                          description: The size that all volumes are to have at least.
+                          type: string
+                        firstNodeID:
+                          description: The lowest id of the members whose claims must have been created for this move.
+                          type: string
                 move:
                   description: The last move of a member from a Kubernetes node whose loss would stop all writes. If the move did not help, this record stays, and the operator does not try the move again.
                   type: object

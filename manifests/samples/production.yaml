@@ -30,9 +30,13 @@ spec:
     limits: { memory: 2Gi }
 
   storage:
-    storageClassName: standard # CHANGE to a class of encrypted SSDs. You cannot change it later.
+    storageClassName: standard # CHANGE to a class of encrypted SSDs.
     size: 20Gi
     retentionPolicy: { whenDeleted: Retain }
+
+  # The operator replaces a member whose disk keeps failing with I/O errors.
+  membership:
+    autoReplace: { failingDisks: true }
 
   # Clients must use TLS and log in. Members use mutual TLS with each other.
   # The operator creates the CAs and renews the certificates.

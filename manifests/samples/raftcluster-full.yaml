@@ -21,7 +21,9 @@ spec:
   storage:
     # Size of each member's volume. You can raise it later if the StorageClass allows expansion, but volumes never shrink.
     size: 10Gi
-    # Default: the default StorageClass. Cannot be changed later.
+    # With Replace, a larger size moves the members to new volumes instead of expanding the old ones.
+    # resizePolicy: Expand
+    # Default: the default StorageClass. If you change it later, the members move to new volumes one at a time.
     # storageClassName: standard
     retentionPolicy:
       # What happens to the volumes, the CAs and the admin token when this resource is deleted. A cluster of the same name that is created later adopts retained volumes with their data.
@@ -91,6 +93,10 @@ spec:
     # If the pod of a new member is unreachable for this long, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is
     # tried again later or when the spec changes.
     joinTimeoutSeconds: 600
+    # Replaces a member, and deletes its volume, if its disk keeps failing or it stays unreachable. Both are off by default.
+    # autoReplace:
+    #   failingDisks: true
+    #   unreachableAfterSeconds: 1800
     # After a recovery from a lost quorum: if true, the abandoned volumes get pods, so that you can read their data.
     # runAbandonedMembers: true
 

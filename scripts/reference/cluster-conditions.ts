@@ -68,7 +68,10 @@ const MEMBER_CHANGES: ReasonTexts<MemberChangeReason> = {
     "A new member is catching up with the leader, and then becomes a voter.",
     "Wait. `status.members[].lagEntries` shows how far it is behind.",
   ],
-  ReplacingMember: ["The operator is replacing a member whose volume is lost or damaged.", "Wait."],
+  ReplacingMember: [
+    "The operator is [replacing a member](../operating/replacing-members.md), for example because its volume is lost or damaged.",
+    "Wait.",
+  ],
   RemovingMember: [
     "The operator is removing a member, because the cluster has more than `spec.replicas`.",
     "Wait.",
@@ -79,6 +82,10 @@ const SPEC_CHANGES: ReasonTexts<SpecChangeReason> = {
   RollingUpdate: [
     "Some pods still run with an older spec. The operator replaces them one at a time.",
     "Wait, or find out [why the update does not finish](../operating/troubleshooting.md#a-change-of-the-spec-does-not-finish).",
+  ],
+  ReplacingVolumes: [
+    "The operator is [moving the members to other volumes](../operating/replacing-members.md#change-the-storageclass), because the StorageClass or the size has changed.",
+    "Wait. The message names the current step.",
   ],
   ResizingVolumes: ["Some volumes are still smaller than their claims request.", "Wait."],
   VolumesNotGrowing: [
@@ -132,6 +139,10 @@ const DEGRADED_AND_STALLED = {
 const JoinTimeout: ReasonText = [
   "A new member was unreachable after `spec.membership.joinTimeoutSeconds` had passed since the operator began to add it. The operator undoes an addition, but keeps waiting for a member that replaces a lost one. A member that responds never times out, however long its snapshot transfer takes.",
   "Correct the cause in the message, such as a pod that cannot be scheduled. The operator retries an addition after 10 minutes, and doubles that pause up to 6 hours. Any change of the spec makes it retry at once.",
+];
+const ReplacementRefused: ReasonText = [
+  "A member is due to be replaced, but that would be unsafe, the spec forbids it, or an earlier replacement has not helped.",
+  "Do what the message says. [Replacing members](../operating/replacing-members.md#when-a-replacement-is-refused) lists the causes.",
 ];
 const StaleVolume: ReasonText = [
   "The pod of a new member has the volume of a member that was removed earlier.",
@@ -209,6 +220,7 @@ export const CLUSTER_CONDITIONS: {
         VolumesNotGrowing: SPEC_CHANGES.VolumesNotGrowing,
         JoinTimeout,
         StaleVolume,
+        ReplacementRefused,
       },
       False: {
         NotStalled: ["The operator knows of nothing that needs human action."],
@@ -256,6 +268,7 @@ export const CLUSTER_CONDITIONS: {
         ],
         JoinTimeout,
         StaleVolume,
+        ReplacementRefused,
         PodStuckTerminating,
         MemberDiverged,
         MemberDamaged,
@@ -299,6 +312,10 @@ export const CLUSTER_CONDITIONS: {
       True: { AllPodsUpdated: ["No pod has to be replaced."] },
       False: {
         ...SPEC_CHANGES,
+        OtherStorageClass: [
+          "Some claims have another StorageClass than the spec names, and the operator has not seen that field change. This happens if a cluster adopts existing volumes. The cluster works normally.",
+          "To move these members to the spec's class, [replace them](../operating/replacing-members.md#replace-a-member) one at a time.",
+        ],
         ChangedByHand: [
           "Somebody has added fields to the pod template of the StatefulSet.",
           "Move these fields to `spec.podTemplate`. Then run the command in the message, which has the StatefulSet created again.",

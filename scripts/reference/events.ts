@@ -118,7 +118,7 @@ export const EVENTS: {
       RemovalCalledOff: [
         "A member stays after all, for example because `spec.replicas` was raised again.",
       ],
-      ReplacingMember: ["The operator begins to replace a member whose volume is gone."],
+      ReplacingMember: ["The operator begins to replace a member. The message says why."],
       ReplacingDamagedMember: [
         "The operator begins to replace a member whose volume is damaged beyond repair.",
       ],

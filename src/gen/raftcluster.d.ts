@@ -79,15 +79,17 @@ export interface SpecFields {
   }[];
   /** The volume of each member. */
   readonly storage: {
-    /** The size of each volume, such as 10Gi. If you raise it, the volumes of a running cluster grow, provided that their StorageClass allows expansion. They never shrink. */
+    /** The size of each volume, such as 10Gi. If you raise it, the volumes of a running cluster grow, as `resizePolicy` says. They never shrink. */
     readonly size: string;
-    /** The StorageClass of the volumes. If unset, the default StorageClass is used. */
+    /** How volumes reach a larger `size`. With Expand, or if unset, the storage driver expands them, which their StorageClass must allow. With Replace, the operator moves the members to new volumes, one at a time. */
+    readonly resizePolicy?: "Expand" | "Replace";
+    /** The StorageClass of the volumes. If unset, new volumes get the default StorageClass. If you change it to another class, the operator moves the members to volumes of that class, one at a time. */
     readonly storageClassName?: string;
     /** What happens to the volume of a member that is permanently removed. */
     readonly retentionPolicy: {
       /** Whether the volumes, the CAs and the admin token are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts what was retained. */
       readonly whenDeleted: "Retain" | "Delete";
-      /** Whether a volume is kept or deleted when its member is removed by scaling in, or because the volume is damaged. In a local cluster, the default is Retain. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder. */
+      /** Whether a volume is kept or deleted when its member is removed by scaling in, or replaced automatically. In a local cluster, the default is Retain. With Retain, the operator replaces no member by itself, except a damaged member of a local cluster, whose folder it renames. */
       readonly whenScaled: "Retain" | "Delete";
     };
   };
@@ -403,12 +405,19 @@ export interface SpecFields {
     /** Ticks between two heartbeats of the leader. */
     readonly heartbeatTicks: number;
   };
-  /** How members are added. */
+  /** How members are added and replaced. */
   readonly membership: {
     /** A new member gets its vote once it lacks at most this number of log entries. */
     readonly promotionMaxLagEntries: number;
     /** If a new member is unreachable once this many seconds have passed since its addition began, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. A member that responds never times out, however long its snapshot transfer takes. */
     readonly joinTimeoutSeconds: number;
+    /** When the operator replaces a failed member by itself, which deletes that member's volume. It needs at least three voters, of which all others are healthy and pass a scrub. It replaces none while the cluster is paused or `spec.storage.retentionPolicy.whenScaled` is Retain. A change restarts nothing. */
+    readonly autoReplace?: {
+      /** If true, a member is replaced once it has restarted three times and its last exit was caused by an I/O error. A full volume does not count. If the new member's disk fails too within a day, the operator stops and reports it. */
+      readonly failingDisks?: boolean;
+      /** A member is replaced once neither the operator nor the leader has reached it for this many seconds. A member whose process keeps exiting does not count. If unset, an unreachable member is never replaced. */
+      readonly unreachableAfterSeconds?: number;
+    };
     /** If true, each volume in status.abandoned.volumes gets a pod, so that you can read its data with `kubectl raft member read`. These pods serve no clients and never become ready. A change restarts nothing. */
     readonly runAbandonedMembers?: boolean;
   };

@@ -18,11 +18,6 @@ export const RESOURCE_SCHEMA = {
    "rule": "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
    "message": "metadata.name must start with a letter and hold only lower-case letters, digits and inner dashes (RFC 1035): names of Services are made from it",
    "when": "always"
-  },
-  {
-   "rule": "!has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.storage) || !has(oldSelf.spec.storage) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '')",
-   "message": "spec.storage.storageClassName cannot be changed, added or removed: volumes that exist keep their class",
-   "when": "change"
   }
  ],
  "properties": {
@@ -166,6 +161,13 @@ export const RESOURCE_SCHEMA = {
          "message": "spec.storage.size must be a positive quantity, such as 10Gi",
          "when": "always"
         }
+       ]
+      },
+      "resizePolicy": {
+       "type": "string",
+       "enum": [
+        "Expand",
+        "Replace"
        ]
       },
       "storageClassName": {
@@ -1678,6 +1680,20 @@ export const RESOURCE_SCHEMA = {
        "minimum": 60,
        "maximum": 86400,
        "default": 600
+      },
+      "autoReplace": {
+       "type": "object",
+       "properties": {
+        "failingDisks": {
+         "type": "boolean"
+        },
+        "unreachableAfterSeconds": {
+         "type": "integer",
+         "format": "int32",
+         "minimum": 60,
+         "maximum": 2592000
+        }
+       }
       },
       "runAbandonedMembers": {
        "type": "boolean"

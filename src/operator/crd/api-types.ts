@@ -142,7 +142,7 @@ export interface AddMemberOperation {
 
 /**
  * A request for the scrub (a check of all stored data) that the other voters must pass before a
- * damaged member is removed.
+ * member is replaced.
  */
 export interface ScrubRequest {
   readonly id: string;
@@ -155,6 +155,14 @@ export interface ScrubRequest {
   readonly configurationIndex: string;
   readonly requestedAt: string;
 }
+
+/** Why the operator removes a member and its volume, and then adds a new one at its ordinal. */
+export type ReplacementCause =
+  | "Requested"
+  | "Damaged"
+  | "FailingDisk"
+  | "Unreachable"
+  | "VolumeChange";
 
 export interface RemoveMemberOperation {
   readonly type: "RemoveMember";
@@ -169,9 +177,11 @@ export interface RemoveMemberOperation {
   readonly volumeUID?: string;
   /**
    * The scrub (a full check of their stored data) that the other voters must pass before this
-   * member is removed. It is only present if the member is removed because its volume is damaged.
+   * member is removed. It is only present if the member is removed in order to be replaced.
    */
   readonly scrub?: ScrubRequest;
+  /** Why the member is replaced. Older operators, which record none, only replace damaged ones. */
+  readonly cause?: ReplacementCause;
   readonly startedAt: string;
 }
 
@@ -205,6 +215,23 @@ export interface JoinTimeoutStatus {
   readonly attempts: number;
   readonly retryAt: string;
   readonly message: string;
+}
+
+/** The volumes that the members are being moved to. A field is absent if any value will do. */
+export interface VolumeChangeStatus {
+  readonly storageClassName?: string;
+  readonly size?: string;
+  /** The lowest node id of the members whose claims must have been created for this change. */
+  readonly firstNodeID: string;
+}
+
+/** What the operator has to remember in order to decide which members it replaces. */
+export interface ReplacementsStatus {
+  /** Since when each unreachable voter has been unreachable, if the spec sets a limit for that. */
+  readonly unreachable?: readonly { readonly nodeID: string; readonly time: string }[];
+  /** When a failing disk was last replaced, and the lowest node id of the members added since. */
+  readonly failedDisk?: { readonly firstNodeID: string; readonly time: string };
+  readonly volumeChange?: VolumeChangeStatus;
 }
 
 /**
@@ -507,6 +534,7 @@ export interface RaftClusterStatus {
   /** The operator that manages this resource, and when it last reported that it is running. */
   readonly operator?: { readonly name: string; readonly seenAt: string };
   readonly joinTimeout?: JoinTimeoutStatus;
+  readonly replacements?: ReplacementsStatus;
   readonly move?: MoveStatus;
   readonly recovery?: RecoveryStatus;
   readonly restore?: RestoreStatus;

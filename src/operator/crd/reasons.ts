@@ -32,6 +32,7 @@ export const LASTING_BLOCK_REASONS = [
   "JoinTimeout",
   "StaleVolume",
   "MemberDamaged",
+  "ReplacementRefused",
   "PodStuckTerminating",
 ] as const;
 export type LastingBlockReason = (typeof LASTING_BLOCK_REASONS)[number];
@@ -51,6 +52,7 @@ export type MemberChangeReason =
 /** The reasons which mean that a change of the spec has not reached all pods and volumes yet. */
 export const SPEC_CHANGE_REASONS = [
   "RollingUpdate",
+  "ReplacingVolumes",
   "ResizingVolumes",
   "VolumesNotGrowing",
 ] as const;
@@ -111,7 +113,7 @@ export interface ClusterReasons {
   EvenSize: { True: "EvenReplicas"; False: "OddReplicas" | "Suspended" };
   UpToDate: {
     True: "AllPodsUpdated";
-    False: SpecChangeReason | "ChangedByHand" | "OperatorDefaultsChanged";
+    False: SpecChangeReason | "OtherStorageClass" | "ChangedByHand" | "OperatorDefaultsChanged";
     Unknown: "NoWorkload";
   };
   Paused: { True: "PausedBySpec"; False: "NotPaused" };

@@ -1,8 +1,8 @@
 import { RESOURCE_SCHEMA } from "../../gen/raftcluster.js";
 import type { Schema, SpecFields } from "../../gen/raftcluster.js";
 import { API_GROUP, API_VERSION, KIND } from "./api-types.ts";
-import type { RaftCluster, RaftClusterSpec } from "./api-types.ts";
-import { whyNotMeetingChangeRules, whyNotMeetingRules } from "./rules.ts";
+import type { RaftClusterSpec } from "./api-types.ts";
+import { whyNotMeetingRules } from "./rules.ts";
 import { whyNotMatchingSchema, isJsonObject, show, withDefaults } from "./schema.ts";
 import type { JsonObject, SchemaProblem } from "./schema.ts";
 
@@ -68,19 +68,6 @@ export function parseManifest(
   return problems.length > 0
     ? invalid(problems)
     : { kind: "manifest", manifest: checkedManifest(resource) };
-}
-
-/**
- * Returns a problem for each immutable field of an existing resource that the new spec would
- * change.
- */
-export function whyNotValidSpecChange(
-  before: Pick<RaftCluster, "spec" | "status">,
-  after: RaftClusterSpec,
-): readonly SchemaProblem[] {
-  const { spec, status = {} } = before;
-  const change = { value: { spec: after, status }, before: { spec, status }, path: "" };
-  return whyNotMeetingChangeRules(RESOURCE_SCHEMA, change);
 }
 
 /**

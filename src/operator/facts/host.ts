@@ -1,4 +1,5 @@
 import type { CertificateStore } from "../cluster-certificates/certificate-store.ts";
+import type { ClaimTemplateFacts } from "../crd/claim-template.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { RetainedStatus } from "../crd/retention.ts";
 import type { RaftCluster, RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
@@ -48,6 +49,12 @@ export interface VolumeObservation {
    * problem is known.
    */
   readonly problem: string | null;
+  /** Facts about the volume's claim. A folder of a local cluster has none. */
+  readonly claim?: {
+    readonly storageClassName: string | null;
+    /** True if the claim is still waiting for a new, empty volume. */
+    readonly isUnused: boolean;
+  };
 }
 
 /** State of a pod that is being deleted. */
@@ -59,6 +66,8 @@ export interface PodTermination {
    * the platform that runs the pod.
    */
   readonly ifOverdue: string;
+  /** True if the pod has no grace period left, so that deleting it by force would not help. */
+  readonly isForced: boolean;
 }
 
 /** A pod (Kubernetes) or a child process (local). */
@@ -83,6 +92,8 @@ export interface PodObservation {
   readonly ready: boolean;
   /** How often the pod's process has restarted since it last ran for a long time. */
   readonly restarts: number;
+  /** How the pod's process last exited by itself. It is absent if that is not known. */
+  readonly lastExit?: { readonly code: number; readonly reason: string };
   /**
    * When the pod's process was started, in RFC 3339. The operator uses it to tell that a crash loop
    * has ended. It is null if the process is not running, and in a local cluster (without
@@ -132,7 +143,7 @@ export interface PodObservation {
   readonly rescue: {
     /** A shell command that prints the data of this one member, with `raftctl member read`. */
     readonly read: string;
-    /** A shell command that deletes the member's volume, so that the member is replaced. */
+    /** A shell command that replaces the member, with `raftctl member replace`. */
     readonly replace: string;
   };
 }
@@ -188,6 +199,8 @@ export interface WorkloadObservation {
    * it. It is null if nothing was changed.
    */
   readonly changedByHand: string | null;
+  /** The claims that the StatefulSet creates for new pods. A local cluster has none. */
+  readonly claimTemplate?: ClaimTemplateFacts;
 }
 
 /**
@@ -333,11 +346,16 @@ export interface Host {
    * Deletes a volume that is in use together with its pod, so that another pod starts on an empty
    * volume. If the spec retains volumes and the platform can rename them, the volume is renamed
    * instead. A volume or pod with a different uid is left alone. The call does not wait for the pod
-   * to end.
+   * to end. With `force`, the pod is removed even if its machine does not respond.
    */
   discardVolume(
     cluster: RaftCluster,
-    volume: { readonly ordinal: number; readonly uid: string; readonly podUid: string | null },
+    volume: {
+      readonly ordinal: number;
+      readonly uid: string;
+      readonly podUid: string | null;
+      readonly force?: boolean;
+    },
     signal: AbortSignal,
   ): Promise<void>;
   /**

@@ -278,13 +278,21 @@ export class KubeClient {
     options: {
       readonly uid: string;
       readonly resourceVersion?: string;
-      readonly propagation: "Background" | "Foreground";
+      readonly propagation: "Background" | "Foreground" | "Orphan";
+      /** 0 removes a pod without waiting for its kubelet. The default is the pod's own period. */
+      readonly gracePeriodSeconds?: number;
     },
     signal: AbortSignal,
   ): Promise<boolean> {
     const call = `DELETE ${describeRef(ref)}`;
-    const { propagation: propagationPolicy, ...preconditions } = options;
-    const body = { apiVersion: "v1", kind: "DeleteOptions", preconditions, propagationPolicy };
+    const { propagation: propagationPolicy, gracePeriodSeconds, ...preconditions } = options;
+    const body = {
+      apiVersion: "v1",
+      kind: "DeleteOptions",
+      preconditions,
+      propagationPolicy,
+      gracePeriodSeconds,
+    };
     const answer = await this.#call(
       { method: "DELETE", url: objectPath(ref), body: JSON.stringify(body) },
       call,

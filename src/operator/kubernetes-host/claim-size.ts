@@ -33,7 +33,7 @@ export async function resizeClaim(
   } catch (error) {
     if (error instanceof HostError && CANNOT_EXPAND.test(error.message)) {
       throw new HostError(
-        `${describeRef(ref)} cannot be resized to ${size}: set allowVolumeExpansion: true in its StorageClass if the driver supports that; otherwise set spec.storage.size back, and restore a backup into a cluster with larger volumes`,
+        `${describeRef(ref)} cannot be resized to ${size}: set allowVolumeExpansion: true in its StorageClass if the driver supports that; otherwise set spec.storage.resizePolicy to Replace, which moves the members to larger volumes`,
         { code: "INVALID", what: "spec.storage.size" },
         { cause: error },
       );

@@ -1,6 +1,9 @@
+import { isRecord, listAt, textAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import { claimName, selectorText } from "../crd/names.ts";
+import { quantityValue } from "../crd/schema.ts";
+import type { ClaimTemplateFacts } from "../crd/claim-template.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
@@ -32,6 +35,29 @@ export async function listClaims(
     ),
   );
   return [...labelled.items, ...found.flatMap(({ items }) => items)];
+}
+
+/** Describes the claims that a StatefulSet creates for new pods. */
+export function claimTemplateOf(statefulSet: KubeObject): ClaimTemplateFacts {
+  const [claim] = listAt(statefulSet, "spec", "volumeClaimTemplates");
+  return {
+    storageClassName: textAt(claim, "spec", "storageClassName"),
+    bytes: quantityValue(textAt(claim, "spec", "resources", "requests", "storage") ?? undefined),
+  };
+}
+
+/**
+ * Whether the claim is still waiting for a new, empty volume. A claim with a data source does not
+ * count, because a user has created it.
+ */
+export function isUnused(claim: KubeObject): boolean {
+  const { spec } = claim;
+  return (
+    textAt(claim, "status", "phase") === "Pending" &&
+    ["volumeName", "dataSource", "dataSourceRef", "selector"].every(
+      (field) => !isRecord(spec) || spec[field] === undefined || spec[field] === "",
+    )
+  );
 }
 
 /**

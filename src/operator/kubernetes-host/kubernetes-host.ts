@@ -421,12 +421,14 @@ export class KubernetesHost implements Host {
    */
   async discardVolume(
     cluster: RaftCluster,
-    { ordinal, uid, podUid }: Parameters<Host["discardVolume"]>[1],
+    { ordinal, uid, podUid, force = false }: Parameters<Host["discardVolume"]>[1],
     signal: AbortSignal,
   ): Promise<void> {
     await this.deleteVolume(cluster, { ordinal, uid }, signal);
     if (podUid !== null) {
-      await this.deletePod(cluster, { ordinal, uid: podUid, evict: false }, signal);
+      const { namespace, name } = cluster.metadata;
+      const ref = { kind: PODS, namespace, name: podName(name, ordinal) };
+      await this.#deleteExactly(ref, podUid, signal, force ? { gracePeriodSeconds: 0 } : {});
     }
   }
 
@@ -559,9 +561,14 @@ export class KubernetesHost implements Host {
     }
   }
 
-  async #deleteExactly(ref: ObjectRef, uid: string, signal: AbortSignal): Promise<void> {
+  async #deleteExactly(
+    ref: ObjectRef,
+    uid: string,
+    signal: AbortSignal,
+    options: { readonly gracePeriodSeconds?: number } = {},
+  ): Promise<void> {
     try {
-      await this.#client.delete(ref, { uid, propagation: "Background" }, signal);
+      await this.#client.delete(ref, { uid, propagation: "Background", ...options }, signal);
     } catch (error) {
       // A conflict means that the object with this name has another uid. The object to delete is
       // then already gone, and its replacement must stay.

@@ -3,7 +3,6 @@ import type { PodObservation, VolumeObservation, WorkloadObservation } from "../
 import {
   ADMIN_PORT,
   adminAddress,
-  claimName,
   claimOrdinal,
   CONTAINER_NAME,
   NODE_IMAGES_ANNOTATION,
@@ -26,9 +25,17 @@ import { isHashOfInput, templateInput } from "./manifests/template-input.ts";
 import { listAt, textAt } from "../../utils/json.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isFileSystemPending } from "./claim-size.ts";
+import { claimTemplateOf, isUnused } from "./claims.ts";
 import { podRangeOf } from "./pod-range.ts";
-import { isReady, isRunning, podProblem, restartsOf, runsSince } from "./pod-problem.ts";
-import { type KubernetesNodeState, whatKeeps, whatKeepsClaim } from "./stuck-pod.ts";
+import {
+  isReady,
+  isRunning,
+  lastExitOf,
+  podProblem,
+  restartsOf,
+  runsSince,
+} from "./pod-problem.ts";
+import { isForced, type KubernetesNodeState, whatKeeps, whatKeepsClaim } from "./stuck-pod.ts";
 
 /**
  * The pod template annotation that `kubectl rollout restart` sets. The command changes nothing
@@ -56,6 +63,7 @@ export function observeWorkload(
     version: statefulSet.metadata.generation ?? null,
     terminating: statefulSet.metadata.deletionTimestamp !== undefined,
     image,
+    claimTemplate: claimTemplateOf(statefulSet),
     hasCertificates: mountsCertificates(statefulSet),
     nodeImages:
       readImageRecord(textAt(statefulSet, "metadata", "annotations", NODE_IMAGES_ANNOTATION)) ??
@@ -131,9 +139,14 @@ export function observePod(facts: {
       termination:
         deletionTimestamp === undefined
           ? null
-          : { dueAt: deletionTimestamp, ifOverdue: whatKeeps(pod, nodeState) },
+          : {
+              dueAt: deletionTimestamp,
+              ifOverdue: whatKeeps(pod, nodeState),
+              isForced: isForced(pod),
+            },
       ready: isReady(pod),
       restarts: restartsOf(pod),
+      ...lastExitOf(pod),
       runsSince: runsSince(pod),
       machine,
       hasBetterMachine: facts.withBetterNode?.has(name) ?? null,
@@ -156,7 +169,7 @@ function rescueOf(
   const pod = podName(name, ordinal);
   return {
     read: `kubectl exec ${pod} --namespace ${namespace} -- raftctl member read --admin-endpoint 127.0.0.1:${ADMIN_PORT} --admin-token-file ${TOKEN_PATH}/${TOKEN_KEY}`,
-    replace: `kubectl delete pvc/${claimName(name, ordinal)} pod/${pod} --namespace ${namespace} --wait=false`,
+    replace: `kubectl raft member replace ${pod} --namespace ${namespace}`,
   };
 }
 
@@ -249,6 +262,10 @@ export function observeVolume(
           requestedBytes: requested,
           growsWithNextPod: isFileSystemPending(claim),
           problem: claimProblem(claim),
+          claim: {
+            storageClassName: textAt(claim, "spec", "storageClassName"),
+            isUnused: isUnused(claim),
+          },
         },
       ];
 }

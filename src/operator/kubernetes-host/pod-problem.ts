@@ -1,6 +1,6 @@
 import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
-import { RAN_WELL_MS } from "../facts/host.ts";
+import { type PodObservation, RAN_WELL_MS } from "../facts/host.ts";
 import { CONTAINER_NAME } from "../crd/names.ts";
 import { exitReason } from "./exit-reason.ts";
 
@@ -23,11 +23,21 @@ export function isReady(pod: KubeObject): boolean {
  */
 export function restartsOf(pod: KubeObject): number {
   const container = nodeContainer(pod);
-  const last =
-    valueAt(container, "state", "terminated") ?? valueAt(container, "lastState", "terminated");
+  const last = lastTermination(container);
   const ranMs =
     Date.parse(textAt(last, "finishedAt") ?? "") - Date.parse(textAt(last, "startedAt") ?? "");
   return ranMs >= RAN_WELL_MS ? 0 : (integerAt(container, "restartCount") ?? 0);
+}
+
+/** Returns how the Raft node's container last exited. The result is empty if it never has. */
+export function lastExitOf(pod: KubeObject): Pick<PodObservation, "lastExit"> {
+  const last = lastTermination(nodeContainer(pod));
+  const code = integerAt(last, "exitCode");
+  return code === null ? {} : { lastExit: { code, reason: exitReason(last) ?? "" } };
+}
+
+function lastTermination(container: unknown): unknown {
+  return valueAt(container, "state", "terminated") ?? valueAt(container, "lastState", "terminated");
 }
 
 /** Returns when the Raft node's container was started, or null if it is not running. */

@@ -3,11 +3,14 @@ import { HostError } from "../crd/host-error.ts";
 import type { WorkloadRequest } from "../facts/host.ts";
 import { STATEFUL_SETS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
 import { claimOrdinal, selectorText, statefulSetName } from "../crd/names.ts";
+import type { Manifest } from "./manifests/manifest.ts";
 import { type StatefulSetManifest, withClaimSize } from "./manifests/stateful-set.ts";
-import { isRecord, listAt, textAt } from "../../utils/json.ts";
+import { listAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import { whyNotMeetingPolicy } from "../crd/spec.ts";
+import { isTemplateOutdated } from "../crd/claim-template.ts";
+import { claimTemplateOf, isUnused } from "./claims.ts";
 import { undoingPatch } from "./hand-changes.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 import { podRangeOf } from "./pod-range.ts";
@@ -52,9 +55,8 @@ export class StatefulSetWriter {
       // Check first that the existing StatefulSet belongs to this RaftCluster, because the next
       // steps may scale or even delete it.
       checkUsable(cluster, ref, found);
-      if (hasOtherClass(cluster, found) && (await this.#hasNoVolume(cluster, signal))) {
-        check(found);
-        await this.#deleteForOtherClass(ref, found, signal);
+      if (isTemplateOutdated(claimTemplateOf(found), cluster)) {
+        await this.#deleteForOtherClaims(cluster, { ref, found, manifest, check }, signal);
       }
       await this.#undoHandChanges(ref, found, signal);
     }
@@ -87,7 +89,7 @@ export class StatefulSetWriter {
     cluster: RaftCluster,
     wanted: {
       readonly ref: ObjectRef;
-      readonly manifest: StatefulSetManifest;
+      readonly manifest: Manifest;
       readonly check: (found: KubeObject | null) => void;
     },
     signal: AbortSignal,
@@ -142,25 +144,48 @@ export class StatefulSetWriter {
   }
 
   /**
-   * Deletes the StatefulSet so that it is recreated with the new storage class, which cannot be
-   * changed in place. Always throws, to make the caller retry.
+   * Deletes the StatefulSet so that it is recreated with another claim template, which cannot be
+   * changed in place, and then throws to make the caller retry. The pods of an existing cluster
+   * keep running, and the next StatefulSet adopts them. Nothing is deleted while a cluster is being
+   * created on volumes that already exist.
    */
-  async #deleteForOtherClass(
-    ref: ObjectRef,
-    found: KubeObject,
+  async #deleteForOtherClaims(
+    cluster: RaftCluster,
+    existing: {
+      readonly ref: ObjectRef;
+      readonly found: KubeObject;
+      readonly manifest: StatefulSetManifest;
+      readonly check: (found: KubeObject | null) => void;
+    },
     signal: AbortSignal,
-  ): Promise<never> {
-    const { uid } = found.metadata;
-    await this.#client.delete(ref, { uid, propagation: "Background" }, signal);
-    throw new HostError(`${describeRef(ref)} is being recreated with the new storage class`, {
+  ): Promise<void> {
+    const { ref, found, check } = existing;
+    const isCreated = cluster.status?.clusterID !== undefined;
+    if (!isCreated && !(await this.#claimsOf(cluster, signal)).every(isUnused)) {
+      return;
+    }
+    check(found);
+    const { uid, deletionTimestamp } = found.metadata;
+    if (deletionTimestamp === undefined) {
+      if (isCreated) {
+        // If the API server refused the next StatefulSet, nothing would restart the members' pods.
+        // So the rest of the spec has to be accepted with the old claim template first.
+        const volumeClaimTemplates = listAt(found, "spec", "volumeClaimTemplates");
+        const manifest = {
+          ...existing.manifest,
+          spec: { ...existing.manifest.spec, volumeClaimTemplates },
+        };
+        if ((await this.#applyWhole(cluster, { ref, manifest, check }, signal)) !== null) {
+          return;
+        }
+      }
+      const propagation = isCreated ? "Orphan" : "Background";
+      await this.#client.delete(ref, { uid, propagation }, signal);
+    }
+    throw new HostError(`${describeRef(ref)} is being recreated for the new spec.storage`, {
       code: "UNAVAILABLE",
       retryAfterMs: GONE_RETRY_MS,
     });
-  }
-
-  async #hasNoVolume(cluster: RaftCluster, signal: AbortSignal): Promise<boolean> {
-    const claims = await this.#claimsOf(cluster, signal);
-    return cluster.status?.clusterID === undefined && claims.every(isUnused);
   }
 
   /**
@@ -202,20 +227,6 @@ export class StatefulSetWriter {
 }
 
 /**
- * Whether the claim is still waiting for a new, empty volume. A claim with a data source does not
- * count, because a user has created it.
- */
-function isUnused(claim: KubeObject): boolean {
-  const { spec } = claim;
-  return (
-    textAt(claim, "status", "phase") === "Pending" &&
-    ["volumeName", "dataSource", "dataSourceRef", "selector"].every(
-      (field) => !isRecord(spec) || spec[field] === undefined || spec[field] === "",
-    )
-  );
-}
-
-/**
  * Keeps the existing StatefulSet's claim size in the manifest, because claim templates cannot be
  * changed. New claims are resized once they are bound.
  */
@@ -223,11 +234,6 @@ function withClaimsOf(found: KubeObject, manifest: StatefulSetManifest): Statefu
   const [claim] = listAt(found, "spec", "volumeClaimTemplates");
   const storage = textAt(claim, "spec", "resources", "requests", "storage");
   return storage === null ? manifest : withClaimSize(manifest, storage);
-}
-
-function hasOtherClass({ spec }: RaftCluster, statefulSet: KubeObject): boolean {
-  const [claim] = listAt(statefulSet, "spec", "volumeClaimTemplates");
-  return (textAt(claim, "spec", "storageClassName") ?? undefined) !== spec.storage.storageClassName;
 }
 
 function checkSize(ref: ObjectRef, found: KubeObject | null, workload: WorkloadRequest): void {

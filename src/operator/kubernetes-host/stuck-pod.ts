@@ -26,12 +26,16 @@ export type KubernetesNodeState = "working" | "silent" | "gone" | "unknown";
 export function whatKeeps(pod: KubeObject, state: KubernetesNodeState): string {
   const held = whatHolds("pod", pod.metadata);
   // Once no grace period is left, only a finalizer can keep the pod from being deleted.
-  const isOver = (integerAt(pod, "metadata", "deletionGracePeriodSeconds") ?? 0) === 0;
-  if (held !== null && isOver) {
+  if (held !== null && isForced(pod)) {
     return held;
   }
   const sentence = whatToDo(pod, state);
   return held === null ? sentence : `${sentence}; after that, ${held}`;
+}
+
+/** Whether a pod that is being deleted has no grace period, as after a deletion by force. */
+export function isForced(pod: KubeObject): boolean {
+  return (integerAt(pod, "metadata", "deletionGracePeriodSeconds") ?? 0) === 0;
 }
 
 /**

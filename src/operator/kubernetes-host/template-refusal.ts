@@ -32,7 +32,7 @@ export function templateRefusal(ref: ObjectRef, error: HostError): HostError {
   }
   return error.code === "INVALID"
     ? new HostError(
-        `${describeRef(ref)} does not accept the spec; spec.storage.storageClassName cannot change once a volume exists: ${error.message}`,
+        `${describeRef(ref)} does not accept the spec; spec.storage.storageClassName cannot change while the cluster is being created on existing volumes: ${error.message}`,
         error.detail,
         { cause: error },
       )

@@ -543,10 +543,9 @@ export class LocalHost implements Host {
 
   #rescueOf(ordinal: number): PodObservation["rescue"] {
     const { root, key } = this.#options;
-    const volume = join(volumesFolder(this.#folder), String(ordinal));
     return {
       read: `raftctl member read ${key.name}-${ordinal} --cluster ${key.name} --namespace ${key.namespace} --dir ${resolve(root)}`,
-      replace: `stop raftctl local up, mv ${volume} ${join(this.#folder, `kept-volume-${ordinal}`)}, and start it again`,
+      replace: `raftctl member replace ${key.name}-${ordinal} --namespace ${key.namespace} --dir ${resolve(root)}`,
     };
   }
 
@@ -561,6 +560,7 @@ export class LocalHost implements Host {
       return null;
     }
     const running = process?.running ?? false;
+    const { exitCode: code = null, problem: reason = "" } = process?.failure ?? {};
     const { template } = state.workload ?? record;
     const runsOther =
       record.stateMachine !== undefined && record.stateMachine !== state.stateMachine;
@@ -585,6 +585,7 @@ export class LocalHost implements Host {
           signal,
         })),
       restarts: process?.restarts ?? record.restarts,
+      ...(code === null ? {} : { lastExit: { code, reason } }),
       problem: process === null ? "it is not started" : process.problem,
       adminAddress: `127.0.0.1:${ports.admin}`,
       peerAddress: `127.0.0.1:${ports.peer}`,

@@ -6,7 +6,6 @@ import type { RaftUserSpec, RaftUserStatus } from "../../gen/raftuser.js";
 import { API_GROUP, API_VERSION, KIND } from "../crd/api-types.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import { whyNotValidSpecChange } from "../crd/spec.ts";
 import type { RaftClusterManifest } from "../crd/spec.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
 import { writingTo } from "./disk-space.ts";
@@ -296,10 +295,6 @@ export function applied(
       `${before.metadata.name} is being deleted: wait until it is gone, then create it again`,
       { code: "INVALID", what: "metadata.deletionTimestamp" },
     );
-  }
-  const [problem] = whyNotValidSpecChange(before, spec);
-  if (problem !== undefined) {
-    throw new HostError(problem.message, { code: "INVALID", what: problem.path });
   }
   const { labels, annotations } = manifest.metadata;
   const isSame = isDeepStrictEqual(before.spec, spec);

@@ -101,6 +101,11 @@ export class PodProcess {
     return this.#ranWell() ? 0 : this.#restarts;
   }
 
+  /** How the process last failed, or null if it has run well since. */
+  get failure(): PodFailure | null {
+    return this.#ranWell() ? null : this.#failure;
+  }
+
   get running(): boolean {
     return this.#state.kind === "running";
   }

@@ -6,10 +6,7 @@ import { type AssignedPod, assignedPods } from "./identity.ts";
 export interface DamagedMember {
   readonly member: MemberStatus;
   readonly damage: NodeDamage;
-  /**
-   * The shell commands with which the user can delete the member's volume and have the member
-   * replaced.
-   */
+  /** The shell command with which the user can have the member replaced. */
   readonly replaceCommand: string;
 }
 

@@ -62,6 +62,8 @@ export type DeleteVolumeStep = {
 export type DiscardVolumeStep = Omit<DeleteVolumeStep, "kind"> & {
   readonly kind: "discardVolume";
   readonly podUid: string | null;
+  /** True to delete the pod without waiting for its machine to confirm that it has stopped. */
+  readonly force: boolean;
 };
 
 export type StartScrubStep = {

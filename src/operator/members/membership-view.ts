@@ -4,6 +4,7 @@ import type {
   MembershipOperation,
   OperationPhase,
   RaftClusterSpec,
+  ReplacementsStatus,
   ClusterEvent,
 } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
@@ -18,11 +19,13 @@ import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { podName } from "../crd/names.ts";
 import type { NodeDamage } from "../facts/node-integrity.ts";
 import type { EventReason } from "../crd/reasons.ts";
+import { type ReplaceRequest, replaceRequestOf } from "../crd/replace-request.ts";
 import { differenceSentence } from "./damage.ts";
 import { blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
-import { lowestNeededOrdinal, ordinalsToRead, wantedOrdinals } from "./ordinals.ts";
+import { extraOrdinal, lowestNeededOrdinal, ordinalsToRead, wantedOrdinals } from "./ordinals.ts";
 import type { NodeTarget } from "./intent.ts";
+import { type VolumeChange, volumeChangeOf } from "./volume-change.ts";
 
 export interface ViewMember extends MemberStatus {
   readonly node: NodeMember;
@@ -80,6 +83,9 @@ export class MembershipView {
   readonly difference: string | null;
   readonly operation: MembershipOperation | null;
   readonly joinTimeout: JoinTimeoutStatus | null;
+  readonly replaceRequest: ReplaceRequest | null;
+  readonly replacements: ReplacementsStatus;
+  readonly volumeChange: VolumeChange | null;
   readonly leader: LeadingNodeStatus;
   readonly leaderTarget: NodeTarget;
   readonly members: readonly ViewMember[];
@@ -117,10 +123,14 @@ export class MembershipView {
         ? null
         : status.operation;
     this.joinTimeout = status.joinTimeout ?? null;
+    this.replaceRequest = replaceRequestOf(cluster);
+    this.replacements = status.replacements ?? {};
+    this.volumeChange = volumeChangeOf(facts);
     this.leader = leader.node;
     this.leaderTarget = { podName: leader.pod.name, adminAddress: leader.pod.adminAddress };
     this.volumes = volumes;
-    this.wantedOrdinals = wantedOrdinals(facts);
+    const extra = this.volumeChange?.needsExtraMember === true ? [extraOrdinal(facts)] : [];
+    this.wantedOrdinals = [...wantedOrdinals(facts), ...extra];
     this.#lowestNeededOrdinal = lowestNeededOrdinal(facts);
     this.#ordinalsToRead = ordinalsToRead(facts.observation);
     this.#isRecovered = status.abandoned !== undefined;
@@ -165,11 +175,11 @@ export class MembershipView {
    * The number of voters that the operator should scale to next, which is normally `spec.replicas`.
    * It differs while a member has to be moved to another pod ordinal after a recovery from quorum
    * loss. For that, the cluster first grows by one member and then shrinks again. A cluster of the
-   * maximum size shrinks first.
+   * maximum size shrinks first. A cluster also has one more member while its volumes are replaced.
    */
   get target(): number {
     const { replicas } = this.spec;
-    if (!this.#changesOrdinal) {
+    if (!this.#changesOrdinal && this.volumeChange?.needsExtraMember !== true) {
       return replicas;
     }
     return replicas < MEMBERS_MAX ? replicas + 1 : replicas - 1;
@@ -178,11 +188,12 @@ export class MembershipView {
   /**
    * Whether a member has to be moved to another pod ordinal now. After a recovery from quorum loss,
    * old volumes that are kept occupy some ordinals, and the members move to a consecutive range
-   * without such volumes. A move only begins while all voters are healthy.
+   * without such volumes. A move only begins while all voters are healthy. A change of the volumes
+   * ends in the same way, when the extra member gives way to the last replacement.
    */
   get #changesOrdinal(): boolean {
     return (
-      this.#isRecovered &&
+      (this.#isRecovered || this.volumeChange !== null) &&
       this.voters.length === this.spec.replicas &&
       this.voters.every(({ ordinal }) => ordinal >= 0) &&
       this.voters.some(({ ordinal }) => !this.wantedOrdinals.includes(ordinal)) &&

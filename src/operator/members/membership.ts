@@ -1,6 +1,7 @@
 import { assertNever } from "../../utils/assert.ts";
-import { waitIn } from "./decision.ts";
+import { blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
+import { continueGuardedReplacement, startGuardedReplacement } from "./guarded-replacement.ts";
 import { correctMovedAddress, removeLearner } from "./learner.ts";
 import type { MembershipView, PlanFacts } from "./membership-view.ts";
 import {
@@ -9,7 +10,6 @@ import {
   resumeReplacement,
   startReplacement,
 } from "./replace.ts";
-import { continueReplacingDamaged, startReplacingDamaged } from "./replace-damaged.ts";
 import { continueRemoval, startRemoval, victimOf } from "./scale-in.ts";
 import { continueAddition, resumeAddition, startAddition } from "./scale-out.ts";
 
@@ -57,7 +57,7 @@ function decide(view: MembershipView): MembershipDecision {
     case "RemoveMember":
       return operation.scrub === undefined
         ? continueRemoval(view, operation)
-        : continueReplacingDamaged(view, operation, operation.scrub);
+        : continueGuardedReplacement(view, operation, operation.scrub);
     case "ReplaceMember":
       return continueReplacement(view, operation);
     case undefined:
@@ -88,12 +88,28 @@ function startNextChange(view: MembershipView): MembershipDecision {
   if (toReplace !== undefined) {
     return startReplacement(view, toReplace);
   }
-  const [damaged] = view.permanentlyDamagedVoters;
-  if (damaged !== undefined) {
-    return startReplacingDamaged(view, damaged);
+  const replacement = startGuardedReplacement(view);
+  if (replacement?.kind === "act") {
+    return replacement;
   }
-  if (victim !== null) {
-    return startRemoval(view, victim);
+  if (replacement !== null && view.permanentlyDamagedVoters.length > 0) {
+    return replacement;
   }
-  return surplus < 0 ? startAddition(view) : { kind: "idle" };
+  // A replacement that is blocked does not hold up scaling, which may be what it is waiting for.
+  const scaling = victim === null ? startGrowth(view) : startRemoval(view, victim);
+  return scaling.kind === "act" ? scaling : (replacement ?? scaling);
+}
+
+/** Adds a member if the cluster lacks one, or needs an extra one for a change of its volumes. */
+function startGrowth(view: MembershipView): MembershipDecision {
+  const { voters, spec, volumeChange } = view;
+  if (voters.length >= view.target) {
+    const refusal = volumeChange?.refusal ?? null;
+    return refusal === null
+      ? { kind: "idle" }
+      : blockedBy("ReplacementRefused", `the volumes are not replaced, because ${refusal}`);
+  }
+  return volumeChange?.isTemplateCurrent === false && voters.length >= spec.replicas
+    ? waitIn(null, "waiting until the StatefulSet creates claims as spec.storage says")
+    : startAddition(view);
 }

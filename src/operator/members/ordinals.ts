@@ -1,7 +1,7 @@
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Assessment } from "./assess.ts";
 
-interface OrdinalFacts {
+export interface OrdinalFacts {
   readonly observation: ClusterObservation;
   readonly assessment: Assessment;
 }
@@ -42,6 +42,16 @@ export function wantedOrdinals({ observation, assessment }: OrdinalFacts): reado
     .map((first) => rangeOf(first, replicas))
     .filter((range) => range.every(isFree))
     .reduce((best, range) => (membersIn(range) > membersIn(best) ? range : best));
+}
+
+/** Returns the ordinal of the extra member that a cluster has while its volumes are replaced. */
+export function extraOrdinal(facts: OrdinalFacts): number {
+  const abandoned = abandonedOrdinals(facts.observation);
+  let ordinal = Math.max(-1, ...wantedOrdinals(facts)) + 1;
+  while (abandoned.includes(ordinal)) {
+    ordinal += 1;
+  }
+  return ordinal;
 }
 
 /** Returns the lowest ordinal that needs a pod, not counting a member that is being added. */

@@ -2,14 +2,17 @@ import { assert } from "../../utils/assert.ts";
 import type { AssignedNodeStatus } from "../facts/admin-client.ts";
 import type { AddMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import { quantityValue } from "../crd/schema.ts";
 import { actIn, blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
 import { waitingForVolume } from "./delete-volume.ts";
 import { bringIn, promote } from "./learner.ts";
 import { majorityOf, namesOf, normalEvent } from "./membership-view.ts";
 import type { MembershipView, ViewMember } from "./membership-view.ts";
+import { isDiskFailingAt } from "./replacement-cause.ts";
 import { clearStaleVolume, recordStaleVolume, staleVolumeOf } from "./stale-volume.ts";
 import { correctTimeoutRecord, isAbandoned, undoAddition } from "./undo-addition.ts";
+import { isNewerThan, isOutdated } from "./volume-change.ts";
 
 /** Adds one member at the lowest free ordinal, with an id that was never used. */
 export function startAddition(view: MembershipView): MembershipDecision {
@@ -73,7 +76,10 @@ export function continueAddition(
   if (member?.role === "Voter") {
     return endAddition(view, member);
   }
-  const correction = correctTimeoutRecord(view, operation);
+  const unfit = isAbandoned(view, operation)
+    ? null
+    : (stopForFailingDisk(view, operation) ?? discardOutdatedClaim(view, operation));
+  const correction = unfit ?? correctTimeoutRecord(view, operation);
   if (correction !== null) {
     return correction;
   }
@@ -92,6 +98,46 @@ export function continueAddition(
         withOtherIdentity: (node) => resolveOtherIdentity(view, operation, node),
       })
     : clearStaleVolume(view, operation, stale);
+}
+
+/** Stops adding the successor of a member with a failing disk, if its disk fails the same way. */
+function stopForFailingDisk(
+  view: MembershipView,
+  { nodeID, ordinal }: AddMemberOperation,
+): MembershipDecision | null {
+  return isNewerThan(view.replacements.failedDisk, nodeID) && isDiskFailingAt(view, ordinal)
+    ? blockedBy(
+        "ReplacementRefused",
+        `the new volume of ${view.podNameAt(ordinal)} fails with I/O errors too, so the operator tries no other: repair the storage, and then delete that volume, which no voter uses, and its pod`,
+        "WaitingForPod",
+      )
+    : null;
+}
+
+/**
+ * Deletes the new member's claim if it still waits for a volume that the spec no longer asks for,
+ * as after a mistyped StorageClass was corrected. Such a claim has never held any data.
+ */
+function discardOutdatedClaim(
+  view: MembershipView,
+  { ordinal }: AddMemberOperation,
+): MembershipDecision | null {
+  const volume = view.volumeAt(ordinal);
+  const change = view.volumeChange;
+  if (volume?.claim?.isUnused !== true || volume.terminating || !change?.isTemplateCurrent) {
+    return null;
+  }
+  const { uid, name, requestedBytes } = volume;
+  const wantedBytes = quantityValue(change.record.size) ?? Infinity;
+  const podUid = view.podAt(ordinal)?.pod.uid ?? null;
+  const because = "it is still unbound, and spec.storage has changed";
+  return isOutdated(volume, change.record) || (requestedBytes ?? 0) > Math.ceil(wantedBytes)
+    ? actIn(
+        "WaitingForPod",
+        { kind: "discardVolume", ordinal, uid, name, podUid, force: false, because },
+        `giving up the claim ${name}: ${because}`,
+      )
+    : null;
 }
 
 function endAddition(view: MembershipView, { nodeID, podName }: ViewMember): MembershipDecision {

@@ -26,6 +26,7 @@ import { activeRestore } from "../crd/restore.ts";
 import { decideRestore } from "./restore.ts";
 import { planRoll } from "./roll.ts";
 import { transferFrom } from "../members/scale-in.ts";
+import { volumeChangeOf } from "../members/volume-change.ts";
 import type { MembershipIntent } from "../members/intent.ts";
 import type { Step, StepKind, WaitReason, WorkloadTarget } from "./step.ts";
 import { minAvailable, workloadFirstOrdinal, workloadSize } from "./workload.ts";
@@ -178,6 +179,18 @@ function decide(facts: Facts): Step {
     return typeof step === "string" ? wait(facts, step) : step;
   }
   const isSkipped = (kind: StepKind): boolean => context.skipped?.has(kind) === true;
+  // A new StorageClass is recorded before the StatefulSet gets it, because afterwards nothing would
+  // show that the user has changed it.
+  const recordedClass = observation.cluster.status?.replacements?.volumeChange?.storageClassName;
+  const newClass = volumeChangeOf(facts)?.record.storageClassName;
+  if (newClass !== undefined && recordedClass === undefined) {
+    const status = statusOf(facts, null);
+    return {
+      kind: "recordVolumeChange",
+      status,
+      events: statusEvents(observation.cluster, status),
+    };
+  }
   // Volumes are resized first, because everything else may be waiting for space on a full volume.
   const resize = isSkipped("resizeVolume") ? null : planResize(observation);
   if (resize !== null) {

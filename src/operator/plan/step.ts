@@ -87,6 +87,8 @@ export type Step =
   | ({ readonly kind: "reserveAddition" } & StatusStep)
   | ({ readonly kind: "reserveRemoval" } & StatusStep)
   | ({ readonly kind: "reserveReplacement" } & StatusStep)
+  /** Records that the members move to another StorageClass, before the StatefulSet gets it. */
+  | ({ readonly kind: "recordVolumeChange" } & StatusStep)
   /** Updates the details of the membership change in progress in the resource's status. */
   | ({ readonly kind: "amendOperation" } & StatusStep)
   /** Removes the membership change from the status, because it is complete or has been undone. */

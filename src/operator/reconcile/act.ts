@@ -81,6 +81,7 @@ async function execute(
     case "reserveAddition":
     case "reserveRemoval":
     case "reserveReplacement":
+    case "recordVolumeChange":
     case "amendOperation":
     case "endOperation":
     case "reserveRecovery":

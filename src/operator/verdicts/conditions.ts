@@ -18,6 +18,7 @@ import { suspendedVerdicts } from "./suspended.ts";
 import type { FilteredType, Transients, Verdict } from "./transients.ts";
 import { usersDeclaredVerdict } from "./users-declared.ts";
 import { type ConditionFacts, conditionOf, no, unknown, yes, type VerdictOf } from "./verdict.ts";
+import { otherClassVerdict, volumeChangeVerdict } from "./volume-change.ts";
 import { volumeGrowth } from "./volume-growth.ts";
 
 /**
@@ -156,7 +157,8 @@ function evenSizeVerdict({ observation }: ConditionFacts): VerdictOf<"EvenSize">
     : no("OddReplicas", `${replicas} members tolerate the loss of ${spare}`);
 }
 
-function upToDateVerdict({ observation, failure }: ConditionFacts): VerdictOf<"UpToDate"> {
+function upToDateVerdict(facts: ConditionFacts): VerdictOf<"UpToDate"> {
+  const { observation, failure } = facts;
   const { pods, workload } = observation;
   const behind = (what: "spec" | "operatorDefaults"): string =>
     pods
@@ -166,6 +168,10 @@ function upToDateVerdict({ observation, failure }: ConditionFacts): VerdictOf<"U
   const bySpec = behind("spec");
   if (bySpec !== "") {
     return no("RollingUpdate", `still on an older spec: ${bySpec}`);
+  }
+  const volumeChange = volumeChangeVerdict(facts);
+  if (volumeChange !== null) {
+    return volumeChange;
   }
   if (failure?.step === "resizeVolume") {
     return no("VolumesNotGrowing", failure.message);
@@ -187,5 +193,5 @@ function upToDateVerdict({ observation, failure }: ConditionFacts): VerdictOf<"U
   }
   return workload === null
     ? unknown("NoWorkload", "no pod exists yet")
-    : yes("AllPodsUpdated", "every pod runs with the current spec");
+    : (otherClassVerdict(facts) ?? yes("AllPodsUpdated", "every pod runs with the current spec"));
 }

@@ -98,7 +98,7 @@ function nextStepFor(facts: ConditionFacts, damaged: readonly DamagedMember[]): 
     return `the other members are not a majority: begin a new cluster from one of them with raftctl recover, or ${restore}`;
   }
   if (first !== undefined && second !== undefined) {
-    return `the operator replaces no member while several are damaged: check the others with raftctl check, and if they pass and are a majority, delete one damaged volume at a time (${first.replaceCommand}); otherwise ${restore}`;
+    return `the operator replaces no member while several are damaged: check the others with raftctl check, and if they pass and are a majority, replace one damaged member at a time (${first.replaceCommand} --accept-data-loss); otherwise ${restore}`;
   }
   if (observation.cluster.spec.paused) {
     return "it is not replaced while spec.paused is true";

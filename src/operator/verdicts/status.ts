@@ -13,6 +13,7 @@ import { authRecord } from "./auth-mode.ts";
 import { bootstrapConfirmed } from "./available.ts";
 import { isSuspended } from "../crd/api-types.ts";
 import { openMove } from "../members/move.ts";
+import { replacementRecords } from "../members/replacement-records.ts";
 import { selectorText } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { isSuspending } from "./suspended.ts";
@@ -58,6 +59,7 @@ export function computeStatus(
   const before = cluster.status ?? {};
   const operation = operationOf(verdicts);
   const { joinTimeout } = before;
+  const replacements = replacementRecords(verdicts);
   const move = openMove(verdicts);
   const tls = nextRecord(observation);
   const auth = authRecord(observation);
@@ -104,6 +106,7 @@ export function computeStatus(
       ? {}
       : { operator: { name: context.operator, seenAt: rfc3339(nowMs) } }),
     ...(joinTimeout?.generation === cluster.metadata.generation ? { joinTimeout } : {}),
+    ...(replacements === null ? {} : { replacements }),
     ...(move === null ? {} : { move }),
     ...(before.recovery === undefined ? {} : { recovery: before.recovery }),
     ...(before.restore === undefined ? {} : { restore: before.restore }),

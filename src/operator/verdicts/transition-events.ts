@@ -44,6 +44,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
   "AddingMember",
   "PromotingLearner",
   "RemovingMember",
+  "ReplacingVolumes",
   "ResizingVolumes",
   "Restoring",
   "Suspended",

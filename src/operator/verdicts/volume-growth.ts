@@ -1,6 +1,7 @@
 import type { VolumeObservation } from "../facts/host.ts";
 import { isSuspended } from "../crd/api-types.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
+import { isOutdated } from "../members/volume-change.ts";
 
 export interface VolumeGrowth {
   /**
@@ -47,7 +48,8 @@ export function volumeGrowth(observation: ClusterObservation): VolumeGrowth | nu
 
 /**
  * Returns the volumes of the pods that exist, since other volumes may belong to members that were
- * removed. A suspended cluster has no pods, so the members in its status are used instead.
+ * removed. A suspended cluster has no pods, so the members in its status are used instead. Volumes
+ * that are to be replaced instead of expanded are left out.
  */
 export function volumesOfMembers({
   cluster: { spec, status },
@@ -58,7 +60,13 @@ export function volumesOfMembers({
     ...pods.map(({ pod }) => pod.ordinal),
     ...(isSuspended(spec) ? (status?.members ?? []).map(({ ordinal }) => ordinal) : []),
   ]);
-  return volumes.filter(
-    ({ ordinal, terminating, bytes }) => !terminating && bytes !== null && ordinals.has(ordinal),
-  );
+  const change = status?.replacements?.volumeChange;
+  const isExpanded = (volume: VolumeObservation): boolean =>
+    spec.storage.resizePolicy !== "Replace" &&
+    (change === undefined || !isOutdated(volume, change));
+  return volumes
+    .filter(
+      ({ ordinal, terminating, bytes }) => !terminating && bytes !== null && ordinals.has(ordinal),
+    )
+    .filter(isExpanded);
 }

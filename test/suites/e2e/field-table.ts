@@ -279,28 +279,20 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { auth: { maxCertificateDays: 731 } },
     says: "spec.auth.maxCertificateDays",
   },
+  {
+    what: "a member that would be replaced during a restart",
+    spec: { membership: { autoReplace: { unreachableAfterSeconds: 59 } } },
+    says: "spec.membership.autoReplace.unreachableAfterSeconds",
+  },
+  {
+    what: "an unknown way to resize volumes",
+    spec: { storage: { resizePolicy: "Shrink" } },
+    says: "spec.storage.resizePolicy",
+  },
   { what: "a misspelt field", spec: { replica: 1 }, says: 'unknown field "spec.replica"' },
 ];
 
 export const REFUSED_CHANGES: readonly RefusedChange[] = [
-  {
-    what: "another storage class",
-    from: { storage: { storageClassName: "a" } },
-    to: { storage: { storageClassName: "b" } },
-    says: "spec.storage.storageClassName cannot be changed, added or removed",
-  },
-  {
-    what: "a storage class where there was none",
-    from: {},
-    to: { storage: { storageClassName: "b" } },
-    says: "spec.storage.storageClassName cannot be changed, added or removed",
-  },
-  {
-    what: "no storage class where there was one",
-    from: { storage: { storageClassName: "a" } },
-    to: { storage: { storageClassName: null } },
-    says: "spec.storage.storageClassName cannot be changed, added or removed",
-  },
   {
     what: "replicas changed to 10",
     from: { replicas: 3 },

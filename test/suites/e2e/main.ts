@@ -76,6 +76,7 @@ import { SECOND_OPERATOR, SLEEPING_OPERATOR, TWO_OPERATORS } from "./scenarios/t
 import { EXIT_REASONS } from "./scenarios/exit-reasons.ts";
 import { DNS_OUTAGE } from "./scenarios/dns-outage.ts";
 import { MEMORY_RESIZE } from "./scenarios/memory-resize.ts";
+import { REPLACEMENTS } from "./scenarios/replacements.ts";
 import { SUSPENSION } from "./scenarios/suspension.ts";
 import { TENANT_BACKUPS } from "./scenarios/tenant-backups.ts";
 import { CREDENTIAL_ROTATION } from "./scenarios/credential-rotation.ts";
@@ -132,6 +133,7 @@ const SCENARIOS: readonly Scenario[] = [
   CLIENT_ROLL,
   LOSSES,
   DAMAGED_MEMBER,
+  ...REPLACEMENTS,
   DEAD_MACHINE,
   MUTE_FOLLOWER,
   DRAINS,

@@ -74,7 +74,7 @@ export async function followLosses(reader: Reader): Promise<void> {
           const script = forThisCluster(context, text, demo.namespace)
             .replaceAll(/\bBACKUP\b/g, BACKUP)
             // No terminal answers its question.
-            .replace(/ --from \S+| kv restore .*/, "$& --yes");
+            .replace(/ (--from|member replace) \S+| kv restore .*/, "$& --yes");
           const printed = await run(script);
           check(missingLines(output ?? "", printed).length === 0, `it printed ${printed}`);
         }

@@ -13,6 +13,7 @@ export const COUNTERS = [
   "operatorCrashes",
   "operatorSeeds",
   "volumesGrown",
+  "volumesReplaced",
   "lostQuorums",
   "recoveries",
   "restores",

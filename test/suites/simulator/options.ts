@@ -85,6 +85,8 @@ export interface SimOptions {
   readonly operatorAdopts: boolean;
   /** True if a person restores a backup in place. */
   readonly restoresInPlace?: boolean;
+  /** True: people ask the operator to replace members, and it replaces unreachable ones. */
+  readonly replacesMembers?: boolean;
   readonly tickMs: number;
   /** Percent that a node's clock may run fast or slow. */
   readonly clockDriftPercent: number;

@@ -16,6 +16,8 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  *   draws it.
  * - `damage`: large values are damaged and repaired, and the members compare their states. No seed
  *   draws it.
+ * - `replacements`: the operator replaces members, on request and when they stay unreachable. No
+ *   seed draws it.
  */
 export const PROFILES = [
   "any",
@@ -28,6 +30,7 @@ export const PROFILES = [
   "in-place",
   "rows",
   "damage",
+  "replacements",
 ] as const;
 
 export type Profile = (typeof PROFILES)[number];
@@ -60,6 +63,8 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       return options;
     case "operator":
       return { ...options, operator: true };
+    case "replacements":
+      return { ...options, operator: true, replacesMembers: true, voters: random.pick([3, 3, 5]) };
     case "administrator":
       // Half of them without a check of the quorum: then the leader alone must know whom it has
       // heard from lately.

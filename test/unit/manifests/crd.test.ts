@@ -76,6 +76,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   storage: {
     size: "1Gi",
     storageClassName: "x",
+    resizePolicy: "Replace",
     retentionPolicy: { whenDeleted: "Retain", whenScaled: "Delete" },
   },
   resources: { requests: { cpu: "1" }, limits: { memory: "1Gi" } },
@@ -111,7 +112,12 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     },
   },
   raft: { tickMs: 1, electionTicks: 1, heartbeatTicks: 1 },
-  membership: { promotionMaxLagEntries: 1, joinTimeoutSeconds: 60, runAbandonedMembers: true },
+  membership: {
+    promotionMaxLagEntries: 1,
+    joinTimeoutSeconds: 60,
+    runAbandonedMembers: true,
+    autoReplace: { failingDisks: true, unreachableAfterSeconds: 60 },
+  },
   podDisruptionBudget: { enabled: true },
   terminationGracePeriodSeconds: 1,
   logLevel: "info",
@@ -295,6 +301,11 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
   },
   operator: { name: "x", seenAt: "x" },
   joinTimeout: { generation: 1, attempts: 1, retryAt: "x", message: "x" },
+  replacements: {
+    unreachable: [{ nodeID: "1", time: "x" }],
+    failedDisk: { firstNodeID: "2", time: "x" },
+    volumeChange: { storageClassName: "x", size: "1Gi", firstNodeID: "2" },
+  },
   move: { podName: "x", podUID: "x", machine: "x", startedAt: "x" },
   rotation: {
     unfinished: ["users-ca"],

@@ -1,7 +1,6 @@
 import { Registry } from "prom-client";
 import { FINALIZER, type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
-import { ROTATE } from "../../../operator/crd/rotation.ts";
 import { RESTORE } from "../../../operator/crd/restore.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { ClusterConfigError } from "../../../operator/kube-runtime/cluster-config.ts";
@@ -243,15 +242,14 @@ export class KubernetesClusters {
     await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
   }
 
-  /** Asks the operator for a rotation, unless the resource has changed since it was read. */
-  async requestRotation(
+  /** Sets annotations, or removes them for null, if the resource is still as it was read. */
+  async annotate(
     { metadata: { name, uid, resourceVersion } }: RaftCluster,
-    request: string,
+    annotations: Readonly<Record<string, string | null>>,
     signal: AbortSignal,
   ): Promise<void> {
     const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
-    const metadata = { uid, resourceVersion, annotations: { [ROTATE]: request } };
-    await this.#client.mergePatch(ref, { metadata }, signal);
+    await this.#client.mergePatch(ref, { metadata: { uid, resourceVersion, annotations } }, signal);
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
-import type { RotationRequest } from "../../../operator/crd/rotation.ts";
+import { ROTATE, type RotationRequest } from "../../../operator/crd/rotation.ts";
 import { LocalRotation } from "../../../operator/local-host/local-rotation.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { findCluster } from "../clusters/local-clusters.ts";
@@ -23,7 +23,8 @@ export async function findRotatedCluster(context: CommandContext): Promise<Rotat
     const { clusters, resource } = await KubernetesNodes.find(context);
     return {
       read: () => clusters.read(resource.metadata.name, signal),
-      request: (seen, request) => clusters.requestRotation(seen, JSON.stringify(request), signal),
+      request: (seen, request) =>
+        clusters.annotate(seen, { [ROTATE]: JSON.stringify(request) }, signal),
     };
   }
   const { folder, key } = await findCluster(context);

@@ -67,6 +67,7 @@ export type OptionName =
   | "discard"
   | "prune"
   | "keep-revision"
+  | "accept-data-loss"
   | "replicas"
   | "data"
   | "member"
@@ -313,6 +314,9 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     help: "do not raise the revision; the history stays readable, but clients that watch or cache keys must be restarted",
   },
   prune: { help: "also delete the keys under PREFIX that the backup lacks" },
+  "accept-data-loss": {
+    help: "delete the volume even if it may hold the only copy of some data",
+  },
   cancel: {},
   yes: { short: "y", help: "do not ask for confirmation" },
   continue: { help: "confirm that the clients have the new credentials, and revoke the old ones" },

@@ -43,6 +43,26 @@ export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair"
     run: async (context) => (await import("../member/recover.ts")).recover(context),
   },
   {
+    name: "member replace",
+    usage: "POD",
+    arguments: { min: 1, kinds: ["text"] },
+    options: ["dry-run", "accept-data-loss", "cancel", "yes", ...REQUEST],
+    explains: {
+      "dry-run": "make all checks and show the plan, but change nothing",
+      cancel: "withdraw the request, unless the member has already been removed",
+      timeout: "how long to wait until the new member is ready",
+    },
+    timeoutSeconds: 3600,
+    summary: "replace a member with a new one on an empty volume",
+    details:
+      "The other members verify their data, the member is removed, and only then is its volume deleted. The command refuses, with exit code 1, if the other members could not keep the quorum or the volume may hold the only copy of some data. After a timeout (exit code 69) or Ctrl-C, the operator continues.",
+    examples: {
+      "See whether demo-1 can be replaced": "raftctl member replace demo-1 --dry-run",
+      "Replace it": "raftctl member replace demo-1",
+    },
+    run: async (context) => (await import("../member/member-replace.ts")).memberReplace(context),
+  },
+  {
     name: "member recover",
     ...NO_ARGUMENT,
     usage: "--data-dir DIR",

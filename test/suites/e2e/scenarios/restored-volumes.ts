@@ -12,6 +12,7 @@ import {
 } from "../clients.ts";
 import { mustRun } from "../command.ts";
 import { conditionOf, isPodReady, type PodObject, waitFor } from "../kubernetes.ts";
+import { inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { copyVolume, createClaim, stopCluster } from "../volumes.ts";
 import { Writer } from "../writer.ts";
@@ -22,7 +23,7 @@ const ODD = 2;
 const EARLY = { key: "early", value: "on every copy" };
 const LATE = [1, 2, 3].map((number) => ({ key: `late-${number}`, value: "on one copy" }));
 const AFTER = { key: "after", value: "since the first restoration" };
-const RESCUE = /Read its data: (.+?) \. Then delete its volume and replace the member: ([^;]+)/;
+const RESCUE = /Read its data: (.+?) \. Then replace the member, which deletes its volume: ([^;]+)/;
 
 /** A member with another history does not serve, and its condition says how to get on. */
 export const VOLUMES_SET_BACK: Scenario = {
@@ -226,7 +227,10 @@ async function rescue(
   for (const { key, value } of LATE) {
     check(data.includes(key) && data.includes(value), `${read} did not print ${key}: ${data}`);
   }
-  await runAsPrinted(context, replace);
+  const script = `${replace} --yes --timeout=5m`;
+  await inManualFolder(context, (folder) =>
+    runManual(context, { script, folder, namespace: cluster.namespace }),
+  );
   const odd = resource.status?.members?.find(({ ordinal }) => ordinal === ODD);
   const whole = await waitFor("another member in its place", 180_000, async () => {
     const seen = await waitReady(context, cluster, 180_000);

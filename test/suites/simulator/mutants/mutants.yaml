@@ -1252,6 +1252,18 @@ mutants:
           const nodeId = view.highestNodeId + 1;
         after: |-
           const nodeId = view.members.length + 1;
+  - name: volume-deleted-before-the-removal
+    group: operator
+    rule: "a replaced member's removal is committed before its claim is deleted"
+    source: "a rule of this project"
+    killedBy: sim
+    profile: replacements
+    edits:
+      - file: src/operator/members/guarded-replacement.ts
+        before: |-
+          : removeVoter(view, member))
+        after: |-
+          : view.volumeAt(member.ordinal)?.terminating === false ? giveUpVolume(view, operation) : removeVoter(view, member))
   - name: reserved-id-not-stored
     group: operator
     rule: "an id that was reserved is used up, whatever became of it"

@@ -37,6 +37,9 @@ export function answerPods(call: KubeCall, parts: KubeParts, objects: FakeApiObj
   }
   checkUid(pod.name, pod.uid, uidToDelete(request));
   remove(pod, call, parts);
+  if (integerAt(request.body, "gracePeriodSeconds") === 0) {
+    parts.pods.deleteByForce(pod.ordinal);
+  }
   return { status: 200, body: toObject(pod, parts.clock) };
 }
 
@@ -112,7 +115,9 @@ function toObject(pod: StoredPod, clock: OperatorClock): FakeObject {
       creationTimestamp: clock.timeAt(createdUs),
       labels: { ...selectorLabels(KEY.name) },
       annotations: { ...annotations },
-      ...(terminationDueUs === null ? {} : { deletionTimestamp: clock.timeAt(terminationDueUs) }),
+      ...(terminationDueUs === null
+        ? {}
+        : { deletionTimestamp: clock.timeAt(terminationDueUs), deletionGracePeriodSeconds: 60 }),
     },
     spec: { nodeName: `machine-${ordinal}` },
     status: {

@@ -1,5 +1,6 @@
 import type { RaftCluster, RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
 import { isSuspended } from "../../../../src/operator/crd/api-types.ts";
+import { replaceRequestOf } from "../../../../src/operator/crd/replace-request.ts";
 import { quantityValue } from "../../../../src/operator/crd/schema.ts";
 import type { ConfState } from "../../../../src/raft/index.ts";
 import type { ApplyOperations } from "../../../../src/storage/types.ts";
@@ -25,7 +26,7 @@ interface Assigned {
  * - `member-volume-kept`: no claim of a member is deleted.
  * - `scaling-spares-members`: scaling removes no member's pod.
  * - `restart-by-spec-only`: pods are replaced only after a change of the spec, or if the cluster of
- *   their members was replaced.
+ *   their members was replaced, or after their member was removed in order to be replaced.
  * - `roll-keeps-quorum`: a rolling restart never stops a majority.
  * - `retained-volume-kept`: volumes that the policy retains are not deleted.
  * - `gone-with-its-pods`: when the resource is gone, its pods are gone too.
@@ -125,7 +126,14 @@ export class OperatorChecks implements Check {
       );
     }
     const { whenScaled } = seen.spec.storage.retentionPolicy;
-    if (nodeId !== null && this.#formerVoters.has(nodeId) && whenScaled === "Retain") {
+    const operation = seen.status?.operation;
+    const cause = operation?.type === "RemoveMember" ? operation.cause : undefined;
+    if (cause !== undefined && !claim.isTerminating) {
+      this.#simulation.coverage.add("volumesReplaced");
+    }
+    const isRequested = cause === "Requested" || replaceRequestOf(seen)?.nodeID === String(nodeId);
+    const isRetained = whenScaled === "Retain" && !isRequested;
+    if (nodeId !== null && this.#formerVoters.has(nodeId) && isRetained) {
       this.#violate(
         "retained-volume-kept",
         `an operator deletes ${claim.name}, which the spec tells it to keep`,
@@ -184,6 +192,14 @@ export class OperatorChecks implements Check {
       return;
     }
     if (seen.status?.restore?.phase === "Stopping") {
+      return;
+    }
+    const operation = seen.status?.operation;
+    const isReplaced =
+      operation?.type === "RemoveMember" &&
+      operation.cause !== undefined &&
+      operation.ordinal === pod.ordinal;
+    if (isReplaced && this.#memberAt(pod.ordinal) === null) {
       return;
     }
     if (pod.template === templateOf(seen, image)) {

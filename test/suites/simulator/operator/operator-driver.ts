@@ -15,6 +15,7 @@ import { drawOperatorOptions, type OperatorOptions } from "./operator-options.ts
 import { SimOperatorProcess } from "./operator-process.ts";
 import { Pods } from "./pods.ts";
 import { QuorumLoss } from "./quorum-loss.ts";
+import { Replacements } from "./replacements.ts";
 import { Restoration } from "./restoration.ts";
 import { User } from "./user.ts";
 import { VolumeGrowth } from "./volume-growth.ts";
@@ -42,6 +43,7 @@ export class OperatorDriver implements MembershipDriver {
   readonly #operators: readonly SimOperatorProcess[];
   readonly #user: User;
   readonly #growth: VolumeGrowth;
+  readonly #replacements: Replacements | null;
   readonly #quorumLoss: QuorumLoss;
   readonly #restoration: Restoration;
   readonly #backups: Backups;
@@ -72,7 +74,9 @@ export class OperatorDriver implements MembershipDriver {
     const { api, pods } = this;
     const served = { simulation, api, pods, checks: this.#checks, clock };
     const kube = new KubeApi({ now: () => calendar.now }, served);
-    const parts = { ...served, kube, calendar };
+    this.#replacements =
+      simulation.options.replacesMembers === true ? new Replacements(served) : null;
+    const parts = { ...served, kube, calendar, replacements: this.#replacements };
     this.#kube = kube;
     this.#operators = Array.from(
       { length: this.options.operators },
@@ -118,6 +122,7 @@ export class OperatorDriver implements MembershipDriver {
       this.#backups.start(this.options);
     }
     this.#user.start();
+    this.#replacements?.start();
     this.#growth.start(this.options.growthMeanTicks);
     this.#quorumLoss.start(this.options.quorumLossTicks);
     for (const operator of this.#operators) {
@@ -128,6 +133,7 @@ export class OperatorDriver implements MembershipDriver {
   /** Nothing happens to pods and members any more, until all faults are over. */
   calm(): void {
     this.#user.rest();
+    this.#replacements?.rest();
     this.#growth.rest();
     this.#quorumLoss.rest();
     this.#restoration.rest();

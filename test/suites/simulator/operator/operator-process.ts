@@ -19,6 +19,7 @@ import { LOOK_MS, type OperatorClock } from "./operator-clock.ts";
 import type { OperatorOptions } from "./operator-options.ts";
 import { OperatorWire } from "./operator-wire.ts";
 import type { Pods } from "./pods.ts";
+import type { Replacements } from "./replacements.ts";
 import { SimAdmin } from "./sim-admin.ts";
 import { SimulatedHost } from "./simulated-host.ts";
 import { createKubeClient } from "./sim-kube-client.ts";
@@ -47,6 +48,7 @@ export interface OperatorProcessDependencies {
   readonly simulation: Simulation;
   readonly api: ApiServer;
   readonly pods: Pods;
+  readonly replacements: Replacements | null;
   readonly kube: KubeApi;
   readonly clock: OperatorClock;
   readonly calendar: Calendar;
@@ -153,7 +155,7 @@ export class SimOperatorProcess {
     const host = new SimulatedHost({ client: connect(), events, clock, caller });
     const admin = new SimAdmin(
       { name, usPerMs: this.#dependencies.clock.usPerMs, place: this.#place },
-      { wire, pods, simulation },
+      { wire, pods, simulation, replacements: this.#dependencies.replacements },
     );
     const reconciler = new ClusterReconciler(
       { defaultImage: "raftcluster:1" },

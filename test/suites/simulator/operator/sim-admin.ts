@@ -20,6 +20,7 @@ import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { Simulation } from "../simulation.ts";
 import { CallLost, type OperatorWire } from "./operator-wire.ts";
 import type { Pods } from "./pods.ts";
+import type { Replacements } from "./replacements.ts";
 
 const { v1 } = raft;
 
@@ -40,6 +41,7 @@ export class SimAdmin implements AdminApi {
   readonly #wire: OperatorWire;
   readonly #pods: Pods;
   readonly #simulation: Simulation;
+  readonly #replacements: Replacements | null;
 
   constructor(
     options: SimAdminOptions,
@@ -47,12 +49,14 @@ export class SimAdmin implements AdminApi {
       readonly wire: OperatorWire;
       readonly pods: Pods;
       readonly simulation: Simulation;
+      readonly replacements: Replacements | null;
     },
   ) {
     this.#options = options;
     this.#wire = dependencies.wire;
     this.#pods = dependencies.pods;
     this.#simulation = dependencies.simulation;
+    this.#replacements = dependencies.replacements;
   }
 
   async status(target: AdminTarget, options: StatusCallOptions): Promise<NodeStatus> {
@@ -60,7 +64,8 @@ export class SimAdmin implements AdminApi {
     const abandonedClusters = clusterIds === undefined ? null : { clusterIds: [...clusterIds] };
     const request = v1.StatusRequest.encode({ abandonedClusters, replacedClusterId }).finish();
     const answer = await this.#call("Status", request, { target, options });
-    return statusFrom(v1.StatusResponse.decode(answer), target.address);
+    const status = statusFrom(v1.StatusResponse.decode(answer), target.address);
+    return this.#replacements?.withScrub(status) ?? status;
   }
 
   async bootstrap(
@@ -96,9 +101,11 @@ export class SimAdmin implements AdminApi {
     await this.#change("Restart", request, { target, options, text: "" });
   }
 
-  /** No simulated node reports permanent damage to an operator. */
-  startScrub(): Promise<never> {
-    return Promise.reject(new Error("a scrub was requested"));
+  async startScrub(target: AdminTarget, id: string, options: AdminCallOptions): Promise<void> {
+    if (this.#replacements === null) {
+      throw new Error("a scrub was requested, although no member is to be replaced");
+    }
+    this.#replacements.scrub(await this.status(target, options), id);
   }
 
   /** No simulated cluster declares a mode. */

@@ -95,7 +95,13 @@ export class User {
     const spec = makeSpec({
       replicas,
       storage: { size: "1Gi", retentionPolicy: { whenDeleted: "Retain", whenScaled } },
-      membership: { promotionMaxLagEntries, joinTimeoutSeconds },
+      membership: {
+        promotionMaxLagEntries,
+        joinTimeoutSeconds,
+        ...(this.#simulation.options.replacesMembers === true
+          ? { autoReplace: { unreachableAfterSeconds: 10 } }
+          : {}),
+      },
     });
     return this.#restoration.specOf(spec);
   }

@@ -29,11 +29,6 @@ const SPREAD = {
   labelSelector: { matchLabels: { a: "b" } },
 };
 const TIME = "2026-01-01T00:00:00Z";
-const withClass = (storageClassName: string): unknown => ({
-  metadata: { name: "a" },
-  spec: { storage: { storageClassName } },
-  status: { clusterID: "1" },
-});
 
 /**
  * Values for the rules that the tables of the e2e suite do not cover. For a rule about changes, the
@@ -59,7 +54,6 @@ const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unkno
   [`${MIRROR}.source.endpoints`, ["https://[::1]:65535"], ["https://a:65536"]],
   [`${MIRROR}.source.endpoints`, ["https://a:2379/"], ["https://a:2379,https://b:2379"]],
   [`${MIRROR}.scratch.size`, "10Gi", "10"],
-  ["RaftCluster", withClass("a"), withClass("b")],
   ["RaftCluster.metadata.namespace", "team-a", "Team"],
   ["RaftCluster.metadata.labels", { a: "b" }, { "a b": "c d" }],
   ["RaftCluster.metadata.annotations", { "A.b/c": "d" }, { "a b": "c".repeat(262_144) }],

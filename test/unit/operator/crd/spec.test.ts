@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
 import { quantityValue } from "../../../../src/operator/crd/schema.ts";
 import { POD_FIELD_FORMS } from "../../../suites/e2e/pod-fields.ts";
-import { whyNotValidSpecChange, parseManifest } from "../../../../src/operator/crd/spec.ts";
+import { parseManifest } from "../../../../src/operator/crd/spec.ts";
 
 function manifest(spec: unknown = {}, metadata: unknown = { name: "demo" }): unknown {
   return { apiVersion: "raft.crabmq.io/v1alpha1", kind: "RaftCluster", metadata, spec };
@@ -249,37 +249,6 @@ describe("what pods carry", () => {
       }
     },
   );
-});
-
-describe("a change of the spec", () => {
-  it.each([
-    [{}, {}, []],
-    [{ storage: { size: "1024Mi" } }, { storage: { size: "1Gi" } }, []],
-    [{ storage: { size: "2Gi" } }, { storage: { size: "1Gi" } }, []],
-    [{ storage: { size: "1Gi" } }, { storage: { size: "2Gi" } }, []],
-    [
-      {},
-      { storage: { storageClassName: "fast" } },
-      [/storageClassName cannot be changed, added or removed, from none to fast: volumes/],
-    ],
-  ])("from %j to %j", (before, after, messages) => {
-    const cluster = { spec: specOf(before), status: { clusterID: "c" } };
-    const problems = whyNotValidSpecChange(cluster, specOf(after));
-
-    expect(problems.map(({ message }) => message)).toEqual(
-      messages.map((message) => expect.stringMatching(message) as string),
-    );
-  });
-
-  it("may correct the storage class until the cluster is made", () => {
-    const before = specOf({ storage: { storageClassName: "fsat" } });
-    const after = specOf({ storage: { storageClassName: "fast" } });
-
-    expect(whyNotValidSpecChange({ spec: before }, after)).toEqual([]);
-    expect(whyNotValidSpecChange({ spec: before, status: { clusterID: "c" } }, after)).toHaveLength(
-      1,
-    );
-  });
 });
 
 describe("a quantity", () => {

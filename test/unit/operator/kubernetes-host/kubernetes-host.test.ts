@@ -38,6 +38,7 @@ describe("kubernetes host: observe", () => {
     expect(seen.workload).toEqual({
       ...PLAIN_WORKLOAD,
       size: 2,
+      claimTemplate: { storageClassName: null, bytes: 2 ** 30 },
       version: 1,
       image: "node:1",
       upToDate: true,
@@ -424,7 +425,7 @@ describe("kubernetes host: ensure", () => {
     expect(claims()).toEqual(before);
   });
 
-  it("says that a StatefulSet cannot change its storage class", async () => {
+  it("recreates the StatefulSet for another storage class, and leaves its pods", async () => {
     await using world = await startWorld();
     const { cluster } = await world.observe();
     await world.host.ensure(cluster, workload(1, "i"), SIGNAL);
@@ -434,8 +435,11 @@ describe("kubernetes host: ensure", () => {
 
     const error = await errorOf(world.host.ensure(changed, workload(1, "i"), SIGNAL));
 
-    expect(error.code).toBe("INVALID");
-    expect(error.message).toContain("spec.storage.storageClassName cannot change");
+    expect(error.code).toBe("UNAVAILABLE");
+    expect(world.server.requests.at(-1)).toMatchObject({
+      method: "DELETE",
+      body: { propagationPolicy: "Orphan" },
+    });
   });
 
   it("refuses resources that the API server takes where it has no policies", async () => {

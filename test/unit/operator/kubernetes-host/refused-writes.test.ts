@@ -198,12 +198,13 @@ describe("kubernetes host: a mistyped storage class", () => {
     expect(world.server.get("persistentvolumeclaims", "data-demo-0")).not.toBeNull();
   });
 
-  it("stays where a cluster was made", async () => {
+  it("keeps its claims where a cluster was made", async () => {
     await using world = await startMistyped({ status: { phase: "Pending" } });
     world.server.change("raftclusters", "demo", { status: { clusterID: "c" } }, "status");
 
     const error = await errorOf(world.host.ensure((await world.observe()).cluster, again, SIGNAL));
 
-    expect(error.code).toBe("INVALID");
+    expect(error.code).toBe("UNAVAILABLE");
+    expect(world.server.get("persistentvolumeclaims", "data-demo-0")).not.toBeNull();
   });
 });

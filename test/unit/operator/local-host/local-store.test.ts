@@ -80,22 +80,6 @@ describe("the state file", () => {
     });
   });
 
-  it("refuses a change of the spec that the definition forbids", async () => {
-    const { store } = await makeStore();
-    await store.apply(makeManifest(), 0, SIGNAL);
-    await store.change(
-      (state) =>
-        state.resource === null
-          ? state
-          : { ...state, resource: { ...state.resource, status: { clusterID: "c" } } },
-      SIGNAL,
-    );
-
-    await expect(
-      store.apply(makeManifest({ storage: { storageClassName: "fast" } }), 0, SIGNAL),
-    ).rejects.toThrow("spec.storage.storageClassName cannot be changed");
-  });
-
   it("forgets a resource without a finalizer at once, and refuses to apply to one that is being deleted", async () => {
     const { store } = await makeStore();
     await store.apply(makeManifest(), 0, SIGNAL);

@@ -876,7 +876,7 @@ export class FakeWorld implements Host, AdminApi {
       problem: running ? null : (this.problems.get(ordinal) ?? "ContainerCreating"),
       termination:
         pod.terminating && this.terminationDueAt !== null
-          ? { dueAt: this.terminationDueAt, ifOverdue: "do something" }
+          ? { dueAt: this.terminationDueAt, ifOverdue: "do something", isForced: false }
           : null,
       ...this.#placeOf(ordinal),
       adminAddress: String(ordinal),

@@ -1,21 +1,22 @@
 import type { RemoveMemberOperation, ScrubRequest } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { NodeScrub } from "../facts/node-integrity.ts";
-import { obstacleToReplacing, riskToLastCopy } from "./damage-obstacles.ts";
+import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { actIn, blockedBy, type MembershipDecision, waitIn } from "./decision.ts";
-import { waitingForVolume } from "./delete-volume.ts";
+import { deleteVolume, waitingForVolume } from "./delete-volume.ts";
 import { type MembershipView, namesOf, normalEvent, type ViewMember } from "./membership-view.ts";
 import { lostMembers } from "./replace.ts";
 import {
-  cancelRemoval,
-  cleanUpAfterRemoval,
-  moveLeadership,
-  removeVoter,
-  victimOf,
-} from "./scale-in.ts";
+  becauseOf,
+  dueReplacements,
+  type Replacement,
+  replacementOf,
+} from "./replacement-cause.ts";
+import { obstacleToReplacing, riskToLastCopy, votersToScrub } from "./replacement-obstacles.ts";
+import { cancelRemoval, cleanUpAfterRemoval, moveLeadership, removeVoter } from "./scale-in.ts";
 
 /**
- * Before a damaged member is removed, the other members must pass a scrub (a full check of their
+ * Before a member is replaced, the other members must pass a scrub (a full check of their
  * stored data). The results stay valid for this long after the request, plus the time that the
  * slowest scrub took.
  */
@@ -27,93 +28,96 @@ const RESULT_VALID_MS = 600_000;
 const SCRUB_AGAIN_MS = 60_000;
 
 /**
- * Begins to replace a voter whose data is permanently damaged. The other voters scrub (fully check)
- * their data, the damaged one is removed from the configuration, and only then is its volume
- * deleted. A new member is then added as usual.
+ * Begins the most urgent replacement that nothing prevents. The other voters scrub (fully check)
+ * their data, the member is removed from the configuration, and only then is its volume deleted. A
+ * new member is then added as usual. If all due replacements are prevented, the result is the
+ * obstacle to the most urgent one. It is null if none is due.
  *
  * Removing the member first has two advantages over deleting its volume first. The leader refuses
  * the removal if the members have changed since the scrubs. And the others have committed the
  * removal, so they hold every entry before it.
  */
-export function startReplacingDamaged(
-  view: MembershipView,
-  damaged: ViewMember,
-): MembershipDecision {
-  const obstacle = obstacleOf(view, damaged);
-  if (obstacle !== null) {
-    return obstacle;
-  }
-  const volume = view.volumeAt(damaged.ordinal);
-  const message = `replacing node ${damaged.nodeID} on ${damaged.podName}, whose volume is damaged: the other members scrub their data first`;
+export function startGuardedReplacement(view: MembershipView): MembershipDecision | null {
+  const decisions = dueReplacements(view).map(
+    (replacement) => obstacleToReplacing(view, replacement) ?? reserve(view, replacement),
+  );
+  return decisions.find(({ kind }) => kind === "act") ?? decisions[0] ?? null;
+}
+
+function reserve(view: MembershipView, { member, cause }: Replacement): MembershipDecision {
+  const volume = view.volumeAt(member.ordinal);
+  const message = `replacing node ${member.nodeID} on ${member.podName}, because ${becauseOf(cause)}: the other members scrub their data first`;
   return actIn(
     "Scrubbing",
     {
       kind: "reserve",
       operation: {
         type: "RemoveMember",
-        nodeID: damaged.nodeID,
-        ordinal: damaged.ordinal,
-        storeID: damaged.storeID,
+        nodeID: member.nodeID,
+        ordinal: member.ordinal,
+        storeID: member.storeID,
         ...(volume === null ? {} : { volumeUID: volume.uid }),
-        scrub: newRequest(view, damaged),
+        cause,
+        scrub: newRequest(view, member),
         startedAt: rfc3339(view.nowMs),
       },
       highestNodeId: view.highestNodeId,
-      event: normalEvent("ReplacingDamagedMember", message),
+      event: normalEvent(
+        cause === "Damaged" ? "ReplacingDamagedMember" : "ReplacingMember",
+        message,
+      ),
     },
     message,
   );
 }
 
-export function continueReplacingDamaged(
+/**
+ * Continues a replacement. Its cause and all obstacles are checked again before every step, until
+ * the member's removal is committed.
+ */
+export function continueGuardedReplacement(
   view: MembershipView,
   operation: RemoveMemberOperation,
   request: ScrubRequest,
 ): MembershipDecision {
-  const damaged = view.memberOf(operation.nodeID);
-  if (damaged === null) {
+  const member = view.memberOf(operation.nodeID);
+  if (member === null) {
     return giveUpVolume(view, operation);
   }
-  const stays = `node ${damaged.nodeID} on ${damaged.podName} stays for now`;
+  const stays = `node ${member.nodeID} on ${member.podName} stays for now`;
   const [lost] = lostMembers(view);
   if (lost !== undefined) {
     return cancelRemoval(`${stays}: ${lost.podName}, whose volume is gone, is replaced first`);
   }
-  if (view.nodeOf(damaged) === null) {
+  const { cause = "Damaged" } = operation;
+  const replacement = replacementOf(view, member);
+  if (replacement === null && cause === "Damaged" && view.nodeOf(member) === null) {
     // The damaged member that is to be replaced does not respond, so the replacement waits. Only
     // the member's own response can show that its data is still damaged and has not diverged from
     // the majority's.
-    return waitIn("Scrubbing", view.silenceAt(damaged.ordinal));
+    return waitIn("Scrubbing", view.silenceAt(member.ordinal));
   }
-  if (view.damageOf(damaged)?.kind !== "Permanent") {
-    return cancelRemoval(`${stays}: it no longer reports permanent damage`);
+  if (replacement === null) {
+    return cancelRemoval(`${stays}: the cause of its replacement (${cause}) has ended`);
   }
-  const obstacle = obstacleOf(view, damaged);
+  const obstacle = obstacleToReplacing(view, replacement);
   if (obstacle !== null) {
-    // Something prevents replacing the damaged member now. If another member reports a problem with
-    // its data too, the replacement is cancelled instead of paused, so that it later starts with
-    // new scrubs (full checks of the other members' data). Scrubs from before that problem was
-    // fixed must not count.
-    const isRisky = riskToLastCopy(view, damaged.nodeID) !== null;
-    return isRisky || obstacle.reason === "MemberDamaged"
-      ? cancelRemoval(obstacle.message)
-      : { ...obstacle, phase: "Scrubbing" };
+    // Something prevents replacing the member now. If another member reports a problem with its
+    // data, the replacement is cancelled instead of paused, so that it later starts with new scrubs
+    // (full checks of the other members' data). Scrubs from before that problem was fixed must not
+    // count. It also makes way for another replacement that can begin.
+    const mayPause =
+      obstacle.reason === "MembersNotHealthy" &&
+      riskToLastCopy(view, member.nodeID) === null &&
+      startGuardedReplacement(view)?.kind !== "act";
+    return mayPause ? { ...obstacle, phase: "Scrubbing" } : cancelRemoval(obstacle.message);
   }
   return (
-    awaitScrubs(view, { operation, request, damaged }) ??
-    (damaged.node.nodeId === view.leader.nodeId
-      ? moveLeadership(view, damaged)
-      : removeVoter(view, damaged))
+    awaitScrubs(view, { operation, request, member }) ??
+    (member.node.nodeId === view.leader.nodeId
+      ? moveLeadership(view, member)
+      : removeVoter(view, member))
   );
-}
-
-function obstacleOf(
-  view: MembershipView,
-  damaged: ViewMember,
-): ReturnType<typeof obstacleToReplacing> {
-  const isSurplus =
-    view.voters.length > view.spec.replicas && victimOf(view)?.nodeID === damaged.nodeID;
-  return obstacleToReplacing(view, damaged, { isSurplus });
 }
 
 /**
@@ -139,18 +143,18 @@ function awaitScrubs(
   replacement: {
     readonly operation: RemoveMemberOperation;
     readonly request: ScrubRequest;
-    readonly damaged: ViewMember;
+    readonly member: ViewMember;
   },
 ): MembershipDecision | null {
-  const { operation, request, damaged } = replacement;
-  const before = `before the damaged ${damaged.podName} is replaced`;
+  const { operation, request, member } = replacement;
+  const before = `before ${member.podName} is replaced`;
   const scrubAgain = (why: string): MembershipDecision =>
     actIn(
       "Scrubbing",
-      { kind: "amend", operation: { ...operation, scrub: newRequest(view, damaged) } },
+      { kind: "amend", operation: { ...operation, scrub: newRequest(view, member) } },
       `the other members scrub their data again ${before}, because ${why}`,
     );
-  // A damaged member is only removed after the others have passed a scrub (a full check of their
+  // A member is only removed after the others have passed a scrub (a full check of their
   // data), and the scrubs are repeated if the spec or the members have changed since they were
   // requested. That includes pausing the cluster, which also changes the spec's generation.
   if (
@@ -159,9 +163,10 @@ function awaitScrubs(
   ) {
     return scrubAgain("the spec or the members have changed");
   }
-  const others = view.voters
-    .filter(({ nodeID }) => nodeID !== damaged.nodeID)
-    .map((voter) => ({ voter, ...progressOf(view, voter, request) }));
+  const others = votersToScrub(view, member).map((voter) => ({
+    voter,
+    ...progressOf(view, voter, request),
+  }));
   const idle = others.find(({ isRunning, result }) => !isRunning && result === null)?.voter;
   const pod = idle === undefined ? null : view.podOf(idle);
   if (pod !== null) {
@@ -210,43 +215,56 @@ function areOutdated(results: readonly NodeScrub[], request: ScrubRequest, nowMs
 }
 
 /**
- * Deletes the volume of a damaged member whose removal is committed. The volume is kept while
- * another member reports a problem, because it may hold the last good copy of some data.
+ * Deletes the volume of a member whose removal is committed. The volume is kept while another
+ * member reports a problem, because it may hold the last good copy of some data.
  */
 function giveUpVolume(view: MembershipView, operation: RemoveMemberOperation): MembershipDecision {
-  const { nodeID, ordinal, volumeUID } = operation;
+  const { nodeID, ordinal, volumeUID, cause = "Damaged" } = operation;
   const volume = view.volumeAt(ordinal);
-  if (volume === null || volume.uid !== volumeUID || !view.mayDiscardVolumes) {
+  const request = view.replaceRequest?.nodeID === nodeID ? view.replaceRequest : null;
+  const mayDiscard = view.mayDiscardVolumes || cause === "Requested" || request !== null;
+  if (volume === null || volume.uid !== volumeUID || !mayDiscard) {
     return cleanUpAfterRemoval(view, operation);
   }
-  const risk = volume.terminating ? null : riskToLastCopy(view, nodeID);
+  const isGivenUp = volume.terminating || request?.acceptsDataLoss === true;
+  const risk = isGivenUp ? null : riskToLastCopy(view, nodeID);
   if (risk !== null) {
-    const kept = `the damaged volume ${volume.name} is kept`;
+    const kept = `the volume ${volume.name} of the removed node ${nodeID} is kept`;
     return risk.endsByItself
       ? waitIn("DeletingVolume", `${kept} until ${risk.why}`)
       : blockedBy("MemberDamaged", `${kept}, because ${risk.why}`, "DeletingVolume");
   }
-  if (view.canRemovePodAt(ordinal)) {
-    return cleanUpAfterRemoval(view, operation);
-  }
   const pod = view.podAt(ordinal)?.pod;
+  const { uid, name } = volume;
+  const because = `node ${nodeID} was removed, because ${becauseOf(cause)}`;
+  const discard = (force: boolean): MembershipDecision =>
+    actIn(
+      "DeletingVolume",
+      { kind: "discardVolume", ordinal, uid, name, podUid: pod?.uid ?? null, force, because },
+      `giving up the volume ${name}: ${because}`,
+    );
+  // A pod on a dead machine stays terminating forever, and blocks its claim and its ordinal. It is
+  // safe to delete this one by force. If its process still runs, that process is no member any
+  // more, and the next pod does not share its volume.
+  if (pod?.termination?.isForced === false && overduePodSentence(pod, view.nowMs) !== null) {
+    return discard(true);
+  }
+  if (view.canRemovePodAt(ordinal)) {
+    // Scaling in would retain this volume, but a user has asked for its deletion.
+    return pod === undefined && !view.mayDiscardVolumes
+      ? deleteVolume(volume, { phase: "DeletingVolume", because })
+      : cleanUpAfterRemoval(view, operation);
+  }
   if (pod?.terminating === true) {
     return view.waitUntilGone(ordinal, {
       phase: "StoppingPod",
       message: `waiting until ${pod.name} is gone`,
     });
   }
-  // Checks whether a pod still uses the removed member's damaged volume, which would block its
-  // deletion. A pod that is not scheduled to a Kubernetes node yet is a new one and does not count.
+  // Checks whether a pod still uses the removed member's volume, which would block its deletion. A
+  // pod that is not scheduled to a Kubernetes node yet is a new one and does not count.
   const isInUse = pod !== undefined && (pod.running || pod.machine !== null);
-  if (volume.terminating && !isInUse) {
-    return waitIn("DeletingVolume", waitingForVolume(volume));
-  }
-  const { uid, name } = volume;
-  const because = `it is damaged, and node ${nodeID} was removed after the other members had passed a scrub`;
-  return actIn(
-    "DeletingVolume",
-    { kind: "discardVolume", ordinal, uid, name, podUid: pod?.uid ?? null, because },
-    `giving up the volume ${name}: ${because}`,
-  );
+  return volume.terminating && !isInUse
+    ? waitIn("DeletingVolume", waitingForVolume(volume))
+    : discard(false);
 }
