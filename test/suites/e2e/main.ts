@@ -32,6 +32,7 @@ import { INSTALL_BY_MANIFEST } from "./scenarios/install-by-manifest.ts";
 import { JOB_QUEUE } from "./scenarios/job-queue.ts";
 import { LIVE_PAGE } from "./scenarios/live-page.ts";
 import { LOSSES } from "./scenarios/losses.ts";
+import { RESTORE_IN_PLACE } from "./scenarios/restore-in-place.ts";
 import { LOST_QUORUM } from "./scenarios/lost-quorum.ts";
 import { MAINTENANCE } from "./scenarios/maintenance.ts";
 import { MANIFEST_FILES } from "./scenarios/manifest-files.ts";
@@ -157,6 +158,7 @@ const SCENARIOS: readonly Scenario[] = [
   VOLUME_GROWTH,
   SUSPENSION,
   LOST_QUORUM,
+  RESTORE_IN_PLACE,
   WHOLE_LIFE,
   S3_BACKUPS,
   CONTINUOUS_BACKUP,
