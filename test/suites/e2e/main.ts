@@ -93,6 +93,7 @@ import { USERS } from "./scenarios/users.ts";
 import { VOLUME_GROWTH } from "./scenarios/volume-growth.ts";
 import { MUTE_FOLLOWER } from "./scenarios/mute-follower.ts";
 import { EVICTIONS } from "./scenarios/evictions.ts";
+import { WRONG_DELETE } from "./scenarios/wrong-delete.ts";
 import { WHOLE_LIFE } from "./scenarios/whole-life.ts";
 import { WATCHED_NAMESPACES } from "./scenarios/watched-namespaces.ts";
 import { RaftStore } from "./raft-store.ts";
@@ -170,6 +171,7 @@ const SCENARIOS: readonly Scenario[] = [
   IDENTITY,
   BLOCKED_SCALING,
   RETENTION,
+  WRONG_DELETE,
   VOLUMES_SET_BACK,
   COPIED_UNDER_ANOTHER_NAME,
   RESTORED_CLAIMS,
