@@ -3390,7 +3390,9 @@ spec:
     - name: members
       expression: dyn(params).?status.?members.orValue([])
     - name: isMembersClaim
-      expression: "size(variables.members) == 0 ? variables.name.matches('^data-' + variables.cluster + '-(0|[1-9][0-9]*)$') : variables.members.exists(member, variables.name == 'data-' + variables.cluster + '-' + string(member.ordinal))"
+      expression: "size(variables.members) == 0 ? variables.name.matches('^data-' + variables.cluster + '-(0|[1-9][0-9]*)$') : variables.members.exists(member, member.role != 'Learner' && variables.name == 'data-' + variables.cluster + '-' + string(member.ordinal))"
+    - name: hasVolume
+      expression: dyn(oldObject).?spec.?volumeName.orValue('') != ''
     - name: isAbandoned
       expression: dyn(params).?status.?abandoned.?volumes.orValue([]).exists(volume, volume.uid == dyn(oldObject).metadata.uid)
     - name: advice
@@ -3402,7 +3404,7 @@ spec:
     - expression: "!(variables.deleted == 'namespaces' && variables.isProtected)"
       reason: Forbidden
       messageExpression: "'in this namespace, ' + variables.advice"
-    - expression: "!(variables.deleted == 'persistentvolumeclaims' && variables.isProtected && variables.isMembersClaim && !variables.isAbandoned && !variables.isExempt)"
+    - expression: "!(variables.deleted == 'persistentvolumeclaims' && variables.isProtected && variables.isMembersClaim && variables.hasVolume && !variables.isAbandoned && !variables.isExempt)"
       reason: Forbidden
       messageExpression: "'this claim holds the data of a member, and ' + variables.advice"
     - expression: "!(variables.deleted == 'secrets' && variables.isProtected && !variables.isExempt && ['-admin-token', '-authority', '-users'].exists(suffix, variables.name == variables.cluster + suffix))"

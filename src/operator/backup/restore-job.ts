@@ -2,7 +2,7 @@ import { RAISE_REVISION_VARIABLE } from "../crd/restore-variables.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
 import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
-import { DATA_PATH } from "../kubernetes-host/manifests/pod-template.ts";
+import { buildPodTemplate, DATA_PATH } from "../kubernetes-host/manifests/pod-template.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { hashOf } from "../crd/template-hash.ts";
 import { JOB_RESOURCES, jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
@@ -95,45 +95,58 @@ export function buildRestoreJob(
       ...ATTEMPTS,
       template: {
         metadata: podMetadata(cluster, { labels: jobLabels(name, "restore") }),
-        spec: buildDestinationPod(destination, cluster, {
-          image,
-          args: [
-            "snapshot",
-            "restore",
-            locationIn(destination, path),
-            `--data-dir=${DATA_PATH}`,
-            ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
-            ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
-            ...(timeline === undefined ? [] : [`--timeline=${timeline}`]),
-            ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
-            ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
-            ...(inPlace?.args ?? []),
-          ],
-          encryption,
-          resources: {
-            defaults: IS_STREAMED.test(path) ? [JOB_RESOURCES] : [JOB_RESOURCES, SPOOL_RESOURCES],
-          },
-          env: [
-            { name: "TMPDIR", value: SPOOL_PATH },
-            ...(above === undefined
-              ? []
-              : [{ name: RAISE_REVISION_VARIABLE, value: String(above) }]),
-          ],
-          mounts: [
-            { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },
-            { name: "spool", mountPath: SPOOL_PATH },
-          ],
-          volumes: [
-            { name: "spool", emptyDir: {} },
-            {
-              name: DATA_VOLUME_NAME,
-              persistentVolumeClaim: { claimName: claimName(name, inPlace?.ordinal ?? 0) },
+        spec: {
+          ...buildDestinationPod(destination, cluster, {
+            image,
+            args: [
+              "snapshot",
+              "restore",
+              locationIn(destination, path),
+              `--data-dir=${DATA_PATH}`,
+              ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
+              ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
+              ...(timeline === undefined ? [] : [`--timeline=${timeline}`]),
+              ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
+              ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
+              ...(inPlace?.args ?? []),
+            ],
+            encryption,
+            resources: {
+              defaults: IS_STREAMED.test(path) ? [JOB_RESOURCES] : [JOB_RESOURCES, SPOOL_RESOURCES],
             },
-          ],
-        }),
+            env: [
+              { name: "TMPDIR", value: SPOOL_PATH },
+              ...(above === undefined
+                ? []
+                : [{ name: RAISE_REVISION_VARIABLE, value: String(above) }]),
+            ],
+            mounts: [
+              { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },
+              { name: "spool", mountPath: SPOOL_PATH },
+            ],
+            volumes: [
+              { name: "spool", emptyDir: {} },
+              {
+                name: DATA_VOLUME_NAME,
+                persistentVolumeClaim: { claimName: claimName(name, inPlace?.ordinal ?? 0) },
+              },
+            ],
+          }),
+          ...(inPlace === undefined ? {} : placementOfMembers(cluster, image)),
+        },
       },
     },
   };
+}
+
+/**
+ * A volume may be bound to the Kubernetes node or zone of the first pod that uses it. The Job must
+ * therefore run where the new member may run beside the old ones.
+ */
+function placementOfMembers(cluster: RaftCluster, image: string): Record<string, unknown> {
+  const { spec } = buildPodTemplate(cluster, image);
+  const fields = ["affinity", "topologySpreadConstraints"];
+  return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.includes(field)));
 }
 
 /** Whether `spec.auxiliaryPods` has changed since this restore Job was created. */

@@ -45,7 +45,11 @@ spec:
       expression: >-
         size(variables.members) == 0
         ? variables.name.matches('^data-' + variables.cluster + '-(0|[1-9][0-9]*)$')
-        : variables.members.exists(member, variables.name == 'data-' + variables.cluster + '-' + string(member.ordinal))
+        : variables.members.exists(member, member.role != 'Learner'
+        && variables.name == 'data-' + variables.cluster + '-' + string(member.ordinal))
+    # A claim without a volume holds no data. The operator deletes it once its class is corrected.
+    - name: hasVolume
+      expression: dyn(oldObject).?spec.?volumeName.orValue('') != ''
     - name: isAbandoned
       expression: dyn(params).?status.?abandoned.?volumes.orValue([]).exists(volume, volume.uid == dyn(oldObject).metadata.uid)
     - name: advice
@@ -66,7 +70,7 @@ spec:
       messageExpression: "'in this namespace, ' + variables.advice"
     - expression: >-
         !(variables.deleted == 'persistentvolumeclaims' && variables.isProtected
-        && variables.isMembersClaim && !variables.isAbandoned && !variables.isExempt)
+        && variables.isMembersClaim && variables.hasVolume && !variables.isAbandoned && !variables.isExempt)
       reason: Forbidden
       messageExpression: "'this claim holds the data of a member, and ' + variables.advice"
     - expression: >-

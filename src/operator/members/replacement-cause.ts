@@ -31,12 +31,12 @@ const CAUSES: Readonly<Record<ReplacementCause, Cause>> = {
     // or the scrubs of the other members would be thrown away at each of its restarts.
     applies: (view, member) =>
       isDiskFailingAt(view, member.ordinal) &&
-      !isSurplus(view, member) &&
+      !isLeaving(view, member) &&
       (!member.isHealthy || view.operation?.nodeID === member.nodeID),
     because: "its disk keeps failing with I/O errors",
   },
   Unreachable: {
-    applies: (view, member) => isUnreachableForTooLong(view, member) && !isSurplus(view, member),
+    applies: (view, member) => isUnreachableForTooLong(view, member) && !isLeaving(view, member),
     because: "it has been unreachable for too long",
   },
   VolumeChange: {
@@ -85,6 +85,11 @@ export function isSurplus(view: MembershipView, { nodeID }: ViewMember): boolean
   return view.voters.length > view.spec.replicas && victimOf(view)?.nodeID === nodeID;
 }
 
+/** Like `isSurplus`, but false for the extra member that a change of the volumes still needs. */
+function isLeaving(view: MembershipView, member: ViewMember): boolean {
+  return view.voters.length > view.target && isSurplus(view, member);
+}
+
 /** Whether the disk at this ordinal keeps failing, and the spec asks to replace such disks. */
 export function isDiskFailingAt(view: MembershipView, ordinal: number): boolean {
   const pod = view.podAt(ordinal)?.pod;
@@ -113,6 +118,16 @@ function isUnreachableForTooLong(view: MembershipView, member: ViewMember): bool
     seconds !== undefined &&
     since !== undefined &&
     isUnreachable(view, member) &&
+    !isStuckInRollingUpdate(view, member) &&
     view.hasPassedSince(since.time, seconds * 1000)
   );
+}
+
+/**
+ * Whether this member's pod has a new spec that others do not have yet. The spec may be why it does
+ * not start, as with a mistyped image, and a new volume would not cure that.
+ */
+function isStuckInRollingUpdate(view: MembershipView, { ordinal }: ViewMember): boolean {
+  const isOutdatedAt = (at: number): boolean => view.podAt(at)?.pod.outdatedBy === "spec";
+  return !isOutdatedAt(ordinal) && view.voters.some((voter) => isOutdatedAt(voter.ordinal));
 }

@@ -8,6 +8,7 @@ import { isStoppedByDamage } from "../members/damage.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
+import { abandonedOrdinals } from "../members/ordinals.ts";
 import type { SurvivorCall } from "./step.ts";
 
 /**
@@ -77,7 +78,10 @@ function startRecovery(
   }
   const { report } = seen;
   if (report.kind === "unreachable") {
-    return { kind: "wait" };
+    // A request that a restore has overtaken must not hold up the restored cluster.
+    return abandonedOrdinals(observation).includes(seen.pod.ordinal)
+      ? refusalOf(`${podName} has no data of this cluster`)
+      : { kind: "wait" };
   }
   if (report.status.storeId !== storeId) {
     return refusalOf(`${podName} is on store ${report.status.storeId}, not on ${storeId}`);

@@ -84,10 +84,10 @@ export function unconfirmedPods({
 
 /** Each call for a member's status has told it that its cluster is abandoned. */
 function stopMembers(facts: RestoreFacts): RestoreDecision | null {
-  const { observation, restore } = facts;
+  const { observation } = facts;
   const { cluster, adminToken, abandonedClusterIds: listed = [] } = observation;
   const clusterIds = cluster.status?.abandoned?.clusterIDs ?? [];
-  if (adminToken !== null && !listed.includes(restore.replacedClusterID)) {
+  if (adminToken !== null && clusterIds.some((id) => !listed.includes(id))) {
     return { kind: "step", step: { kind: "abandonCluster", clusterIds } };
   }
   const unreachable = unconfirmedPods(facts);

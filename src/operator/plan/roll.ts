@@ -120,8 +120,12 @@ function mayGo(
       return keepingUp - 1 >= majorityOf(voters.count) || (leader === null && areAllAble);
     case "voting":
     case "leading": {
-      const { operation } = observation.cluster.status ?? {};
+      const { spec, status } = observation.cluster;
+      const operation = status?.operation;
+      // Between the two halves of a replacement, two voters are left, and both are needed.
+      const lacksThirdVoter = voters.count === 2 && spec.replicas > 2;
       return (
+        !lacksThirdVoter &&
         (operation === undefined || operation.type === "Bootstrap") &&
         members.length > 0 &&
         members.every(({ podName, ready }) => ready || podName === pod.name)

@@ -99,9 +99,9 @@ function createCluster(name: string, spec: object): Promise<string> {
   return eventually(() => create(CLUSTERS, { ...type, metadata: { name }, spec }));
 }
 
-function createClaim(name: string): Promise<string> {
+function createClaim(name: string, volumeName: string): Promise<string> {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  return create(CLAIMS, { metadata: { name }, spec });
+  return create(CLAIMS, { metadata: { name }, spec: { ...spec, volumeName } });
 }
 
 async function check(): Promise<string | undefined> {
@@ -137,7 +137,7 @@ describe.skipIf(!existsSync(PROGRAM))("deletion protection (needs kube-apiserver
     await createCluster("demo", { deletionProtection: true });
     await createCluster("other", {});
     for (const end of [0, 1, 2, 3, "copy"]) {
-      uids.push(await createClaim(`data-demo-${end}`));
+      uids.push(await createClaim(`data-demo-${end}`, `volume-${end}`));
     }
     for (const name of SECRET_NAMES) {
       await create(SECRETS, { metadata: { name } });
@@ -173,13 +173,20 @@ describe.skipIf(!existsSync(PROGRAM))("deletion protection (needs kube-apiserver
     expect(await refused(["/api/v1/namespaces/kube-node-lease"])).toEqual([]);
   });
 
-  it("leaves out abandoned claims and those of removed members", async () => {
-    const members = [0, 1, 2].map((ordinal) => ({
+  it("leaves out a claim that has no volume, whose StorageClass may be mistyped", async () => {
+    await createClaim("data-demo-5", "");
+
+    expect(await refused(claims(5))).toEqual([]);
+  });
+
+  it("leaves out abandoned claims, and those of learners and removed members", async () => {
+    await createClaim("data-demo-4", "volume-4");
+    const members = [0, 1, 2, 4].map((ordinal) => ({
       nodeID: `${ordinal + 1}`,
       podName: `demo-${ordinal}`,
       ordinal,
       address: "address",
-      role: "Voter",
+      role: ordinal === 4 ? "Learner" : "Voter",
       ready: true,
       storeID: "store",
     }));
@@ -190,7 +197,9 @@ describe.skipIf(!existsSync(PROGRAM))("deletion protection (needs kube-apiserver
     const status = { members, abandoned: { clusterIDs: ["old"], volumes } };
     await client.replaceStatus(DEMO, { ...(await client.get(DEMO, SIGNAL))!, status }, SIGNAL);
 
-    await eventually(async () => expect(await refused(claims(0, 1, 2, 3))).toEqual(claims(1, 2)));
+    await eventually(async () =>
+      expect(await refused(claims(0, 1, 2, 3, 4))).toEqual(claims(1, 2)),
+    );
   });
 
   it("lets the operator delete exactly the claim that it has marked", async () => {

@@ -192,3 +192,16 @@ describe("the network policy of auxiliary pods", () => {
     ]);
   });
 });
+
+it("runs the Job of a restore in place only where the new member may run", () => {
+  const cluster = sampleCluster();
+  const inPlace = { name: "restore", ordinal: 3, args: [] };
+  const job = buildRestoreJob(cluster, { source: { destination, path: "f/" }, image, inPlace });
+  const { affinity, topologySpreadConstraints } = buildPodTemplate(cluster, image).spec;
+
+  expect(affinity ?? topologySpreadConstraints).toBeDefined();
+  expect(valueAt(job, "spec", "template", "spec", "affinity")).toEqual(affinity);
+  expect(valueAt(job, "spec", "template", "spec", "topologySpreadConstraints")).toEqual(
+    topologySpreadConstraints,
+  );
+});

@@ -110,6 +110,20 @@ describe("a requested replacement", () => {
     expect(world.voterIds).toEqual([2, 3, 4]);
   });
 
+  it("restarts neither of the two remaining voters for a rolling update", async () => {
+    const world = await start();
+    const uids = (): unknown[] => [0, 1].map((ordinal) => world.pods.get(ordinal)?.uid);
+    const before = uids();
+    world.starting.add(2);
+    world.created = (ordinal) => world.starting.add(ordinal);
+    world.changeSpec({});
+    world.request(3);
+
+    await settle(world);
+
+    expect([world.voterIds, uids()]).toEqual([[1, 2], before]);
+  });
+
   it("is called off when the request is withdrawn", async () => {
     const world = await start();
     world.scrubsPass = false;
@@ -179,6 +193,33 @@ describe("an automatic replacement", () => {
     await settle(world, after(400));
 
     expectUntouched(world);
+  });
+
+  it("does not follow a new spec with which the first pod cannot start", async () => {
+    const world = await start(AUTOMATIC);
+    world.cutOff.add(2);
+    world.changeSpec({});
+    Object.assign(world.pods.get(2) ?? {}, { upToDate: true });
+
+    await settle(world);
+    await settle(world, after(400));
+
+    expectUntouched(world);
+  });
+
+  it("also covers the extra member of a change of the volumes", async () => {
+    const world = await start(AUTOMATIC);
+    world.scrubsPass = false;
+    world.changeStorage({ storageClassName: "fast" });
+    await settle(world);
+    expect(world.voterIds).toEqual([1, 2, 3, 4]);
+
+    world.scrubsPass = true;
+    world.crashLoop(3, EIO);
+    await settle(world, after(100));
+
+    expectReady(world, [0, 1, 2]);
+    expect(world.classes).toEqual(["fast", "fast", "fast"]);
   });
 
   it("does not follow a single I/O error", async () => {

@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { RaftCluster, RestoreStatus } from "../../../../src/operator/crd/api-types.ts";
+import {
+  type RaftCluster,
+  RECOVER_FROM,
+  type RestoreStatus,
+} from "../../../../src/operator/crd/api-types.ts";
 import { RESTORE, type RestoreRequest } from "../../../../src/operator/crd/restore.ts";
 import type {
   DeclaredUser,
@@ -240,6 +244,23 @@ describe("a restore in place", () => {
     await scene.confirm({ down: ["demo-1", "demo-2"] });
 
     scene.expectRestored([3, 4, 5]);
+  });
+
+  it("is not held up by a request to recover from an old member that stays silent", async () => {
+    const scene = await Scene.start();
+    const { world } = scene;
+    await scene.ask();
+    await scene.confirm();
+    world.pods.set(1, { uid: "on-a-dead-machine", terminating: true, upToDate: true });
+    world.finishTermination = () => undefined;
+    const cluster = world.current();
+    const annotations = { [RECOVER_FROM]: "demo-1/its-store" };
+    world.cluster = { ...cluster, metadata: { ...cluster.metadata, annotations } };
+
+    await scene.run();
+
+    expect(world.pods.get(1)?.uid).toBe("on-a-dead-machine");
+    expect(world.current().metadata.annotations?.[RECOVER_FROM]).toBeUndefined();
   });
 
   it("waits for the archive before it abandons the old cluster", async () => {
