@@ -64,12 +64,18 @@ export const RESTORE_IN_PLACE: Scenario = {
 async function restoreTwice(scene: Scene): Promise<void> {
   const { context, cluster, run } = scene;
   const before = await statusOf(scene);
-  const service = await context.kubernetes.get("service", { ...cluster, name: "demo-client" });
-  const address = `${textAt(service, "spec", "clusterIP")}:${CLIENT_PORT}`;
+  const hosts: string[] = [];
   const acknowledged: { readonly name: string; readonly revision: number }[] = [];
   await using writes = new AcknowledgedWrites(async (name) => {
-    // Each write has its own connection, so that the Service can send it to any ready pod.
-    using client = new SecretClient(address, {});
+    // The writes go round all pods, ready or not, so that any old member that serves gets some.
+    if (hosts.length === 0) {
+      hosts.push(...(await memberHosts(scene)));
+    }
+    const host = hosts.shift();
+    if (host === undefined) {
+      return false;
+    }
+    using client = new SecretClient(`${host}:${CLIENT_PORT}`, {});
     const [put] = await Promise.allSettled([client.call(KV.Put, { key: Buffer.from(name) })]);
     if (put.status === "fulfilled") {
       acknowledged.push({ name, revision: put.value.header?.revision ?? 0 });
@@ -135,6 +141,13 @@ async function restoreTwice(scene: Scene): Promise<void> {
       `kubectl raft kv put user works --login '${cluster.namespace}/admin:${password.trim()}'`,
     );
   });
+}
+
+async function memberHosts({ context, cluster }: Scene): Promise<readonly string[]> {
+  const pods = await context.kubernetes.list("pods", { namespace: cluster.namespace });
+  return pods
+    .filter(({ metadata }) => /^demo-\d+$/.test(metadata.name))
+    .flatMap((pod) => textAt(pod, "status", "podIP") ?? []);
 }
 
 async function statusOf({ context, cluster }: Scene): Promise<RaftClusterStatus> {
