@@ -98,7 +98,7 @@ export class KvClient {
     return answer.header?.revision ?? 0;
   }
 
-  /** @throws EtcdError */
+  /** @throws EtcdError if the cluster refuses the call, or no member answers it. */
   async get(request: {
     readonly key: Uint8Array;
     readonly prefix: boolean;
@@ -164,7 +164,7 @@ export class KvClient {
     return answer.header?.revision ?? 0;
   }
 
-  /** @throws EtcdError */
+  /** @throws EtcdError if the cluster refuses the call, or no member answers it. */
   async compact(revision: number): Promise<void> {
     await this.#call(KV.Compact, { revision });
   }

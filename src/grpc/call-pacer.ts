@@ -36,7 +36,7 @@ export class CallPacer {
 
   #resume(): void {
     for (const party of this.#waiters.listOwners()) {
-      // Those who are not resumed now need another iteration, even if nobody spends anything.
+      // A connection that keeps waiting needs another iteration, even if no call begins now.
       void this.#calls.renewal();
       // A connection stops after the headers of a call, so resuming it runs at least that call.
       for (let left = CALLS_PER_ITERATION; left > 0 && !this.#calls.isUsedUpBy(party); left -= 1) {

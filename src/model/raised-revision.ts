@@ -23,7 +23,7 @@ export function raisedRevision({
   nowMs,
 }: {
   readonly highestKnown: number;
-  /** The milliseconds since 1970. */
+  /** The current time is given in milliseconds since 1970. */
   readonly nowMs: number;
 }): number {
   const floor = Math.floor((nowMs - FLOOR_START_MS) * FLOOR_REVISIONS_PER_MS);

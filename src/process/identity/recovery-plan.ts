@@ -23,7 +23,7 @@ import type { ClusterRecovery, Storage } from "../../storage/types.ts";
 /** What a recovery knows beyond the survivor's volume when it raises the revision. */
 export interface RevisionRaise {
   readonly highestKnown: number;
-  /** The milliseconds since 1970. */
+  /** The current time is given in milliseconds since 1970. */
   readonly nowMs: number;
 }
 
