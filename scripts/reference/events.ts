@@ -87,6 +87,10 @@ export const EVENTS: {
       SecretsReplaced: [
         "The new cluster does not continue the data of the deleted one, so it gets new CAs and a new admin token instead of [the retained ones](../operating/something-is-lost.md#retained-secrets).",
       ],
+      SecretsReused: [
+        "The operator could not tell which cluster the restored backup is from, so it has kept [the retained CAs and admin token](../operating/something-is-lost.md#retained-secrets).",
+        "If the deleted cluster's clients must have no access, replace the credentials with `kubectl raft rotate`.",
+      ],
       SecretNotRetained: [
         "The admission plugin `OwnerReferencesPermissionEnforcement`, which OpenShift enables, keeps the operator from removing the owner of a Secret that should outlive the cluster.",
         "Run the command in the message.",

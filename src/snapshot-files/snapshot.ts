@@ -18,6 +18,8 @@ export interface SnapshotFacts extends CheckedBytes {
 
 /** A file from which a new cluster can be made. */
 export interface Snapshot extends SnapshotFacts {
+  /** The id of the saved cluster. It is absent for a file of etcd, and empty for a tenant's. */
+  readonly clusterId?: string;
   /** The saved revision, if `revision` was raised to a number that depends on the time. */
   readonly raisedFrom?: number;
   /**

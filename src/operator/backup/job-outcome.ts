@@ -35,7 +35,13 @@ export type JobOutcome =
    * whose termination message holds that description, was deleted; then only the backup folder is
    * known.
    */
-  | { readonly kind: "complete"; readonly saved: SavedFile | null; readonly folder: string }
+  | {
+      readonly kind: "complete";
+      readonly saved: SavedFile | null;
+      readonly folder: string;
+      /** What raftctl has printed. It is empty if the Job's pod was deleted. */
+      readonly output: string;
+    }
   | {
       readonly kind: "failed";
       readonly reason: BackupReason | CopiedReason;
@@ -52,8 +58,8 @@ export function outcomeOf(job: KubeObject, pods: readonly KubeObject[]): JobOutc
   const isDone = own.some((pod) => isHeld(pod) && integerAt(endOf(pod), "exitCode") === 0);
   if (isDone || trueConditionOf(job, "Complete") !== undefined) {
     const result = ends.find((end) => integerAt(end, "exitCode") === 0);
-    const saved = savedFile(textAt(result, "message") ?? "");
-    return { kind: "complete", saved, folder: folderIn(job) };
+    const output = textAt(result, "message") ?? "";
+    return { kind: "complete", saved: savedFile(output), folder: folderIn(job), output };
   }
   const failures = ends.filter((end) => integerAt(end, "exitCode") !== 0);
   const why = own.map(whyFailed).find((words) => words !== "");

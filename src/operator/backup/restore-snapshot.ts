@@ -10,7 +10,9 @@ import {
   CLUSTER_LABEL,
   RESTORED_ANNOTATION,
   RESTORED_FOR_ANNOTATION,
+  RESTORED_FROM_ANNOTATION,
 } from "../crd/names.ts";
+import { restoredFromIn } from "../crd/restored-from.ts";
 import { plainTime } from "../crd/rfc3339.ts";
 import { dataClaim } from "../kubernetes-host/manifests/stateful-set.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
@@ -144,7 +146,11 @@ async function fillVolume(
   }
   switch (outcome?.kind) {
     case "complete": {
-      const annotations = { [RESTORED_ANNOTATION]: source.path };
+      const clusterId = restoredFromIn(outcome.output);
+      const annotations = {
+        [RESTORED_ANNOTATION]: source.path,
+        ...(clusterId === null ? {} : { [RESTORED_FROM_ANNOTATION]: clusterId }),
+      };
       const claimRef = { kind: VOLUME_CLAIMS, namespace, name: claim };
       await client.mergePatch(claimRef, { metadata: { annotations } }, signal);
       return;

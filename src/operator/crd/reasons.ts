@@ -223,6 +223,7 @@ export interface EventReasons {
     | "Bootstrapping"
     | "Adopted"
     | "SecretsReplaced"
+    | "SecretsReused"
     | "SecretNotRetained"
     | "Restoring"
     | MemberChangeReason

@@ -112,8 +112,11 @@ export class RetainedSecrets {
     if (foreign.length > 0) {
       await this.#replace(cluster, foreign, signal);
     }
+    if (uses.includes("unproven") && clusterIdsIn(status).length > 0) {
+      this.#warnOfUnproven(cluster);
+    }
     const own: KubeObject[] = [];
-    for (const secret of secrets.filter((_secret, at) => uses[at] === "use")) {
+    for (const secret of secrets.filter((_secret, at) => uses[at] !== "undecided")) {
       const before = recordOn(secret);
       const retained = retainedOf(status, before?.retained);
       const record = { resourceUid: cluster.metadata.uid, retained };
@@ -125,6 +128,16 @@ export class RetainedSecrets {
       own.push(await this.#patch(secret, { annotations: annotationsOf(record) }, signal));
     }
     return own;
+  }
+
+  #warnOfUnproven(cluster: RaftCluster): void {
+    this.#dependencies.host.recordEvent(cluster, {
+      type: "Warning",
+      reason: "SecretsReused",
+      action: "Reconcile",
+      message:
+        "the restore did not tell which cluster the backup is from, so the CAs and the admin token of the deleted cluster stay in use: if its clients must have no access, replace them with kubectl raft rotate",
+    });
   }
 
   /**

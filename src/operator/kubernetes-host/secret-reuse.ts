@@ -1,5 +1,10 @@
 import { isSuspended, type RaftCluster, type RaftClusterStatus } from "../crd/api-types.ts";
-import { claimOrdinal, RESTORED_ANNOTATION, RESTORED_FOR_ANNOTATION } from "../crd/names.ts";
+import {
+  claimOrdinal,
+  RESTORED_ANNOTATION,
+  RESTORED_FOR_ANNOTATION,
+  RESTORED_FROM_ANNOTATION,
+} from "../crd/names.ts";
 import { clusterIdsIn } from "../crd/retention.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { recordOn } from "./secret-record.ts";
@@ -25,12 +30,14 @@ interface Facts {
 
 /**
  * Decides whether a RaftCluster may use a Secret with a CA or the admin token. That is undecided
- * until its volumes have been read, which needs pods that already have these credentials.
+ * until its volumes have been read, which needs pods that already have these credentials. A
+ * Secret is `unproven` if a backup of unknown origin was restored. It is then used, because the
+ * owner can still rotate it, whereas nobody could bring it back.
  */
 export function useOf(
   secret: KubeObject,
   { cluster, status, claims }: Facts,
-): "use" | "replace" | "undecided" {
+): "use" | "unproven" | "replace" | "undecided" {
   const inherited = inheritedBy(cluster, secret);
   const ids = clusterIdsIn(status);
   if (inherited === null || ids.some((id) => inherited.includes(id))) {
@@ -40,14 +47,18 @@ export function useOf(
   const volumes = claims
     .map(({ metadata }) => metadata)
     .filter((claim) => claimOrdinal(name, claim.name) !== null);
-  // Only a finished restore counts, so that a mistyped path destroys no CA. The operator stores
-  // each backup in a folder that is named after the cluster's id.
+  // Only a finished restore counts, so that a mistyped path destroys no CA.
   const restored = volumes.find(
     ({ annotations }) => annotations?.[RESTORED_FOR_ANNOTATION] === uid,
   );
   const path = restored?.annotations?.[RESTORED_ANNOTATION];
   if (path !== undefined) {
-    return path.split("/").some((part) => inherited.includes(part)) ? "use" : "replace";
+    const origin = restored?.annotations?.[RESTORED_FROM_ANNOTATION];
+    if (origin !== undefined) {
+      return inherited.includes(origin) ? "use" : "replace";
+    }
+    // The operator stores each backup in a folder that is named after the cluster's id.
+    return path.split("/").some((part) => inherited.includes(part)) ? "use" : "unproven";
   }
   const startsEmpty =
     volumes.length === 0 &&

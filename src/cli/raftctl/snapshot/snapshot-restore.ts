@@ -3,6 +3,7 @@ import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
 import { LOST_REVISIONS, raisedRevision } from "../../../model/raised-revision.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { RAISE_REVISION_VARIABLE } from "../../../operator/crd/restore-variables.ts";
+import { restoredFromClause } from "../../../operator/crd/restored-from.ts";
 import { mergeFile } from "../../../operator/local-host/apply-file.ts";
 import {
   clusterFolder,
@@ -86,7 +87,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     return EXIT_CODE.ok;
   }
   await restore(context, dataDir, snapshot);
-  const sentence = `${resolve(dataDir)} holds revision ${revision}: a new cluster on this volume starts there`;
+  const sentence = `${resolve(dataDir)} holds revision ${revision}: a new cluster on this volume starts there${restoredFromClause(saved.clusterId)}`;
   terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), revision }));
   return EXIT_CODE.ok;
 }

@@ -5,10 +5,9 @@ import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import {
   CLUSTER_ID_ANNOTATION,
   DELETABLE_ANNOTATION,
-  RESTORED_ANNOTATION,
-  RESTORED_FOR_ANNOTATION,
   retainedSecretNames,
 } from "../../../../src/operator/crd/names.ts";
+import { restoredFromClause } from "../../../../src/operator/crd/restored-from.ts";
 import { listAt, textAt } from "../../../../src/utils/json.ts";
 import { raftCluster } from "../kube-runtime/api-harness.ts";
 import {
@@ -92,12 +91,25 @@ async function recreate(world: World, { spec = {}, keepsVolume = true } = {}): P
   changeSpec(world, { ...AUTH, ...spec });
 }
 
-async function finishRestore(world: World, path: string): Promise<void> {
-  const { uid } = (await world.observe()).cluster.metadata;
-  const annotations = { [RESTORED_FOR_ANNOTATION]: uid, [RESTORED_ANNOTATION]: path };
-  world.server.create("persistentvolumeclaims", {
-    metadata: { name: "data-demo-0", labels: LABELS, annotations },
+/** Restores the backup at `path`, in which the Job finds this cluster id. */
+async function finishRestore(world: World, path: string, clusterId?: string): Promise<void> {
+  const { server } = world;
+  const source = { volume: { claimName: "backups" } };
+  changeSpec(world, { bootstrap: { restore: { backupName: null, source, path } } });
+  expect(await errorOf(reconcile(world))).toMatchObject({ progress: "Restoring" });
+  const { name, uid } = server.objects.list(server.kind("jobs"), "default")[0]!.metadata;
+  const message = `/data holds revision 2${restoredFromClause(clusterId)}\n`;
+  const state = { terminated: { exitCode: 0, message } };
+  server.create("pods", {
+    metadata: {
+      name,
+      labels: { "batch.kubernetes.io/job-name": name },
+      ownerReferences: [{ uid }],
+    },
+    status: { containerStatuses: [{ name: "node", state }] },
   });
+  const conditions = [{ type: "Complete", status: "True" }];
+  server.change("jobs", name, { status: { conditions } }, "status");
 }
 
 function credentials({ server }: World): readonly (string | null)[] {
@@ -214,6 +226,26 @@ describe("retained Secrets", () => {
     expect(recordedIds(world)).toEqual(NAMES.map(() => "third"));
   });
 
+  it.each([
+    ["names their cluster", "copies/monday.snapshot", "first", []],
+    ["is in their cluster's folder", "default/demo/first/1.snapshot", undefined, []],
+    ["is of unknown origin", "copies/monday.snapshot", undefined, ["SecretsReused"]],
+  ])("are reused for a backup that %s", async (_what, path, clusterId, events) => {
+    await using world = await startCluster();
+    const before = credentials(world);
+    await recreate(world, { spec: RESTORING, keepsVolume: false });
+    const recordEvent = vi.spyOn(world.host, "recordEvent");
+    await finishRestore(world, path, clusterId);
+
+    await reconcile(world);
+    await writeStatus(world, { clusterID: "second" });
+    await reconcile(world);
+
+    expect(credentials(world)).toEqual(before);
+    expect(recordedIds(world)).toEqual(NAMES.map(() => "second"));
+    expect(recordEvent.mock.calls.map(([, event]) => event.reason)).toEqual(events);
+  });
+
   it("are reused when the volumes need a recovery before they can be adopted", async () => {
     await using world = await startCluster();
     const before = credentials(world);
@@ -245,7 +277,7 @@ describe("retained Secrets", () => {
     expect((await errorOf(reconcile(world))).message).toContain("does not exist");
     expect([credentials(world), ownerCounts(world)]).toEqual([before, [0, 0, 0]]);
 
-    await finishRestore(world, "default/demo/not-first/1.snapshot");
+    await finishRestore(world, "default/demo/first/misplaced.snapshot", "foreign");
     await reconcile(world);
 
     expectAllNew(world, before);

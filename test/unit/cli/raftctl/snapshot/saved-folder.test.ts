@@ -9,6 +9,7 @@ import { joinPieces } from "../../../../../src/backup/backup-destination.ts";
 import { FolderDestination } from "../../../../../src/backup/folder-destination.ts";
 import { pruneFolder } from "../../../../../src/backup/retention.ts";
 import { snapshotName } from "../../../../../src/backup/snapshot-names.ts";
+import { restoredFromIn } from "../../../../../src/operator/crd/restored-from.ts";
 import { createWorld, ROOMY, write } from "../../../../simulation/archive/scenes.ts";
 import { FOLDER, Writer } from "../../../../simulation/archive/writer.ts";
 import { KvDriver, put } from "../../../../support/kv-driver.ts";
@@ -286,3 +287,15 @@ it.each([
   expect(await runRaftctl("snapshot", "verify", folder)).toEqual(failed(78, text));
   expect(await runRaftctl("backups", folder)).toEqual(failed(1, text));
 });
+
+it.each([[[]], [["--to-revision=2"]], [["--raise-revision-above=0"]]])(
+  "a restore with %j tells the operator which cluster the backup is from",
+  async (args) => {
+    const file = join(folder, await save(1, 3));
+    const volume = `--data-dir=${join(root, "volume")}`;
+
+    const [, output] = await runRaftctl("snapshot", "restore", file, volume, ...args);
+
+    expect(restoredFromIn(output), output).toBe("c");
+  },
+);
