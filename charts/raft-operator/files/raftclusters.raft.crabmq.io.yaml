@@ -1981,6 +1981,9 @@ spec:
                     message:
                       description: What the rotation is waiting for, or why it has ended.
                       type: string
+                supportsStartOrdinal:
+                  description: True if Kubernetes lets the StatefulSet's pods begin above ordinal 0, so that they can skip abandoned volumes. It is only set after a recovery or a restore in place.
+                  type: boolean
                 abandoned:
                   description: What is left of clusters that were replaced by a recovery from a lost quorum, or by a restore in place.
                   type: object

@@ -540,6 +540,11 @@ export interface RaftClusterStatus {
   readonly restore?: RestoreStatus;
   readonly rotation?: RotationStatus;
   readonly abandoned?: AbandonedStatus;
+  /**
+   * True once a StatefulSet has shown that the platform lets its pods begin above ordinal 0. It is
+   * recorded for the time in which there is no StatefulSet to show that.
+   */
+  readonly supportsStartOrdinal?: true;
   readonly conditions?: readonly Condition[];
 }
 

@@ -75,10 +75,13 @@ export function ordinalsToRead(observation: ClusterObservation): readonly number
 
 /**
  * Whether the pods may begin at an ordinal above 0. Only a cluster that was recovered from quorum
- * loss does that, and only once the platform has shown that it supports a first ordinal.
+ * loss does that, and only once the platform has shown that it supports a first ordinal. While
+ * the StatefulSet is being recreated, the status remembers what the last one has shown.
  */
-function maySkipOrdinals({ cluster, workload }: ClusterObservation): boolean {
-  return cluster.status?.abandoned !== undefined && (workload?.firstOrdinal ?? null) !== null;
+export function maySkipOrdinals({ cluster, workload }: ClusterObservation): boolean {
+  const { abandoned, supportsStartOrdinal = false } = cluster.status ?? {};
+  const isSupported = workload === null ? supportsStartOrdinal : workload.firstOrdinal !== null;
+  return abandoned !== undefined && isSupported;
 }
 
 /** Returns `length` consecutive ordinals, beginning with `first`. */

@@ -50,7 +50,7 @@ export function workloadSize(facts: PlanFacts): number {
  * quorum, or while the cluster has no pods.
  */
 export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
-  const { cluster, workload } = facts.observation;
+  const { cluster, workload, pods } = facts.observation;
   const { abandoned, operation } = cluster.status ?? {};
   if (abandoned === undefined) {
     return undefined;
@@ -64,9 +64,15 @@ export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
   }
   const incoming = operation === undefined ? [] : ordinalsOf(operation, facts.view);
   const first = Math.min(lowestNeededOrdinal(facts), ...incoming.filter((ordinal) => ordinal >= 0));
-  return mayShrink(facts) || workload?.size === 0
-    ? first
-    : Math.min(first, workload?.firstOrdinal ?? 0);
+  if (mayShrink(facts) || workload?.size === 0) {
+    return first;
+  }
+  // A new StatefulSet adopts the pods that the last one has left, and must not stop them either.
+  const present =
+    workload === null
+      ? pods.filter(({ pod }) => !pod.terminating).map(({ pod }) => pod.ordinal)
+      : [workload.firstOrdinal ?? 0];
+  return Math.min(first, ...present);
 }
 
 function mayShrink({ view, assessment }: PlanFacts): boolean {

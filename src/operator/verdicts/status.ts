@@ -13,6 +13,7 @@ import { authRecord } from "./auth-mode.ts";
 import { bootstrapConfirmed } from "./available.ts";
 import { isSuspended } from "../crd/api-types.ts";
 import { openMove } from "../members/move.ts";
+import { maySkipOrdinals } from "../members/ordinals.ts";
 import { replacementRecords } from "../members/replacement-records.ts";
 import { selectorText } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
@@ -112,6 +113,7 @@ export function computeStatus(
     ...(before.restore === undefined ? {} : { restore: before.restore }),
     ...(before.rotation === undefined ? {} : { rotation: before.rotation }),
     ...(abandoned === undefined ? {} : { abandoned }),
+    ...(maySkipOrdinals(observation) ? { supportsStartOrdinal: true } : {}),
     conditions,
   };
 }
@@ -166,9 +168,15 @@ export function differsMaterially(
   before: RaftClusterStatus | undefined,
   next: RaftClusterStatus,
 ): boolean {
-  // An older CRD drops `formatVersion`, so its absence alone must not cause a write.
-  const { formatVersion: _dropped, ...withoutFormat } = next;
-  const storable = before?.formatVersion === undefined ? withoutFormat : next;
+  // An older CRD drops these two fields, so their absence alone must not cause a write.
+  const { formatVersion, supportsStartOrdinal, ...always } = next;
+  const storable = {
+    ...always,
+    ...(before?.formatVersion === undefined || formatVersion === undefined
+      ? {}
+      : { formatVersion }),
+    ...(before?.supportsStartOrdinal && supportsStartOrdinal && { supportsStartOrdinal }),
+  };
   return before === undefined || !isDeepStrictEqual(comparable(before), comparable(storable));
 }
 

@@ -346,6 +346,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
     abandonedClusterID: "x",
     startedAt: "x",
   },
+  supportsStartOrdinal: true,
   abandoned: { clusterIDs: ["x"], volumes: [{ name: "x", uid: "x", ordinal: 0 }] },
   conditions: [
     {

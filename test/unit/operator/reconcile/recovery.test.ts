@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
 import { rangeOf } from "../../../../src/operator/members/ordinals.ts";
@@ -332,6 +332,39 @@ describe("a recovered cluster", () => {
     await settle(world);
     expectOnly(world, [3, 4, 5]);
     expect(uidsOf(world, LOST)).toEqual(kept);
+  });
+
+  it.each([
+    ["together with its pods", true],
+    ["without its pods", false],
+  ])("gets no other pod or claim after its StatefulSet is deleted %s", async (_how, cascades) => {
+    const world = await recovered();
+    await settle(world);
+    const firstOrdinals = new Set<number | null>();
+    world.budgetWritten = () => firstOrdinals.add(world.firstOrdinal);
+    world.workload = null;
+    if (cascades) {
+      world.pods.clear();
+    }
+
+    await settle(world);
+
+    expect([...firstOrdinals]).toEqual([3]);
+    expect(world.volumes.has(SURVIVOR)).toBe(false);
+    expectOnly(world, [3, 4, 5]);
+  });
+
+  it("asks for no first ordinal in a new StatefulSet if the host would drop it", async () => {
+    const world = await loseQuorum();
+    world.supportsFirstOrdinal = false;
+    ask(world);
+    await settle(world);
+    const ensure = vi.spyOn(world, "ensure");
+    world.workload = null;
+
+    await settle(world);
+
+    expect(ensure.mock.calls[0]?.[1]).toMatchObject({ firstOrdinal: 0, size: 5 });
   });
 
   it("resumes after a suspension with the pods of its members alone", async () => {
