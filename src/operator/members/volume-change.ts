@@ -5,6 +5,7 @@ import {
   type VolumeChangeStatus,
 } from "../crd/api-types.ts";
 import { isTemplateOutdated } from "../crd/claim-template.ts";
+import { activeRestore } from "../crd/restore.ts";
 import { quantityValue } from "../crd/schema.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { VolumeObservation } from "../facts/host.ts";
@@ -53,7 +54,9 @@ export function volumeChangeOf(facts: OrdinalFacts): VolumeChange | null {
     volumes.some((volume) => volume.ordinal === ordinal && isOutdated(volume, record)),
   );
   const hasExtraMember = ordinals.some((ordinal) => !wanted.includes(ordinal));
-  if (all.length === 0 && (before === undefined || !hasExtraMember)) {
+  // The volume that a restore has created may have the earlier class, and has no member yet.
+  const awaitsRestore = storageClassName !== undefined && activeRestore(cluster) !== null;
+  if (all.length === 0 && !awaitsRestore && (before === undefined || !hasExtraMember)) {
     return null;
   }
   const outdated = all.filter((ordinal) => wanted.includes(ordinal));

@@ -15,7 +15,8 @@ import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-re
 import { ABANDONED } from "../../../../src/process/identity/recovery-refusal.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { type FakeWorld, KEY } from "./fake-world.ts";
-import { Killed, SIGNAL, startCluster, voterOrdinals } from "./scaling-world.ts";
+import { ReplacementWorld } from "./replacement-world.ts";
+import { Killed, settle, SIGNAL, startCluster, voterOrdinals } from "./scaling-world.ts";
 
 const REPORT = {
   backupRevision: 5,
@@ -69,8 +70,8 @@ class Scene implements RestoreHost {
     };
   }
 
-  static async start(): Promise<Scene> {
-    return new Scene(await startCluster(3));
+  static async start(world?: FakeWorld): Promise<Scene> {
+    return new Scene(world ?? (await startCluster(3)));
   }
 
   get restore(): RestoreStatus | undefined {
@@ -321,5 +322,51 @@ describe("a restore in place", () => {
     await scene.ask({ id: "two", from: { source: { volume: { claimName: "b" } }, path: "../x" } });
 
     scene.expectUnchanged("Failed", "path segment ..");
+  });
+});
+
+describe("another StorageClass", () => {
+  function classesOfMembers(world: ReplacementWorld): readonly unknown[] {
+    return voterOrdinals(world).map(
+      (ordinal) => world.claims.get(world.volumes.get(ordinal)?.uid ?? "")?.storageClassName,
+    );
+  }
+
+  it.each(["Prepared", "Bootstrapping"])(
+    "that is set in the phase %s of a restore takes effect afterwards",
+    async (phase) => {
+      const world = await ReplacementWorld.start({});
+      const scene = await Scene.start(world);
+      await scene.ask();
+      if (phase === "Bootstrapping") {
+        world.bootstrapAnswer = () => world.silent.add(3);
+        await scene.confirm();
+      }
+      expect(scene.restore?.phase).toBe(phase);
+
+      world.changeStorage({ storageClassName: "fast" });
+      await scene.run();
+      world.silent.clear();
+      await scene.confirm();
+      await settle(world);
+
+      scene.expectRestored([4, 5, 6]);
+      expect(classesOfMembers(world)).toEqual(["fast", "fast", "fast"]);
+      expect(world.current().status?.replacements).toBeUndefined();
+    },
+  );
+
+  it("that an earlier operator has already seen starts no move during a restore", async () => {
+    const world = await ReplacementWorld.start({});
+    const scene = await Scene.start(world);
+    await scene.ask();
+    world.changeStorage({ storageClassName: "fast" });
+    const { metadata, status } = world.current();
+    world.setStatus({ ...status, observedGeneration: metadata.generation });
+
+    await scene.confirm();
+    await settle(world);
+
+    expect(classesOfMembers(world)).toEqual([null, "fast", "fast"]);
   });
 });
