@@ -17,6 +17,7 @@ import { plainTime } from "../crd/rfc3339.ts";
 import { dataClaim } from "../kubernetes-host/manifests/stateful-set.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { listClaims } from "../kubernetes-host/claims.ts";
 import { isOwned, type OwnedObjects } from "../kubernetes-host/owned-objects.ts";
 
@@ -77,6 +78,7 @@ export async function restoreSnapshot(
     throw invalid(`the snapshot ${source.path} cannot be restored: ${problem}`);
   }
   const manifest = buildRestoreJob(cluster, { source, image: dependencies.image });
+  await stopOtherJobs(cluster, { client, wanted: manifest.metadata.name }, signal);
   if (own === undefined) {
     await createClaim(cluster, client, signal);
   }
@@ -93,13 +95,48 @@ async function deleteJobs(
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<void> {
-  const { namespace, name } = cluster.metadata;
-  const scope = { namespace, labelSelector: `${CLUSTER_LABEL}=${name}` };
-  const { items } = await client.list(JOBS, scope, signal);
-  for (const { metadata } of items.filter((one) => isOwned(cluster, one))) {
+  const { namespace } = cluster.metadata;
+  for (const { metadata } of await jobsOf(cluster, client, signal)) {
     const ref = { kind: JOBS, namespace, name: metadata.name };
     await client.delete(ref, { uid: metadata.uid, propagation: "Background" }, signal);
   }
+}
+
+/**
+ * Deletes the Jobs of earlier requests. In the foreground, a Job stays until its pods are gone, so
+ * waiting for it keeps two Jobs from writing to the volume.
+ *
+ * @throws HostError UNAVAILABLE while such a Job exists.
+ */
+async function stopOtherJobs(
+  cluster: RaftCluster,
+  { client, wanted }: { readonly client: KubeClient; readonly wanted: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const { namespace } = cluster.metadata;
+  const others = (await jobsOf(cluster, client, signal))
+    .map(({ metadata }) => metadata)
+    .filter(({ name }) => name !== wanted);
+  for (const { name, uid, deletionTimestamp } of others) {
+    if (deletionTimestamp === undefined) {
+      const ref = { kind: JOBS, namespace, name };
+      await client.delete(ref, { uid, propagation: "Foreground" }, signal);
+    }
+  }
+  if (others.length > 0) {
+    const names = others.map(({ name }) => name).join(", ");
+    throw inProgress(`waiting until the Job ${names} of an earlier request has stopped`);
+  }
+}
+
+async function jobsOf(
+  cluster: RaftCluster,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly KubeObject[]> {
+  const { namespace, name } = cluster.metadata;
+  const scope = { namespace, labelSelector: `${CLUSTER_LABEL}=${name}` };
+  return (await client.list(JOBS, scope, signal)).items.filter((job) => isOwned(cluster, job));
 }
 
 async function createClaim(

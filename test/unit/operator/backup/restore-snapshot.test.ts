@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
 import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapshot.ts";
 import { OwnedObjects } from "../../../../src/operator/kubernetes-host/owned-objects.ts";
@@ -95,8 +95,32 @@ it("reports why a snapshot cannot be restored, and tries again with a corrected 
     spec: { bootstrap: { restore: { path: "demo/2.snapshot" } } },
   });
 
+  await errorOf(ensure(world));
   expect(await errorOf(ensure(world))).toMatchObject({ progress: "Restoring" });
-  expect(jobsIn(world)).toHaveLength(2);
+  expect(jobsIn(world)).toHaveLength(1);
+  expect(jobOf(world).args).toContain("s3://backups/demo/2.snapshot");
+});
+
+it("starts the Job of a corrected spec only once the first Job and its pods are gone", async () => {
+  await using world = await startRestoring();
+  const { server } = world;
+  await errorOf(ensure(world));
+  const { name } = jobOf(world);
+  // Kubernetes keeps this finalizer on a Job for as long as the Job has pods.
+  server.change("jobs", name, { metadata: { finalizers: ["foregroundDeletion"] } });
+  const deletions = vi.spyOn(world.api.client, "delete");
+  const restore = { path: "demo/2.snapshot" };
+  server.change("raftclusters", KEY.name, { spec: { bootstrap: { restore } } });
+
+  await errorOf(ensure(world));
+  expect((await errorOf(ensure(world))).message).toContain(`waiting until the Job ${name}`);
+  expect(jobsIn(world)).toMatchObject([{ metadata: { name } }]);
+  expect(deletions.mock.calls.map(([, { propagation }]) => propagation)).toEqual(["Foreground"]);
+
+  server.change("jobs", name, { metadata: { finalizers: [] } });
+  await errorOf(ensure(world));
+
+  expect(jobOf(world).args).toContain("s3://backups/demo/2.snapshot");
 });
 
 it.each([
