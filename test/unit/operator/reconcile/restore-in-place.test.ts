@@ -1,4 +1,5 @@
-import { describe, expect, it } from "vitest";
+import { assert, describe, expect, it } from "vitest";
+import { outcomeOf } from "../../../../src/operator/backup/job-outcome.ts";
 import {
   type RaftCluster,
   RECOVER_FROM,
@@ -262,6 +263,81 @@ describe("a restore in place", () => {
 
     expect(world.pods.get(1)?.uid).toBe("on-a-dead-machine");
     expect(world.current().metadata.annotations?.[RECOVER_FROM]).toBeUndefined();
+  });
+
+  it("lists an unfinished recovery's cluster as abandoned before the new one begins", async () => {
+    const scene = await Scene.start();
+    const { world, oldId } = scene;
+    await scene.ask();
+    const recovery = {
+      podName: "demo-1",
+      storeID: world.volumes.get(1)?.storeId ?? "",
+      clusterID: "recovered",
+      abandonedClusterID: oldId,
+      startedAt: "2026-01-01T00:00:00Z",
+    };
+    world.setStatus({ ...world.current().status, recovery });
+    world.abandoned.add(oldId);
+    // The survivor begins the recovered cluster late, and serves until that id is in the list.
+    const status = world.status.bind(world);
+    world.status = async (target, told) => {
+      const node = await status(target, told);
+      const isServing =
+        target.address === "1" &&
+        scene.restore?.phase === "Stopping" &&
+        !world.abandoned.has("recovered");
+      return node.state === "Assigned" && isServing
+        ? { ...node, clusterId: "recovered", ready: true, notReadyReason: "" }
+        : node;
+    };
+
+    await scene.confirm();
+
+    expect([...world.abandoned]).toEqual([oldId, "recovered"]);
+    scene.expectRestored([3, 4, 5]);
+  });
+
+  it("is refused if the new pod has an older image, which would not hold clients", async () => {
+    const scene = await Scene.start();
+    const { world } = scene;
+    const status = world.status.bind(world);
+    world.status = async (target, told) => {
+      const node = await status(target, told);
+      const { storeId, version } = node;
+      return node.state === "Unassigned" ? { state: "Unassigned", storeId, version } : node;
+    };
+
+    await scene.ask();
+
+    scene.expectUnchanged(
+      "Failed",
+      "demo-3 cannot begin a cluster with the backup: its image is too old",
+    );
+  });
+
+  it("is refused with the remedy if the Job has an older image", async () => {
+    const scene = await Scene.start();
+    const terminated = { exitCode: 64, message: "raftctl: unknown option --in-place\n" };
+    const metadata = { name: "job", uid: "job", resourceVersion: "1" };
+    const job = {
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata,
+      status: { conditions: [{ type: "Failed", status: "True" }] },
+    };
+    const pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { ...metadata, ownerReferences: [{ uid: "job" }] },
+      status: { containerStatuses: [{ name: "node", state: { terminated } }] },
+    };
+    const outcome = outcomeOf(job, [pod]);
+    assert(outcome.kind === "failed");
+    scene.outcome = outcome;
+
+    await scene.ask();
+
+    scene.expectUnchanged("Failed", "image is too old for this setting, so set spec.image");
   });
 
   it("waits for the archive before it abandons the old cluster", async () => {
