@@ -39,10 +39,9 @@ it("a local cluster replaces a member on request, and one whose disk fails", asy
   const current = join(folder, "volumes", "1", "data", "CURRENT");
   await rm(current);
   await symlink("/proc/self/mem", current);
-  // The command reports the failing member, unless the operator has already replaced it by then.
-  expect([0, 74]).toContain(
-    (await raftctl.run("local", "up", "it", "--detach", "--timeout=600")).code,
-  );
+  const started = await raftctl.run("local", "up", "it", "--detach", "--timeout=600");
+  expect(started.code, started.stderr).toBe(0);
+  expect(started.stderr).toContain("waiting until the operator has replaced it-1");
 
   await eventually(async () => expect(await members()).toEqual(["it-2: 3", "it-0: 4", "it-1: 5"]));
   expect((await raftctl.ready()).resource.status?.replacements?.failedDisk).toBeDefined();

@@ -275,7 +275,14 @@ async function failWhenStuck(
   location: ClusterLocation,
   signal: AbortSignal,
 ): Promise<never> {
-  const trouble = await untilStuck(location, signal);
+  const trouble = await untilStuck(
+    location,
+    (failing) =>
+      context.terminal.note(
+        `${troubleSentence(failing)}\nwaiting until the operator has replaced ${failing.pod}, as spec.membership.autoReplace asks`,
+      ),
+    signal,
+  );
   const { name } = location.key;
   const stop = hintLine(context, `local stop ${name}`);
   throw new CliError(

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { isIoErrorExit } from "../../../operator/facts/failing-disk.ts";
 import { diskProblem } from "../../../operator/local-host/disk-space.ts";
 import type { PodFailure } from "../../../operator/local-host/local-store.ts";
 import { lacksInodes } from "../../../utils/exhaustion.ts";
@@ -118,10 +119,12 @@ function stalled({ resource, runBy }: LocalCluster): readonly Trouble[] {
 
 /**
  * Polls a starting cluster, and resolves with a problem once further waiting is unlikely to help.
+ * A failing disk that the operator replaces is no such problem, and is passed to `replacing` once.
  * Rejects with the signal's reason.
  */
 export async function untilStuck(
   { root, key }: { readonly root: string; readonly key: ClusterKey },
+  replacing: (trouble: Trouble) => void,
   signal: AbortSignal,
 ): Promise<Trouble> {
   const before = await readCluster(root, key);
@@ -130,16 +133,24 @@ export async function untilStuck(
   // will show.
   const earlier = new Map(before?.state.pods.map(({ uid, failure }) => [uid, failure?.times]));
   let lastsSinceMs: number | null = null;
+  let reported: string | null = null;
   for (;;) {
     const cluster = await readCluster(root, key);
     const troubles =
       cluster === null ? [] : await findTroubles(withoutFailures(cluster, earlier), signal);
-    const ended = troubles.find(
+    const [ended, ...others] = troubles.filter(
       ({ exitCode, timesEnded }) =>
         timesEnded >= (exitCode === EXIT_CODE.configuration ? TRIES.wrongSetting : TRIES.others),
     );
-    if (ended !== undefined) {
-      return ended;
+    if (cluster !== null && ended !== undefined) {
+      // The operator replaces a member only while all others are healthy.
+      if (others.length > 0 || !isReplacedAutomatically(cluster.resource, ended)) {
+        return ended;
+      }
+      if (reported !== ended.pod) {
+        reported = ended.pod;
+        replacing(ended);
+      }
     }
     const isReplaced = cluster !== null && isBeingReplaced(cluster);
     const lasting = troubles.find(
@@ -156,6 +167,23 @@ export async function untilStuck(
     }
     await sleep(LOOK_EVERY_MS, undefined, { signal });
   }
+}
+
+/** Whether the problem is a failing disk whose member the operator is going to replace. */
+function isReplacedAutomatically(
+  { spec, status }: RaftCluster,
+  { exitCode, text }: Trouble,
+): boolean {
+  const blocked = status?.conditions?.find(({ type }) => type === "ScaleBlocked");
+  return (
+    isIoErrorExit({ code: exitCode, reason: text }) &&
+    spec.membership.autoReplace?.failingDisks === true &&
+    spec.storage.retentionPolicy.whenScaled === "Delete" &&
+    !spec.paused &&
+    spec.replicas >= 3 &&
+    status?.clusterID !== undefined &&
+    !(blocked?.status === "True" && blocked.reason === "ReplacementRefused")
+  );
 }
 
 /**
