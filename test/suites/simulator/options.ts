@@ -87,6 +87,8 @@ export interface SimOptions {
   readonly restoresInPlace?: boolean;
   /** True: people ask the operator to replace members, and it replaces unreachable ones. */
   readonly replacesMembers?: boolean;
+  /** What causes replacements in place of people's requests. It needs `replacesMembers`. */
+  readonly replacesFor?: "storageClass" | "failingDisk";
   readonly tickMs: number;
   /** Percent that a node's clock may run fast or slow. */
   readonly clockDriftPercent: number;

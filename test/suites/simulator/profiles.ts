@@ -18,6 +18,8 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  *   draws it.
  * - `replacements`: the operator replaces members, on request and when they stay unreachable. No
  *   seed draws it.
+ * - `storage`: the operator replaces members for another StorageClass, or because a disk fails. No
+ *   seed draws it.
  */
 export const PROFILES = [
   "any",
@@ -31,6 +33,7 @@ export const PROFILES = [
   "rows",
   "damage",
   "replacements",
+  "storage",
 ] as const;
 
 export type Profile = (typeof PROFILES)[number];
@@ -65,6 +68,11 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       return { ...options, operator: true };
     case "replacements":
       return { ...options, operator: true, replacesMembers: true, voters: random.pick([3, 3, 5]) };
+    case "storage": {
+      const replacesFor = random.pick(["storageClass", "failingDisk"] as const);
+      const cluster = { operator: true, operatorAdopts: true, voters: 3 };
+      return { ...options, ...cluster, replacesMembers: true, replacesFor };
+    }
     case "administrator":
       // Half of them without a check of the quorum: then the leader alone must know whom it has
       // heard from lately.

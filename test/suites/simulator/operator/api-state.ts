@@ -1,5 +1,5 @@
 import type { RaftCluster, RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
-import { integerAt } from "../../../../src/utils/json.ts";
+import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
 import type { Json } from "../../../support/fake-api-objects.ts";
 import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
 
@@ -38,6 +38,8 @@ export interface StoredPod {
   readonly phase: "pending" | "running";
   readonly isReady: boolean;
   readonly restarts: number;
+  /** True while its process keeps exiting with an I/O error. */
+  readonly hasFailingDisk?: boolean;
   /** Of the claim that it was started with; null before its start. */
   readonly claimUid: string | null;
   /** When its grace period ends, simulated time; null where it is not being deleted. */
@@ -54,6 +56,7 @@ export interface StoredClaim {
   readonly requestedBytes: number;
   /** What its volume has. */
   readonly bytes: number;
+  readonly storageClassName?: string | undefined;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
@@ -61,6 +64,8 @@ export interface StoredClaim {
 export interface ApiState {
   readonly cluster: RaftCluster | null;
   readonly set: StoredSet | null;
+  /** True if the last StatefulSet was deleted without its pods, and has no successor yet. */
+  readonly arePodsOrphaned?: boolean;
   readonly pods: ReadonlyMap<number, StoredPod>;
   readonly claims: ReadonlyMap<number, StoredClaim>;
   /** Ids of clusters that were replaced, one on each line; in the Secret that the pods mount. */
@@ -78,6 +83,12 @@ export const EMPTY_STATE: ApiState = {
 /** The lowest ordinal that the StatefulSet runs a pod for. */
 export function firstOrdinalOf(set: StoredSet | null): number {
   return integerAt(set?.manifest, "spec", "ordinals", "start") ?? 0;
+}
+
+/** The StorageClass of the claims that the StatefulSet creates. */
+export function storageClassOf(set: Pick<StoredSet, "manifest"> | null): string | undefined {
+  const [claim] = listAt(set?.manifest, "spec", "volumeClaimTemplates");
+  return textAt(claim, "spec", "storageClassName") ?? undefined;
 }
 
 /** Two pods with the same one were made alike. */

@@ -80,7 +80,8 @@ function annotationsOf({ request }: KubeCall): Readonly<Record<string, string>> 
 }
 
 function toObject(claim: StoredClaim): FakeObject {
-  const { ordinal, uid, annotations, isTerminating, requestedBytes, bytes } = claim;
+  const { ordinal, uid, annotations, isTerminating, requestedBytes, bytes, storageClassName } =
+    claim;
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -95,7 +96,10 @@ function toObject(claim: StoredClaim): FakeObject {
       annotations: { ...annotations },
       ...(isTerminating ? { deletionTimestamp: "2026-01-01T00:00:00Z" } : {}),
     },
-    spec: { resources: { requests: { storage: String(requestedBytes) } } },
+    spec: {
+      ...(storageClassName === undefined ? {} : { storageClassName }),
+      resources: { requests: { storage: String(requestedBytes) } },
+    },
     status: { phase: "Bound", capacity: { storage: String(bytes) } },
   };
 }

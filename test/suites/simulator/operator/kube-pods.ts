@@ -5,6 +5,7 @@ import {
   type Json,
   notFound,
 } from "../../../support/fake-api-objects.ts";
+import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
 import { CONTAINER_NAME, podOrdinal, selectorLabels } from "../../../../src/operator/crd/names.ts";
 import { integerAt, textAt } from "../../../../src/utils/json.ts";
 import { KEY, type StoredPod } from "./api-state.ts";
@@ -100,9 +101,11 @@ function remove(pod: StoredPod, { caller }: KubeCall, parts: KubeParts): void {
 function toObject(pod: StoredPod, clock: OperatorClock): FakeObject {
   const { name, ordinal, uid, annotations, createdUs, startedUs, terminationDueUs } = pod;
   const state: Json =
-    startedUs === null
-      ? { waiting: { reason: "ContainerCreating" } }
-      : { running: { startedAt: clock.timeAt(startedUs) } };
+    pod.hasFailingDisk === true
+      ? { terminated: { exitCode: EXIT_CODE.io, message: "IO error: Input/output error" } }
+      : startedUs === null
+        ? { waiting: { reason: "ContainerCreating" } }
+        : { running: { startedAt: clock.timeAt(startedUs) } };
   return {
     apiVersion: "v1",
     kind: "Pod",

@@ -7,7 +7,7 @@ import {
 import { CONTAINER_NAME } from "../../../../src/operator/crd/names.ts";
 import { quantityValue } from "../../../../src/operator/crd/schema.ts";
 import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
-import { KEY, type StoredSet, templateText } from "./api-state.ts";
+import { KEY, storageClassOf, type StoredSet, templateText } from "./api-state.ts";
 import {
   type AnswerKind,
   checkUid,
@@ -37,7 +37,10 @@ export const answerSet: AnswerKind = (call, parts) => {
     case "DELETE":
       checkUid(KEY.name, set.uid, uidToDelete(call.request));
       tell(parts, call.caller, "deletes the StatefulSet");
-      parts.api.change({ set: null });
+      parts.api.change({
+        set: null,
+        arePodsOrphaned: textAt(call.request.body, "propagationPolicy") === "Orphan",
+      });
       return { status: 200, body: toObject(set) };
     default:
       throw notSimulated(call);
@@ -68,7 +71,10 @@ function apply({ request, caller }: KubeCall, parts: KubeParts): StoredSet {
   const asked = request.body ?? {};
   checkVersion(asked, set);
   const wanted = toStored(parts.api.hasStartOrdinals ? asked : withoutOrdinals(asked));
-  if (set !== null && set.claimBytes !== wanted.claimBytes) {
+  if (
+    set !== null &&
+    (set.claimBytes !== wanted.claimBytes || storageClassOf(set) !== storageClassOf(wanted))
+  ) {
     const message = "updates to statefulset spec for volumeClaimTemplates are forbidden";
     throw new FakeRefusal(422, "Invalid", message, KEY.name);
   }
@@ -93,7 +99,7 @@ function store(
   tell(parts, caller, `scales from ${set?.size ?? 0} to ${wanted.size} pods`);
   checks.scaling({ by: caller.name, seen: seenBy(caller) });
   const stored = { ...wanted, uid: set?.uid ?? api.newUid("set"), version: api.newVersion() };
-  api.change({ set: stored });
+  api.change({ set: stored, arePodsOrphaned: false });
   return stored;
 }
 

@@ -22,6 +22,10 @@ import { VolumeGrowth } from "./volume-growth.ts";
 
 /** The old and the new cluster need places side by side, and only one of them succeeds another. */
 const FOR_RESTORES = { replicasMax: 3, quorumLossTicks: Infinity } as const;
+/** A lost status would forget a change of the StorageClass, which the run expects to end. */
+function forStorage({ userWeights }: OperatorOptions): Partial<OperatorOptions> {
+  return { ...FOR_RESTORES, userWeights: { ...userWeights, recreate: 0, wipeStatus: 0 } };
+}
 
 /**
  * Members come and go by the real operator: an API server, pods and volumes, operators that die,
@@ -58,9 +62,11 @@ export class OperatorDriver implements MembershipDriver {
   ) {
     const { simulation } = dependencies;
     const random = simulation.world.random("operator-options");
+    const drawn = drawOperatorOptions(random, simulation.options.voters);
     this.options = {
-      ...drawOperatorOptions(random, simulation.options.voters),
+      ...drawn,
       ...(simulation.options.restoresInPlace === true && FOR_RESTORES),
+      ...(simulation.options.replacesFor !== undefined && forStorage(drawn)),
       ...overrides,
     };
     this.#simulation = simulation;
@@ -166,7 +172,9 @@ export class OperatorDriver implements MembershipDriver {
       this.#findUnready() ??
       this.#findWrongMembers() ??
       this.#growth.findUnsettled() ??
-      this.#backups.findUnsettled();
+      this.#backups.findUnsettled() ??
+      this.#replacements?.findUnsettled() ??
+      null;
     if (unsettled === null) {
       this.#checks.restore.settled(this.#kube.list("secrets"));
     }

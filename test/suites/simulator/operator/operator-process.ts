@@ -5,7 +5,7 @@ import { activeRestore } from "../../../../src/operator/crd/restore.ts";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
+import type { ClusterEvent, RaftCluster } from "../../../../src/operator/crd/api-types.ts";
 import type { KubeClient } from "../../../../src/operator/kube-runtime/kube-client.ts";
 import type { Random } from "../../../support/random.ts";
 import { PLACES_MAX } from "../options.ts";
@@ -84,8 +84,8 @@ export class SimOperatorProcess {
   readonly #pointsPassed = new Set<string>();
   readonly #pointRandom: Random;
   #lives = 0;
-  /** The phase of the restore in place in which the present step has begun, if there is one. */
-  #restorePhase: string | null = null;
+  /** The phase of the restore or replacement in which the present step has begun, or null. */
+  #phase: string | null = null;
 
   constructor(
     options: OperatorOptions & { readonly name: string },
@@ -266,17 +266,17 @@ export class SimOperatorProcess {
   #passCrashPoint(wire: OperatorWire, name: string): void {
     const { cluster } = this.#dependencies.api.state;
     if (name.startsWith("operator-before-")) {
-      this.#restorePhase = (cluster && activeRestore(cluster)?.phase) ?? null;
+      this.#phase = cluster && this.#phaseOf(cluster);
     }
-    // One kind of step records all phases of a restore, and the operator should die in each.
-    const isOfRestore = this.#restorePhase !== null && name.startsWith("operator-");
-    const point = isOfRestore ? `${name} in ${this.#restorePhase}` : name;
+    // One kind of step serves several phases, and the operator should die in each.
+    const isOfPhase = this.#phase !== null && name.startsWith("operator-");
+    const point = isOfPhase ? `${name} in ${this.#phase}` : name;
     if (wire.isDead) {
       throw new OperatorDied("the operator is dead");
     }
     this.#stepsToDeath -= 1;
-    // It dies once at every step of a restore, even after the other faults have ended.
-    const isNew = isOfRestore && !name.endsWith("write-status") && !this.#pointsPassed.has(point);
+    // It dies once at every step of such a phase, even after the other faults have ended.
+    const isNew = isOfPhase && !name.endsWith("write-status") && !this.#pointsPassed.has(point);
     if (isNew) {
       this.#pointsPassed.add(point);
     }
@@ -284,6 +284,16 @@ export class SimOperatorProcess {
       this.#die(point);
       throw new OperatorDied(`the operator died at ${point}`);
     }
+  }
+
+  /** Names the part of a restore or of a replacement in which every step kills, or returns null. */
+  #phaseOf(cluster: RaftCluster): string | null {
+    const { replacesFor } = this.#dependencies.simulation.options;
+    const { replacements, operation } = cluster.status ?? {};
+    const isReplacing = (replacements?.volumeChange ?? replacements?.failedDisk) !== undefined;
+    return replacesFor !== undefined && isReplacing
+      ? `${operation?.type ?? "a pause"} for ${replacesFor}`
+      : (activeRestore(cluster)?.phase ?? null);
   }
 
   /** Asked once of each, so that rare steps kill as often as common ones. */

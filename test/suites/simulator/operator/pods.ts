@@ -9,6 +9,7 @@ import {
   FIRST_CLAIM_BYTES,
   firstOrdinalOf,
   KEY,
+  storageClassOf,
   type StoredPod,
   type StoredSet,
 } from "./api-state.ts";
@@ -23,6 +24,8 @@ import type { OperatorChecks } from "./operator-checks.ts";
 export class Pods {
   /** The places whose admin port no operator can reach, although their process may run. */
   readonly unreachable: Set<number> = new Set();
+  /** The uid of the claim on which every process exits with an I/O error. */
+  failingClaimUid: string | null = null;
   readonly #api: ApiServer;
   readonly #simulation: Simulation;
   readonly #checks: OperatorChecks;
@@ -192,7 +195,8 @@ export class Pods {
       }
     }
     for (const pod of this.#api.state.pods.values()) {
-      if ((pod.ordinal >= size || pod.ordinal < first) && pod.terminationDueUs === null) {
+      const isOutside = pod.ordinal >= size || pod.ordinal < first;
+      if (isOutside && this.#api.state.arePodsOrphaned !== true && pod.terminationDueUs === null) {
         this.#checks.scaledAway(pod);
         this.terminate(pod);
       }
@@ -219,6 +223,7 @@ export class Pods {
         isTerminating: false,
         requestedBytes: bytes,
         bytes,
+        storageClassName: storageClassOf(this.#api.state.set),
       });
     }
   }
@@ -350,6 +355,16 @@ export class Pods {
   }
 
   #reportOne(pod: StoredPod): void {
+    if (pod.claimUid === this.failingClaimUid) {
+      this.#stopProcess(pod.ordinal, "its disk fails");
+      this.#api.putPod({
+        ...pod,
+        isReady: false,
+        restarts: pod.restarts + 1,
+        hasFailingDisk: true,
+      });
+      return;
+    }
     this.#simulation.process(pod.ordinal).life?.followAbandonment();
     const running = this.controlAt(pod.ordinal);
     const isPaused = this.#simulation.process(pod.ordinal).isPaused;
@@ -362,7 +377,7 @@ export class Pods {
     if (isReady !== pod.isReady || hasRestarted) {
       const restarts = pod.restarts + (hasRestarted ? 1 : 0);
       const startedUs = hasRestarted ? this.#simulation.world.nowUs : pod.startedUs;
-      this.#api.putPod({ ...pod, isReady, restarts, startedUs });
+      this.#api.putPod({ ...pod, isReady, restarts, startedUs, hasFailingDisk: false });
     }
   }
 }

@@ -99,7 +99,12 @@ export class User {
         promotionMaxLagEntries,
         joinTimeoutSeconds,
         ...(this.#simulation.options.replacesMembers === true
-          ? { autoReplace: { unreachableAfterSeconds: 10 } }
+          ? {
+              autoReplace:
+                this.#simulation.options.replacesFor === "failingDisk"
+                  ? { failingDisks: true }
+                  : { unreachableAfterSeconds: 10 },
+            }
           : {}),
       },
     });
