@@ -1375,6 +1375,10 @@ spec:
                 clusterID:
                   description: The id of the cluster. It is written before the cluster is bootstrapped, and prevents a second bootstrap.
                   type: string
+                passedRevision:
+                  description: The highest revision that this cluster or an earlier one is known to have reached, rounded down to 100 million. A restore or a recovery continues above it, even if no member responds.
+                  type: integer
+                  format: int64
                 formatVersion:
                   description: The disk format that the cluster uses. You cannot downgrade to a release whose newest format is lower. The field is absent while the cluster has no leader.
                   type: integer
@@ -1915,6 +1919,12 @@ spec:
                           description: The revision at which the new cluster continues.
                           type: integer
                           format: int64
+                        origin:
+                          description: The cluster from which the backup comes.
+                          type: string
+                        authMode:
+                          description: The authentication mode on the new volume. One of Off, Allow and Require.
+                          type: string
                         disabledUsers:
                           description: The managed users in the backup that have no RaftUser. They cannot log in.
                           type: array

@@ -13,6 +13,8 @@ export interface SavedUsers {
   /** The users that were created through etcd's API. They keep the passwords of the backup. */
   readonly others: readonly string[];
   readonly tenants: readonly string[];
+  /** The authentication mode of the backup itself. */
+  readonly savedMode: AuthMode;
 }
 
 /**
@@ -38,7 +40,12 @@ export function lockingUsers(
         [...auth.users].flatMap(([name, { managed }]) =>
           (managed !== undefined) === isManaged ? [name] : [],
         );
-      found({ managed: names(true), others: names(false), tenants: [...auth.tenants.keys()] });
+      found({
+        managed: names(true),
+        others: names(false),
+        tenants: [...auth.tenants.keys()],
+        savedMode: auth.settings.mode,
+      });
       return notes;
     },
   };

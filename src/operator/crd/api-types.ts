@@ -294,6 +294,10 @@ export interface RestoreReport {
   readonly backupRevision: number;
   /** The revision at which the new cluster continues. */
   readonly revision: number;
+  /** Where the backup comes from, such as "cluster ID". */
+  readonly origin?: string;
+  /** The authentication mode on the new volume. */
+  readonly authMode?: AuthMode;
   /** The managed users in the backup that have no RaftUser. */
   readonly disabledUsers: readonly string[];
   /** The key prefixes of the present tenants that the backup lacks. */
@@ -487,6 +491,8 @@ export interface RaftClusterStatus {
    * with it. Once it is set, the operator never creates another empty cluster for this resource.
    */
   readonly clusterID?: string;
+  /** A revision that this cluster, or one that it has replaced, is known to have reached. */
+  readonly passedRevision?: number;
   /** The disk format that the cluster uses, according to its leader. */
   readonly formatVersion?: number;
   /**

@@ -104,6 +104,8 @@ export function restoreVersion(cluster: unknown): string | null {
   return phase === null ? null : `${textAt(cluster, "status", "restore", "id")} ${phase}`;
 }
 
+const AUTH_MODES = ["Off", "Allow", "Require"] as const;
+
 /** Reads what `raftctl snapshot restore --in-place` has printed. Returns null for anything else. */
 export function parseRestoreReport(text: string): RestoreReport | null {
   const found = parseJson(text);
@@ -113,11 +115,15 @@ export function parseRestoreReport(text: string): RestoreReport | null {
   ];
   const names = (field: string): readonly string[] =>
     listAt(found, field).filter((name) => typeof name === "string");
+  const origin = textAt(found, "origin");
+  const authMode = AUTH_MODES.find((mode) => mode === textAt(found, "authMode"));
   return revision === null || backupRevision === null
     ? null
     : {
         revision,
         backupRevision,
+        ...(origin === null ? {} : { origin }),
+        ...(authMode === undefined ? {} : { authMode }),
         disabledUsers: names("disabledUsers"),
         missingTenants: names("missingTenants"),
         warnings: names("warnings"),

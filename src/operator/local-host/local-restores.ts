@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { writeDurably } from "../../utils/durable-file.ts";
+import { integerAt, parseJson, textAt } from "../../utils/json.ts";
 import type { ClusterEvent, RaftCluster, RestoreReport, RestoreStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import type { ClusterKey } from "../crd/names.ts";
@@ -11,8 +12,10 @@ import { keyPrefixOf, userNameOf } from "../users/raft-user.ts";
 import { localVolumes, readIfThere } from "./local-host.ts";
 import { LocalStore } from "./local-store.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
+import { identify, isRunning } from "./process-identity.ts";
 
 const REPORT_FILE = "report.json";
+const OWNER_FILE = "owner.json";
 
 /**
  * The place in a cluster's folder where raftctl writes the backup before it asks for the restore.
@@ -32,6 +35,27 @@ export class StagedRestore {
 
   get dataFolder(): string {
     return this.volumes.dataFolder(0);
+  }
+
+  /** Removes the folders of commands that were killed before they asked for their restore. */
+  static async removeForgotten(clusterFolder: string, requestedId?: string): Promise<void> {
+    for (const name of await readdir(clusterFolder)) {
+      const id = /^restore-(\w+)$/.exec(name)?.[1];
+      if (id !== undefined && id !== requestedId) {
+        const staged = new StagedRestore(clusterFolder, id);
+        const owner = parseJson((await readIfThere(join(staged.folder, OWNER_FILE))) ?? "");
+        const [pid, startTime] = [integerAt(owner, "pid"), textAt(owner, "startTime")];
+        if (pid !== null && startTime !== null && !isRunning({ pid, startTime })) {
+          await staged.remove();
+        }
+      }
+    }
+  }
+
+  /** Creates the folder, and records which process fills it. */
+  async begin(): Promise<void> {
+    await mkdir(this.folder, { recursive: true, mode: 0o700 });
+    await writeDurably(join(this.folder, OWNER_FILE), JSON.stringify(identify(process.pid)));
   }
 
   /** Makes a volume of the filled data folder. */

@@ -7,6 +7,7 @@ import type { PodRemoval } from "../facts/host.ts";
 import { isStoppedByDamage } from "../members/damage.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
+import { highestRevision } from "../facts/passed-revision.ts";
 import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import { abandonedOrdinals } from "../members/ordinals.ts";
 import type { SurvivorCall } from "./step.ts";
@@ -149,15 +150,10 @@ function continueRecovery(
 }
 
 /** Returns how a recovery raises the revision, or undefined if the user wants to keep it. */
-function raiseFor({ pods }: ClusterObservation, request = ""): RecoverCall["raise"] {
-  const revisions = pods.map(({ report }) =>
-    report.kind === "answered" && report.status.state === "Assigned"
-      ? (report.status.revision ?? 0)
-      : 0,
-  );
+function raiseFor(observation: ClusterObservation, request = ""): RecoverCall["raise"] {
   return parseRecoverFrom(request)?.keepsRevision === true
     ? undefined
-    : { highestKnown: Math.max(0, ...revisions) };
+    : { highestKnown: highestRevision(observation) };
 }
 
 /**

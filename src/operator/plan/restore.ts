@@ -11,7 +11,7 @@ import {
   restoreRequestOf,
 } from "../crd/restore.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import type { ClusterObservation } from "../facts/ask.ts";
+import { highestRevision } from "../facts/passed-revision.ts";
 import { presentAccess } from "../facts/restore-host.ts";
 import { assignedPods, DISCOVERED_ORDINALS_MAX } from "../members/identity.ts";
 import type { PlanFacts } from "../members/membership-view.ts";
@@ -137,6 +137,7 @@ function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | n
       const reported = assignedPods(observation).find(({ node }) => node.auth)?.node.auth?.mode;
       const mode = authRecord(observation)?.mode ?? reported ?? observation.cluster.spec.auth?.mode;
       const order = { restore, request, image, access: presentAccess(mode, seen.users) };
+      // The restore raises the revision far above this one, which covers the writes until then.
       const above = highestRevision(observation);
       return { kind: "step", step: { kind: "fillRestoreVolume", order: { ...order, above } } };
     }
@@ -167,20 +168,6 @@ function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | n
   }
 }
 
-/** The restore raises the revision far above this one, which also covers the writes until then. */
-function highestRevision({ cluster, pods }: ClusterObservation): number {
-  const { archive } = cluster.status ?? {};
-  return Math.max(
-    0,
-    ...(archive?.periods ?? []).map(({ untilRevision }) => untilRevision),
-    ...pods.map(({ report }) =>
-      report.kind === "answered" && report.status.state === "Assigned"
-        ? (report.status.revision ?? 0)
-        : 0,
-    ),
-  );
-}
-
 /**
  * Checks that a node runs on the restored volume, in every reconcile until the old cluster is
  * abandoned. The node has no identity yet, so it serves nobody.
@@ -207,6 +194,10 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
       `${name} cannot begin a cluster with the backup: its image is too old, it runs its own state machine, or its volume has lost the data`,
     );
   }
+  const changed = whyOtherAuthMode(facts);
+  if (changed !== null) {
+    return fail(facts, changed);
+  }
   if (restore.phase === "Starting" || node.storeId !== restore.storeID) {
     return enter(facts, "Prepared", {
       message: UNCONFIRMED,
@@ -216,6 +207,23 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
     });
   }
   return awaitOwner(facts, request);
+}
+
+/**
+ * The new volume has the mode that was in force when it was filled. The operator puts only
+ * `spec.auth.mode` in force again, so a later `etcdctl auth enable` would be undone.
+ */
+function whyOtherAuthMode({ observation, restore, assessment }: RestoreFacts): string | null {
+  const filled = restore.report?.authMode;
+  const present = assessment.leader?.node.auth?.mode;
+  const isUndone =
+    observation.cluster.spec.auth?.mode === undefined &&
+    filled !== undefined &&
+    present !== undefined &&
+    present !== filled;
+  return isUndone
+    ? `the authentication mode has changed from ${filled} to ${present} since the backup was read: restore it again`
+    : null;
 }
 
 const UNCONFIRMED = "a member can run on the restored volume; waiting for the confirmation";

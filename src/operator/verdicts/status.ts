@@ -17,6 +17,7 @@ import { maySkipOrdinals } from "../members/ordinals.ts";
 import { replacementRecords } from "../members/replacement-records.ts";
 import { selectorText } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import { passedRevision } from "../facts/passed-revision.ts";
 import { isSuspending } from "./suspended.ts";
 import { nextRecord } from "./tls-record.ts";
 import type { Transients } from "./transients.ts";
@@ -67,6 +68,7 @@ export function computeStatus(
   const abandoned = stillAbandoned(observation);
   const { leader, members, quorum } = assessment;
   const formatVersion = leader?.node.formatVersion;
+  const passed = passedRevision(observation);
   const facts = { ...verdicts, failure };
   const judged = failure === null ? verdicts.conditions : judgeConditions(facts);
   const conditions = reportConditions(facts, judged, transients).map((condition) =>
@@ -84,6 +86,7 @@ export function computeStatus(
     ...(before.nodeImages === undefined ? {} : { nodeImages: before.nodeImages }),
     ...(before.clusterID === undefined ? {} : { clusterID: before.clusterID }),
     ...(formatVersion === undefined ? {} : { formatVersion }),
+    ...(passed === undefined ? {} : { passedRevision: passed }),
     ...(before.nextNodeID === undefined ? {} : { nextNodeID: before.nextNodeID }),
     ...(before.compaction === undefined ? {} : { compaction: before.compaction }),
     ...(tls === undefined ? {} : { tls }),
@@ -168,13 +171,14 @@ export function differsMaterially(
   before: RaftClusterStatus | undefined,
   next: RaftClusterStatus,
 ): boolean {
-  // An older CRD drops these two fields, so their absence alone must not cause a write.
-  const { formatVersion, supportsStartOrdinal, ...always } = next;
+  // An older CRD drops these fields, so their absence alone must not cause a write.
+  const { formatVersion, supportsStartOrdinal, passedRevision: passed, ...always } = next;
   const storable = {
     ...always,
     ...(before?.formatVersion === undefined || formatVersion === undefined
       ? {}
       : { formatVersion }),
+    ...(before?.passedRevision === undefined ? {} : { passedRevision: passed }),
     ...(before?.supportsStartOrdinal && supportsStartOrdinal && { supportsStartOrdinal }),
   };
   return before === undefined || !isDeepStrictEqual(comparable(before), comparable(storable));

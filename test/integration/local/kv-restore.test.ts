@@ -84,3 +84,15 @@ it("restores from the history, but not over a write that a client makes meanwhil
     `hot/large=${large}`,
   ]);
 });
+
+it("undoes a restore into an empty prefix, but only with --prune", async () => {
+  const { run } = await asRoot(shared);
+  const { header } = await shared.root.put("elsewhere", "a");
+  await shared.root.put("undone/a", "restored");
+  const undo = ["kv", "restore", "undone/", `--to-revision=${header?.revision}`, "--yes"];
+
+  expect(await run(...undo)).toMatchObject({ code: 78 });
+  expect(await run(...undo, "--prune")).toMatchObject({ code: 0 });
+
+  expect(await shared.root.list("undone/", "undone0")).toEqual([]);
+});

@@ -1,4 +1,4 @@
-import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
@@ -50,9 +50,17 @@ it("restores a local cluster in place, and brings no revoked access back", async
   await writeFile(damaged, (await readFile(file)).subarray(0, -9));
   expect((await raftctl.run("restore", "it", "--from", damaged, "--yes")).code).not.toBe(0);
   expect(await raftctl.run("restore", "it", "--from", file)).toMatchObject({ code: 64 });
+  const tenantFile = join(raftctl.root, "tenant.snapshot");
+  await done(raftctl, "tenant", "save", "default/kept", tenantFile);
+  const ofTenant = await raftctl.run("restore", "it", "--from", tenantFile, "--yes");
+  expect(ofTenant).toMatchObject({ code: 78, stderr: expect.stringContaining("tenant restore") });
+  // This is what a command leaves behind if it is killed while it reads the backup.
+  await mkdir(join(before.folder, "restore-killed"));
+  await writeFile(join(before.folder, "restore-killed/owner.json"), '{"pid":1,"startTime":"no"}');
   const plan = await done(raftctl, "restore", "it", "--from", file, "--dry-run");
   expect(plan).toMatch(/^Disabled users: +default\/gone: /m);
   expect(plan).toMatch(/^Empty tenants: +tenants\/default\/new\/: /m);
+  expect(plan).toMatch(/^Comes from: +this cluster/m);
   expect(plan).toMatch(/^Pods: +keep their names/m);
   expect(await read(present)).toBe("a mistake\n");
   expect(await volumes()).toEqual(["0"]);
@@ -101,4 +109,31 @@ it("restores a cluster whose only volume is lost, although its operator dies", a
     phase: "Complete",
     report: { revision: 2, backupRevision: 2 },
   });
+  expect(await done(raftctl, "restore", "it", "--continue", "--yes")).toContain("it is restored");
+});
+
+it("gives no revision twice, even if no member remembers the last restore", async () => {
+  const raftctl = await RaftctlProcess.create(CLUSTER);
+  await done(raftctl, ...UP, "-f", raftctl.manifest);
+  const file = join(raftctl.root, "it.snapshot");
+  await done(raftctl, "snapshot", "save", file);
+  const restore = async (): Promise<number> => {
+    const result = await done(raftctl, "restore", "it", "--from", file, "--yes", "--json");
+    return (JSON.parse(result) as { revision: number }).revision;
+  };
+  await restore();
+  const second = await restore();
+  const { folder } = await raftctl.ready();
+  await done(raftctl, "local", "stop", "it");
+  await rm(join(folder, "volumes", "0"), { recursive: true });
+  raftctl.start(["local", "up", "it"]);
+  await eventually(async () =>
+    expect((await raftctl.cluster())?.runBy).toEqual(expect.any(Number)),
+  );
+
+  const plan = await done(raftctl, "restore", "it", "--from", file, "--dry-run");
+
+  expect(Number(/continues at (\d+)/.exec(plan)?.[1])).toBeGreaterThan(second + 900_000_000);
+  expect(plan).toMatch(/^Comes from: .*NOT the present cluster/m);
+  expect(plan).toContain("which is Off and lets anonymous clients in");
 });

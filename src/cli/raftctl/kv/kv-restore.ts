@@ -96,7 +96,9 @@ class PrefixRestore {
     const { command, terminal, signal } = this.#context;
     const { prefix, parent, source, member } = this.#parts;
     const { saved, origin } = source;
-    if (saved.count === 0) {
+    // A prefix that was empty in the history is what undoing an earlier restore asks for.
+    const isUndo = command.flags.has("prune") && command.arguments.length === 1;
+    if (saved.count === 0 && !isUndo) {
       throw new CliError(
         `${origin} has no key that begins with ${quotedBytes(prefix)} at revision ${source.revision}`,
         EXIT_CODE.configuration,

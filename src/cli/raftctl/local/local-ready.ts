@@ -12,6 +12,7 @@ import {
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { isSuspended } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { activeRestore } from "../../../operator/crd/restore.ts";
 import { readToken } from "../../../operator/local-host/local-host.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { KvClient } from "../../../etcd-client/kv-client.ts";
@@ -113,6 +114,9 @@ const READY = "ready";
  * clients, or all members exist but the cluster is not yet Ready or is still setting up TLS.
  */
 export function servingSentence(resource: RaftCluster): string | null {
+  if (activeRestore(resource)?.phase === "Prepared") {
+    return "serving, but a restore waits: run restore with --continue or --cancel";
+  }
   if (conditionStatus(resource, "Ready") === "True") {
     const encrypted = resource.status?.conditions?.find(({ type }) => type === "Encrypted");
     switch (encrypted?.reason) {

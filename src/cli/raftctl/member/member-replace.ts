@@ -3,6 +3,8 @@ import type { MemberStatus, RaftCluster } from "../../../operator/crd/api-types.
 import { replaceRequestOf, replaceRequestText } from "../../../operator/crd/replace-request.ts";
 import { conditionOf } from "../../../operator/verdicts/verdict.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { findCluster } from "../clusters/local-clusters.ts";
+import { checkLocalRoom, dataBytesOf } from "../clusters/local-room.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage, withValue } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
@@ -53,6 +55,13 @@ export async function memberReplace(given: CommandContext): Promise<ExitCode> {
   );
   if (plan.kind === "refused") {
     throw new CliError(`nothing was changed: ${plan.why}`, EXIT_CODE.failure);
+  }
+  if (cluster.isLocal && resource.spec.storage.retentionPolicy.whenScaled === "Retain") {
+    const { folder } = await findCluster(context);
+    await checkLocalRoom(folder, {
+      bytes: dataBytesOf(folder, member.ordinal),
+      purpose: `the new member, beside the kept folder of ${podName},`,
+    });
   }
   const { steps, warnings } = plan;
   for (const line of [

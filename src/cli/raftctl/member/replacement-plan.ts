@@ -1,5 +1,6 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { claimName, podOrdinal } from "../../../operator/crd/names.ts";
+import { activeRestore } from "../../../operator/crd/restore.ts";
 import type { ObservedPod } from "../../../operator/facts/ask.ts";
 import { divergedSentence } from "../../../operator/members/diverged.ts";
 import {
@@ -39,6 +40,11 @@ export function planReplacement(
   request: { readonly nodeID: string; readonly acceptsDataLoss: boolean },
 ): ReplacementPlan {
   const { resource, answers, isLocal } = input;
+  const restore = activeRestore(resource);
+  if (restore !== null) {
+    const why = `a restore is in progress (${restore.message}), and no member is replaced until it has ended`;
+    return { kind: "refused", why };
+  }
   const observation = {
     cluster: resource,
     pods: answers.map((answer) => podOf(input, answer)),

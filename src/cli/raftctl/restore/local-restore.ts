@@ -1,6 +1,7 @@
 import { raisedRevision } from "../../../model/raised-revision.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
-import { RESTORE } from "../../../operator/crd/restore.ts";
+import { RESTORE, restoreRequestOf } from "../../../operator/crd/restore.ts";
+import { recordedRevision } from "../../../operator/facts/passed-revision.ts";
 import { presentAccess } from "../../../operator/facts/restore-host.ts";
 import { StagedRestore } from "../../../operator/local-host/local-restores.ts";
 import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
@@ -8,6 +9,7 @@ import { keyPrefixOf, userNameOf } from "../../../operator/users/raft-user.ts";
 import { laterSnapshot } from "../../../snapshot-files/later-snapshot.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { adminEndpoints, findCluster, type LocalCluster } from "../clusters/local-clusters.ts";
+import { checkLocalRoom } from "../clusters/local-room.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { usage, withValue } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
@@ -62,12 +64,22 @@ async function stage(
   }
   terminal.note(`reading ${path}`);
   const saved = await readState(context, path);
+  await StagedRestore.removeForgotten(cluster.folder, restoreRequestOf(cluster.resource)?.id);
+  const { replicas } = cluster.resource.spec;
+  await checkLocalRoom(cluster.folder, {
+    bytes: replicas * saved.bytes,
+    purpose: `the restore, which keeps the old volumes beside ${replicas} new ones,`,
+  });
   const answers = await askNodes(await adminEndpoints(cluster), {
     deadlineMs: ASK_DEADLINE_MS,
     signal,
   });
   const nodes = answers.flatMap(({ status }) => (status?.state === "Assigned" ? [status] : []));
-  const highestKnown = Math.max(saved.revision, ...nodes.map(({ revision = 0 }) => revision));
+  const highestKnown = Math.max(
+    saved.revision,
+    recordedRevision(cluster.resource),
+    ...nodes.map(({ revision = 0 }) => revision),
+  );
   const later = raisedRevision({ highestKnown, nowMs: Date.now() }) - saved.revision;
   const snapshot = command.flags.has("keep-revision")
     ? saved
@@ -82,6 +94,7 @@ async function stage(
   );
   const staged = new StagedRestore(cluster.folder, requestId);
   try {
+    await staged.begin();
     await staged.finish(await restoreInPlace(staged.dataFolder, { snapshot, access, signal }));
   } catch (error) {
     await staged.remove();

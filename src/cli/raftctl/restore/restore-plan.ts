@@ -47,6 +47,12 @@ export function planLines(
       : `the cluster has reached revision ${replacedRevision}`;
   const rows: readonly (readonly [string, string] | false)[] = [
     ["Restored", `${backup}, with revision ${backupRevision}; a member can run on it`],
+    report?.origin !== undefined && [
+      "Comes from",
+      report.origin.includes(restore.replacedClusterID)
+        ? `this cluster (${report.origin})`
+        : `${report.origin}, which is NOT the present cluster ${restore.replacedClusterID}`,
+    ],
     ["Lost", `all writes that this backup lacks, including those from now on; ${present}`],
     [
       "Revision",

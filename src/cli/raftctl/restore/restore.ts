@@ -53,6 +53,12 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
     : await (await import("./local-restore.ts")).localRestore(context);
   const cluster = await target.read();
   const active = activeRestore(cluster);
+  const last = cluster.status?.restore;
+  // The operator may have finished the restore that an interrupted command has left behind.
+  const isLeftBehind = last?.phase === "Complete" && restoreRequestOf(cluster)?.id === last.id;
+  if (command.flags.has("continue") && isLeftBehind) {
+    return await carryOut({ context, target, request: requestOf(cluster, last) });
+  }
   if (command.flags.has("cancel") || command.flags.has("continue")) {
     const run = { context, target, request: requestOf(cluster, active) };
     return command.flags.has("cancel") ? await cancel(run) : await carryOut(run);

@@ -6,11 +6,14 @@ import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { isRecord, listAt, parseJson } from "../../../utils/json.ts";
 import { someNames } from "../../../utils/some-names.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
 import { usage } from "../shell/command-line.ts";
 import { asCliError } from "./snapshot-status.ts";
 
 /** The report has three lists, and has to fit into a pod's termination message of 4096 bytes. */
 const LIST_BYTES_MAX = 1200;
+const ORIGIN_CHARACTERS_MAX = 120;
 
 /** Parses the value of `--in-place`. @throws CliError */
 export function parseAccess(text: string): PresentAccess {
@@ -44,6 +47,13 @@ export async function restoreInPlace(
   },
 ): Promise<RestoreReport> {
   const { access, signal } = order;
+  const { tenant, origin } = order.snapshot;
+  if (tenant !== undefined && (access.tenants ?? []).length > 0) {
+    throw new CliError(
+      `this file has only the keys of the tenant ${tenant}, and would replace those of all tenants: use tenant restore`,
+      EXIT_CODE.configuration,
+    );
+  }
   const found: SavedUsers[] = [];
   const mode = access.mode ?? null;
   const snapshot = lockingUsers(order.snapshot, { mode, found: (users) => found.push(users) });
@@ -58,12 +68,16 @@ export async function restoreInPlace(
   } catch (error) {
     throw asCliError(error, dataDir);
   }
-  const { managed = [], others = [], tenants = [] } = found[0] ?? {};
+  const { managed = [], others = [], tenants = [], savedMode = "Off" } = found[0] ?? {};
   const [declared, saved] = [new Set(access.users), new Set(tenants)];
   const isCompared = access.users !== undefined;
   const warnings = [
     mode === null &&
-      "no member reports the present authentication mode, so that of the backup applies",
+      `no member reports the present authentication mode, so that of the backup applies, which is ${savedMode}${savedMode === "Require" ? "" : " and lets anonymous clients in"}`,
+    mode === "Require" &&
+      others.length === 0 &&
+      declared.size === 0 &&
+      "authentication stays required, but the backup has no user that can log in: afterwards only the admin token works, until you add a RaftUser or set spec.auth.mode to Allow",
     !isCompared &&
       managed.length > 0 &&
       "the RaftUsers are not known, so they were not compared with the users of the backup",
@@ -74,6 +88,8 @@ export async function restoreInPlace(
   return {
     revision: snapshot.revision,
     backupRevision: snapshot.raisedFrom ?? snapshot.revision,
+    origin: origin.slice(0, ORIGIN_CHARACTERS_MAX),
+    authMode: mode ?? savedMode,
     disabledUsers: shortened(isCompared ? managed.filter((name) => !declared.has(name)) : []),
     missingTenants: shortened((access.tenants ?? []).filter((prefix) => !saved.has(prefix))),
     warnings: shortened(warnings),

@@ -1,6 +1,7 @@
 import type { AssignedNodeStatus, NodeStatus } from "../../../operator/facts/admin-client.ts";
 import { whyNotKeepingUp } from "../../../operator/facts/shortfall.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import { activeRestore } from "../../../operator/crd/restore.ts";
 import { isGone } from "../../../operator/reconcile/other-operator.ts";
 import { CLOSED_TEXTS, type ClosedAs, closedAs } from "../../../operator/crd/closed-cluster.ts";
 import { damageSummary, integrityView, type IntegrityView } from "./integrity-view.ts";
@@ -406,7 +407,12 @@ function lagOf(leader: AssignedNodeStatus | null, nodeId: number, applied: numbe
   return behind(leader.commitIndex, Math.max(matchIndex, applied));
 }
 
-function doingOf({ status }: RaftCluster, members: readonly MemberView[]): string {
+function doingOf(resource: RaftCluster, members: readonly MemberView[]): string {
+  const { status } = resource;
+  const restore = activeRestore(resource);
+  if (restore !== null) {
+    return `restoring a backup: ${restore.message}`;
+  }
   const blocked = status?.conditions?.find(({ type }) => type === "ScaleBlocked");
   if (blocked?.status === "True") {
     return blocked.message;

@@ -39,6 +39,8 @@ class Scene implements RestoreHost {
   readonly points: string[] = [];
   /** The cluster ids that the nodes were last told to admit clients of. */
   admitted: string | undefined;
+  /** The revision above which the last restore was told to continue. */
+  above = 0;
   #request: RestoreRequest | null = null;
   #hasJob = false;
   readonly #filled = new Map<string, string>();
@@ -91,7 +93,11 @@ class Scene implements RestoreHost {
     });
   }
 
-  fill(_cluster: RaftCluster, { restore }: Parameters<RestoreHost["fill"]>[1]): Promise<void> {
+  fill(
+    _cluster: RaftCluster,
+    { restore, above }: Parameters<RestoreHost["fill"]>[1],
+  ): Promise<void> {
+    this.above = above;
     expect(this.world.volumes.has(restore.ordinal)).toBe(false);
     this.#filled.set(restore.id, this.world.addVolume(restore.ordinal).uid);
     this.#hasJob = true;
@@ -355,6 +361,38 @@ describe("a restore in place", () => {
     await scene.run();
 
     scene.expectRestored([3, 4, 5]);
+  });
+
+  it("continues above a raised revision that no member reports any more", async () => {
+    const scene = await Scene.start();
+    scene.world.amendStatus = (status) => ({ ...status, revision: 3_137_047_348_901 });
+    scene.world.setField({ replicas: 4 });
+    await settle(scene.world);
+    scene.world.amendStatus = (status) => ({ ...status, revision: 0 });
+    await scene.run();
+
+    await scene.ask();
+
+    expect(scene.above).toBe(3_137_000_000_000);
+  });
+
+  it("changes nothing if authentication is turned on before the confirmation", async () => {
+    const scene = await Scene.start();
+    const report = (mode: "Off" | "Require"): void => {
+      scene.world.amendStatus = (status) => ({
+        ...status,
+        auth: { mode, isManaged: false, lastAnonymousCall: null },
+      });
+    };
+    scene.outcome = { kind: "complete", report: { ...REPORT, authMode: "Off" } };
+    report("Off");
+    await scene.ask();
+    expect(scene.restore?.phase).toBe("Prepared");
+
+    report("Require");
+    await scene.confirm();
+
+    scene.expectUnchanged("Failed", "the authentication mode has changed from Off to Require");
   });
 
   it("keeps clients out until the present users are in force", async () => {
