@@ -1,4 +1,4 @@
-import type { KeyRange } from "./range-tree.ts";
+import type { KeyRange } from "../../utils/range-tree.ts";
 import type { WatchEvent } from "./watch-event.ts";
 
 /**

@@ -14,7 +14,7 @@ import {
   type EventQuery,
   positionOf,
 } from "./event-batch.ts";
-import type { KeyRange } from "./range-tree.ts";
+import type { KeyRange } from "../../utils/range-tree.ts";
 import { type EventForms, WatchEvent, withoutPrevious } from "./watch-event.ts";
 import { isAfter } from "../../state-machine/kv/rows/change-rows.ts";
 

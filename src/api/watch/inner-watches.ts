@@ -3,7 +3,7 @@ import type { Party } from "../../fairness/party.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
-import type { KeyRange } from "./range-tree.ts";
+import type { KeyRange } from "../../utils/range-tree.ts";
 import type { Watch, WatchHub } from "./watch-hub.ts";
 import type { WatchAccount } from "./watch-memory.ts";
 

@@ -1,7 +1,7 @@
 import { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { yieldToIo } from "../../utils/clock.ts";
 import { InnerWatches, type InnerWatchesDependencies, type Since } from "./inner-watches.ts";
-import type { KeyRange } from "./range-tree.ts";
+import type { KeyRange } from "../../utils/range-tree.ts";
 import { isPending } from "./watch-hub.ts";
 
 export interface KeyEvent {

@@ -15,7 +15,7 @@ import {
 } from "./event-history.ts";
 import { LargeResponseSlot } from "./large-response-slot.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
-import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
+import { AFTER_ALL_KEYS, type KeyRange } from "../../utils/range-tree.ts";
 import { MESSAGE_BYTES_MAX } from "./revision-parts.ts";
 import type { EventForms, WatchEvent } from "./watch-event.ts";
 import { WatchIndex } from "./watch-index.ts";

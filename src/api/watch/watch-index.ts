@@ -1,4 +1,4 @@
-import { type KeyRange, RangeTree } from "./range-tree.ts";
+import { type KeyRange, RangeTree } from "../../utils/range-tree.ts";
 
 /** The range that holds only this key. */
 export function keyOnly(key: string): KeyRange {

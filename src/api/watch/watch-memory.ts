@@ -2,7 +2,7 @@ import { FairBudget, type FairBudgetDependencies } from "../../fairness/fair-bud
 import type { Hold } from "../../fairness/holds.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import type { KeyRange } from "./range-tree.ts";
+import type { KeyRange } from "../../utils/range-tree.ts";
 
 /**
  * The approximate heap memory of one watch, not counting its key range, and of one watch stream.

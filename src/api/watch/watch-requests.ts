@@ -1,7 +1,7 @@
 import { etcdserverpb } from "../../gen/proto.js";
 import { toByteString } from "../../state-machine/bytes.ts";
 import type { TenantTranslation } from "../tenants/key-translation.ts";
-import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
+import { AFTER_ALL_KEYS, type KeyRange } from "../../utils/range-tree.ts";
 import type { WatchRequest } from "./watch-hub.ts";
 import { keyOnly } from "./watch-index.ts";
 

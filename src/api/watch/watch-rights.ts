@@ -3,8 +3,8 @@ import type { Rights } from "../../state-machine/kv/auth/rights.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { knownCaller } from "../auth/key-rights.ts";
-import type { KeyRange } from "./range-tree.ts";
-import { AFTER_ALL_KEYS } from "./range-tree.ts";
+import type { KeyRange } from "../../utils/range-tree.ts";
+import { AFTER_ALL_KEYS } from "../../utils/range-tree.ts";
 import {
   checkOpen,
   historyFromFor,

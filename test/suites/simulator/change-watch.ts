@@ -1,4 +1,4 @@
-import { AFTER_ALL_KEYS } from "../../../src/api/watch/range-tree.ts";
+import { AFTER_ALL_KEYS } from "../../../src/utils/range-tree.ts";
 import { isPending, type Watch, WatchHub } from "../../../src/api/watch/watch-hub.ts";
 import { CLUSTER_PARTY } from "../../../src/fairness/party.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";

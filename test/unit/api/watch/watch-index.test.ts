@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { AFTER_ALL_KEYS, type KeyRange } from "../../../../src/api/watch/range-tree.ts";
+import { AFTER_ALL_KEYS, type KeyRange } from "../../../../src/utils/range-tree.ts";
 import { keyOnly, WatchIndex } from "../../../../src/api/watch/watch-index.ts";
 import { Random } from "../../../support/random.ts";
 
