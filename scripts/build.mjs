@@ -32,9 +32,11 @@ const BUNDLED = [
   "operator/cluster-certificates/x509",
   "backup/s3/s3-client",
 ];
+/** The package's entry points, as in the `exports` of package.json. */
+const LIBRARIES = ["index", "client/index", "testing/index"];
 /** What is started or imported by its path. */
 const ENTRIES = [
-  "index.ts",
+  ...LIBRARIES.map((name) => `${name}.ts`),
   ...PROGRAMS.map((name) => `cli/${name}.ts`),
   "storage/writer/batch-writer-thread.ts",
   "gen/proto.js",
@@ -62,9 +64,9 @@ function stampOfSources() {
   return hash.digest("hex");
 }
 
-/** Keeps only the types that the package's entry point needs, under names that every version of TypeScript finds. */
-function keepTypesOf(entry) {
-  const reached = new Set([entry]);
+/** Keeps only the types that the package's entry points need, under names that every version of TypeScript finds. */
+function keepLibraryTypes(folder) {
+  const reached = new Set(LIBRARIES.map((name) => join(folder, `${name}.d.ts`)));
   for (const file of reached) {
     const types = readFileSync(file, "utf8").replaceAll(
       /(\bfrom |\bimport\()"(\.[^"]+)\.(?:ts|js)"/g,
@@ -75,7 +77,7 @@ function keepTypesOf(entry) {
     );
     writeFileSync(file, types);
   }
-  for (const file of filesOf(dirname(entry))) {
+  for (const file of filesOf(folder)) {
     if (file.endsWith(".d.ts") && !reached.has(file)) {
       rmSync(file);
     }
@@ -249,7 +251,7 @@ async function build() {
       await bundleModule(fresh, module);
     }
     await bundlePage(fresh);
-    keepTypesOf(join(fresh, "index.d.ts"));
+    keepLibraryTypes(fresh);
     for (const program of PROGRAMS) {
       chmodSync(join(fresh, `cli/${program}.js`), 0o755);
     }

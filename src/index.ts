@@ -1,6 +1,19 @@
-export { type CommandOutcome, RaftClientError } from "./client/client-error.ts";
-export { connect, type ConnectOptions, type ConnectTls } from "./client/connect.ts";
-export type { ClientSession, RaftClient, RequestLimits } from "./client/types.ts";
+export {
+  ApplicationError,
+  type ClientSession,
+  type CommandOptions,
+  type CommandOutcome,
+  connect,
+  type ConnectOptions,
+  type ConnectTls,
+  createClient,
+  type QueryOptions,
+  type RaftClient,
+  RaftClientError,
+  type Received,
+  type RequestLimits,
+  type StateMachineClient,
+} from "./client/index.ts";
 export {
   MemberContextError,
   type MemberContextErrorDetail,
@@ -79,16 +92,30 @@ export {
   type StateMachineErrorDetail,
   StateMachineError,
 } from "./state-machine/errors.ts";
+export { defineStateMachine, since, validated } from "./state-machine/definition/define.ts";
+export { defineTable, type Table } from "./state-machine/definition/table.ts";
+export { defineTimer } from "./state-machine/definition/timer.ts";
+export type {
+  Context,
+  ReadContext,
+  StandardSchema,
+  StateMachineDefinition,
+  Timer,
+  Timers,
+} from "./state-machine/definition/types.ts";
 export { HeldChunks } from "./state-machine/held-chunks.ts";
 export type { KvStateMachineOptions } from "./state-machine/kv/kv-options.ts";
 export { KvStateMachine } from "./state-machine/kv/kv-state-machine.ts";
 export { rowStateMachine } from "./state-machine/rows/row-state-machine.ts";
 export type {
   CommandContext,
+  QueryContext,
   ReadableRows,
   RowBounds,
   RowRules,
   Rows,
+  RowTimers,
+  StampedContext,
 } from "./state-machine/rows/types.ts";
 export {
   decodeOpenResult,
@@ -109,6 +136,7 @@ export type {
   ProposalRefusal,
   RulesVersions,
   SnapshotOptions,
+  Stamp,
   StateBatch,
   StateMachine,
   StateMachineCore,

@@ -1,5 +1,6 @@
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import type { RowInspection } from "../state-machine/row-inspection.ts";
 import type { StateMachine } from "../state-machine/types.ts";
 import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { NodeLeases } from "./lease/node-leases.ts";
@@ -14,6 +15,22 @@ export type TransportPort = Pick<
 /** The parts of NodeLeases that services use. */
 export type LeasesPort = Pick<NodeLeases, "times" | "lessor" | "ttlMin" | "leasesMax">;
 
+/** What the services need of a custom state machine, besides the methods of `StateMachine`. */
+export interface ApplicationPort {
+  /** This is null unless the machine keeps its state in rows of JSON. */
+  readonly rows: RowInspection | null;
+  /**
+   * Returns the bytes to propose: `proposal` with the time and the caller, if the cluster uses
+   * stamps. It returns a promise only while the cluster is not ready for its first stamp.
+   *
+   * @throws RaftError; the command has not been proposed then.
+   */
+  stamp(
+    proposal: Uint8Array,
+    call: { readonly deadlineMs: number; readonly caller: string | null },
+  ): Uint8Array | Promise<Uint8Array>;
+}
+
 /** A Raft node that has been assigned a cluster id and a node id, with its state machine. */
 export interface RunningNode {
   readonly node: ServedNode;
@@ -25,6 +42,8 @@ export interface RunningNode {
   readonly kv: KvStateMachine | null;
   /** The node's leases, or null if it does not run the key-value state machine. */
   readonly leases: LeasesPort | null;
+  /** This is null if the node runs the key-value state machine. */
+  readonly application: ApplicationPort | null;
 }
 
 /**

@@ -71,6 +71,11 @@ export class CallLimits implements Disposable {
     }
   }
 
+  /** Ends a request whose result nobody waits for any more. */
+  cancel(): void {
+    this.#end("CANCELLED", "its result is no longer needed");
+  }
+
   [Symbol.dispose](): void {
     for (const held of this.#held) {
       held[Symbol.dispose]();

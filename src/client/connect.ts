@@ -3,7 +3,7 @@ import { createClientContext, type GivenPem } from "../tls/client-context.ts";
 import { CertificateError } from "../tls/pem.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { checkInteger, checkTimeout, show } from "./check-input.ts";
-import { MemberClient } from "./member-client.ts";
+import { MemberClient, type MemberClientOptions } from "./member-client.ts";
 import type { RaftClient } from "./types.ts";
 
 /**
@@ -24,6 +24,8 @@ export interface ConnectTls {
 export interface ConnectOptions {
   /** The TLS settings. Without them, the client connects in plaintext. */
   readonly tls?: ConnectTls | undefined;
+  /** The cluster's admin token. The state machine then sees the caller `root`. */
+  readonly token?: string | undefined;
   /** How long a request may take, including all retries. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
   /** The maximum number of requests in flight. Further requests wait in a queue. Default: 256. */
@@ -47,7 +49,15 @@ const PENDING_BYTES_MAX = 64 * 1024 * 1024;
  * @throws TypeError for an invalid argument.
  */
 export function connect(endpoints: readonly string[], options: ConnectOptions = {}): RaftClient {
-  checkEndpoints(endpoints);
+  return new MemberClient(checkConnectOptions(endpoints, options));
+}
+
+/** @throws TypeError for an invalid argument. */
+export function checkConnectOptions(
+  given: readonly string[],
+  options: ConnectOptions,
+): MemberClientOptions {
+  const endpoints = checkEndpoints(given, options);
   const {
     tls,
     timeoutMs = TIMEOUT_MS,
@@ -58,23 +68,35 @@ export function connect(endpoints: readonly string[], options: ConnectOptions = 
   checkInteger("inFlightMax", inFlightMax, 100_000);
   checkInteger("pendingBytesMax", pendingBytesMax, Number.MAX_SAFE_INTEGER);
   const security = tls === undefined ? null : toSecurity(tls);
-  return new MemberClient({ endpoints, security, timeoutMs, inFlightMax, pendingBytesMax });
+  // A token is usually read from a file, which may end with a line break.
+  const token = options.token?.trim();
+  if (token !== undefined && !/^[!-~]+$/.test(token)) {
+    throw new TypeError("token must be the cluster's admin token, in printable ASCII");
+  }
+  return { endpoints, security, token, timeoutMs, inFlightMax, pendingBytesMax };
 }
 
-function checkEndpoints(endpoints: unknown): void {
+/** Returns the endpoints as HOST:PORT. Tools for etcd print them as URLs, so those work too. */
+function checkEndpoints(endpoints: unknown, { tls }: ConnectOptions): readonly string[] {
   if (!Array.isArray(endpoints) || endpoints.length === 0) {
     throw new TypeError(
       `endpoints must be an array of at least one HOST:PORT, found ${Array.isArray(endpoints) ? "none" : show(endpoints)}`,
     );
   }
-  for (const [at, endpoint] of endpoints.entries()) {
-    const port = typeof endpoint === "string" ? parseHostPort(endpoint)?.port : undefined;
+  return endpoints.map((endpoint: unknown, at) => {
+    const text = typeof endpoint === "string" ? endpoint : "";
+    const address = text.replace(tls === undefined ? /^http:\/\// : /^https:\/\//, "");
+    if (tls === undefined && address.startsWith("https://")) {
+      throw new TypeError(`endpoints[${at}] is ${show(endpoint)}, which needs the option tls`);
+    }
+    const port = parseHostPort(address)?.port;
     if (port === undefined || port === 0) {
       throw new TypeError(
         `endpoints[${at}] must be HOST:PORT, such as 127.0.0.1:2379, found ${show(endpoint)}`,
       );
     }
-  }
+    return address;
+  });
 }
 
 function toSecurity({ ca, cert, key }: ConnectTls): ChannelSecurity {

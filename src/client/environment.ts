@@ -2,8 +2,10 @@ import { connectivityState } from "@grpc/grpc-js";
 import {
   type ChannelSecurity,
   type ClientMethod,
+  callListening,
   callUnary,
   openChannel,
+  tokenMetadata,
 } from "../grpc/unary-client.ts";
 import type { Clock } from "../utils/clock.ts";
 
@@ -22,6 +24,13 @@ export interface MemberCall<Request, Response> {
   readonly signal: AbortSignal;
 }
 
+export interface MemberStream<Request, Response> {
+  readonly method: ClientMethod<Request, Response, "server_stream">;
+  readonly request: Request;
+  readonly signal: AbortSignal;
+  readonly onResponse: (response: Response) => void;
+}
+
 /** A gRPC channel to one address. It connects when the first call is made. */
 export interface MemberChannel {
   /** False if a call would have to connect first, and might then fail for that reason. */
@@ -32,6 +41,8 @@ export interface MemberChannel {
    * @throws CallError if the call fails; the signal's reason if it is aborted.
    */
   call<Request, Response>(call: MemberCall<Request, Response>): Promise<Response>;
+  /** Makes a call with a stream of responses. It resolves when that ends, and fails like `call`. */
+  listen<Request, Response>(call: MemberStream<Request, Response>): Promise<void>;
   close(): void;
 }
 
@@ -43,9 +54,13 @@ export interface ClientEnvironment {
   open(address: string): MemberChannel;
 }
 
-export function createEnvironment(options: {
+export interface Credentials {
   readonly security: ChannelSecurity | null;
-}): ClientEnvironment {
+  /** The cluster's admin token. */
+  readonly token?: string | undefined;
+}
+
+export function createEnvironment(options: Credentials): ClientEnvironment {
   return {
     clock: {
       now: () => performance.now(),
@@ -61,10 +76,7 @@ export function createEnvironment(options: {
   };
 }
 
-function openMemberChannel(
-  address: string,
-  { security }: { readonly security: ChannelSecurity | null },
-): MemberChannel {
+function openMemberChannel(address: string, { security, token }: Credentials): MemberChannel {
   const channel = openChannel(address, {
     isShared: false,
     answerBytesMax: ANSWER_BYTES_MAX,
@@ -76,7 +88,12 @@ function openMemberChannel(
       return channel.getChannel().getConnectivityState(false) === connectivityState.READY;
     },
     call: async ({ deadlineMs, ...call }) =>
-      await callUnary(channel, { ...call, deadline: Date.now() + deadlineMs - performance.now() }),
+      await callUnary(channel, {
+        ...call,
+        deadline: Date.now() + deadlineMs - performance.now(),
+        metadata: tokenMetadata(token),
+      }),
+    listen: (call) => callListening(channel, { ...call, metadata: tokenMetadata(token) }),
     close: () => channel.close(),
   };
 }

@@ -1,18 +1,17 @@
 import { CLIENT } from "../gen/methods.ts";
-import type { ChannelSecurity } from "../grpc/unary-client.ts";
 import { CallLimits } from "./call-limits.ts";
 import { checkTimeout, toBytes } from "./check-input.ts";
 import { LastingSession, type ProposeAttempt } from "./lasting-session.ts";
-import { type ClientEnvironment, createEnvironment } from "./environment.ts";
+import { type ClientEnvironment, type Credentials, createEnvironment } from "./environment.ts";
 import { InFlight } from "./in-flight.ts";
+import { LiveResults } from "./live-results.ts";
 import { Members } from "./members.ts";
 import { send } from "./requests.ts";
 import type { ClientSession, RaftClient, RequestLimits } from "./types.ts";
 
 /** The options of `connect`, with all defaults. */
-export interface MemberClientOptions {
+export interface MemberClientOptions extends Credentials {
   readonly endpoints: readonly string[];
-  readonly security: ChannelSecurity | null;
   readonly timeoutMs: number;
   readonly inFlightMax: number;
   readonly pendingBytesMax: number;
@@ -27,6 +26,7 @@ export class MemberClient implements RaftClient {
   readonly #closing = new AbortController();
   readonly #inFlight: InFlight;
   readonly #members: Members;
+  readonly #live: LiveResults;
 
   constructor(
     options: MemberClientOptions,
@@ -35,6 +35,7 @@ export class MemberClient implements RaftClient {
     this.#timeoutMs = options.timeoutMs;
     this.#clock = environment.clock;
     this.#members = new Members(options, { environment, closed: this.#closing.signal });
+    this.#live = new LiveResults({ members: this.#members, closed: this.#closing.signal });
     this.#inFlight = new InFlight({
       requestsMax: options.inFlightMax,
       pendingBytesMax: options.pendingBytesMax,
@@ -54,6 +55,16 @@ export class MemberClient implements RaftClient {
     );
   }
 
+  /** Proposes a command that the state machine applies only once, so that it can be retried. */
+  async proposeKeyed(command: Uint8Array, limits: RequestLimits): Promise<Buffer> {
+    return await this.#propose(command, limits, (data, running) =>
+      send(
+        { method: CLIENT.Propose, request: { data }, kind: "sessionCommand" },
+        { limits: running, members: this.#members },
+      ),
+    );
+  }
+
   async query(
     request: Uint8Array | string,
     options: RequestLimits & { readonly serializable?: boolean | undefined } = {},
@@ -67,6 +78,19 @@ export class MemberClient implements RaftClient {
       );
       return asBuffer(result);
     });
+  }
+
+  async *watch(
+    request: Uint8Array | string,
+    { timeoutMs = this.#timeoutMs, signal }: RequestLimits = {},
+  ): AsyncGenerator<Buffer, void, void> {
+    checkTimeout(timeoutMs);
+    for await (const result of this.#live.follow(toBytes("request", request), {
+      timeoutMs,
+      signal,
+    })) {
+      yield asBuffer(result);
+    }
   }
 
   session(): ClientSession {

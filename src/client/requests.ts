@@ -82,7 +82,7 @@ export async function send<Request, Response>(
  *
  * @throws RaftClientError or SessionEndedError if the request must not be retried.
  */
-function progressAfter(
+export function progressAfter(
   error: CallError,
   facts: { readonly kind: RequestKind; readonly before: Progress },
 ): Progress {

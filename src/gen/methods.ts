@@ -261,6 +261,7 @@ export const CLIENT: {
   readonly Propose: Method<"unary", typeof raft.v1.ProposeRequest, typeof raft.v1.ProposeResponse>;
   readonly ProposeStream: Method<"bidi_stream", typeof raft.v1.ProposeRequest, typeof raft.v1.ProposeResponse>;
   readonly Query: Method<"unary", typeof raft.v1.QueryRequest, typeof raft.v1.QueryResponse>;
+  readonly LiveQuery: Method<"server_stream", typeof raft.v1.LiveQueryRequest, typeof raft.v1.QueryResponse>;
   readonly Members: Method<"unary", typeof raft.v1.MembersRequest, typeof raft.v1.MembersResponse>;
 } = {
   name: "raft.v1.Client",
@@ -268,6 +269,7 @@ export const CLIENT: {
   Propose: { name: "Propose", path: "/raft.v1.Client/Propose", shape: "unary", request: raft.v1.ProposeRequest, response: raft.v1.ProposeResponse },
   ProposeStream: { name: "ProposeStream", path: "/raft.v1.Client/ProposeStream", shape: "bidi_stream", request: raft.v1.ProposeRequest, response: raft.v1.ProposeResponse },
   Query: { name: "Query", path: "/raft.v1.Client/Query", shape: "unary", request: raft.v1.QueryRequest, response: raft.v1.QueryResponse },
+  LiveQuery: { name: "LiveQuery", path: "/raft.v1.Client/LiveQuery", shape: "server_stream", request: raft.v1.LiveQueryRequest, response: raft.v1.QueryResponse },
   Members: { name: "Members", path: "/raft.v1.Client/Members", shape: "unary", request: raft.v1.MembersRequest, response: raft.v1.MembersResponse },
 };
 

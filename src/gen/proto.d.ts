@@ -14453,6 +14453,63 @@ export namespace raft {
         }
 
         /**
+         * Properties of a LiveQueryRequest.
+         * @deprecated Use raft.v1.LiveQueryRequest.$Properties instead.
+         */
+        interface ILiveQueryRequest extends raft.v1.LiveQueryRequest.$Properties {
+        }
+
+        /** Represents a LiveQueryRequest. */
+        class LiveQueryRequest {
+
+            /**
+             * Constructs a new LiveQueryRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.LiveQueryRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LiveQueryRequest data. */
+            data: Uint8Array;
+
+            /**
+             * Encodes the specified LiveQueryRequest message. Does not implicitly {@link raft.v1.LiveQueryRequest.verify|verify} messages.
+             * @param message LiveQueryRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.LiveQueryRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LiveQueryRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.LiveQueryRequest & raft.v1.LiveQueryRequest.$Shape} LiveQueryRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.LiveQueryRequest & raft.v1.LiveQueryRequest.$Shape;
+        }
+
+        namespace LiveQueryRequest {
+
+            /** Properties of a LiveQueryRequest. */
+            interface $Properties {
+
+                /** LiveQueryRequest data */
+                data?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LiveQueryRequest. */
+            type $Shape = raft.v1.LiveQueryRequest.$Properties;
+        }
+
+        /**
          * Properties of a QueryResponse.
          * @deprecated Use raft.v1.QueryResponse.$Properties instead.
          */

@@ -35570,6 +35570,142 @@ export const raft = $root.raft = (() => {
             return QueryRequest;
         })();
 
+        v1.LiveQueryRequest = (function() {
+
+            /**
+             * Properties of a LiveQueryRequest.
+             * @typedef {Object} raft.v1.LiveQueryRequest.$Properties
+             * @property {Uint8Array|null} [data] LiveQueryRequest data
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a LiveQueryRequest.
+             * @memberof raft.v1
+             * @interface ILiveQueryRequest
+             * @augments raft.v1.LiveQueryRequest.$Properties
+             * @deprecated Use raft.v1.LiveQueryRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a LiveQueryRequest.
+             * @typedef {raft.v1.LiveQueryRequest.$Properties} raft.v1.LiveQueryRequest.$Shape
+             */
+
+            /**
+             * Constructs a new LiveQueryRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a LiveQueryRequest.
+             * @constructor
+             * @param {raft.v1.LiveQueryRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const LiveQueryRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * LiveQueryRequest data.
+             * @member {Uint8Array} data
+             * @memberof raft.v1.LiveQueryRequest
+             * @instance
+             */
+            LiveQueryRequest.prototype.data = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified LiveQueryRequest message. Does not implicitly {@link raft.v1.LiveQueryRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.LiveQueryRequest
+             * @static
+             * @param {raft.v1.LiveQueryRequest.$Properties} message LiveQueryRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LiveQueryRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.data);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a LiveQueryRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.LiveQueryRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.LiveQueryRequest & raft.v1.LiveQueryRequest.$Shape} LiveQueryRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LiveQueryRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.LiveQueryRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.data = value;
+                            else
+                                delete message.data;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LiveQueryRequest;
+        })();
+
         v1.QueryResponse = (function() {
 
             /**

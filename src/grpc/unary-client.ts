@@ -160,6 +160,41 @@ export function callUnary<Request, Response>(
   });
 }
 
+/**
+ * Calls a method with a stream of responses, and passes each to `onResponse` as it arrives. It
+ * resolves when the server ends the stream, and rejects like `callUnary`.
+ */
+export function callListening<Request, Response>(
+  channel: Client,
+  call: {
+    readonly method: ClientMethod<Request, Response, "server_stream">;
+    readonly request: Request;
+    readonly signal: AbortSignal;
+    readonly metadata: Metadata;
+    readonly onResponse: (response: Response) => void;
+  },
+): Promise<void> {
+  const { method, request, signal, metadata, onResponse } = call;
+  return new Promise((resolve, reject) => {
+    if (signal.aborted) {
+      reject(signal.reason);
+      return;
+    }
+    const stream = channel.makeServerStreamRequest(
+      method.path,
+      (value: Request) => Buffer.from(method.request.encode(value).finish()),
+      (bytes: Buffer) => method.response.decode(bytes),
+      request,
+      metadata,
+    );
+    const listening = onAbort(signal, () => stream.cancel());
+    stream.on("data", onResponse);
+    stream.on("error", reject);
+    stream.on("end", resolve);
+    stream.on("status", () => listening[Symbol.dispose]());
+  });
+}
+
 export function isCallError(error: unknown): error is CallError {
   return error instanceof Error && "code" in error && "details" in error && "metadata" in error;
 }

@@ -55,3 +55,8 @@ export const CLUSTER: Caller = { kind: "cluster" };
 export function tenantOfCaller(caller: Caller | null): Tenant | null {
   return caller?.kind === "user" || caller?.kind === "cluster" ? (caller.tenant ?? null) : null;
 }
+
+/** Returns the name under which a custom state machine knows a caller, or null if it has none. */
+export function nameOfCaller(caller: Caller | null): string | null {
+  return caller?.kind === "user" ? caller.name : caller?.kind === "cluster" ? "root" : null;
+}

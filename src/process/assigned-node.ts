@@ -24,6 +24,8 @@ import { toError } from "../utils/thrown.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
 import { createCheckpointSwitch } from "./chores/checkpoint-switch.ts";
 import { FormatSwitch } from "./chores/format-switch.ts";
+import type { Application } from "./hosting/application.ts";
+import { createApplicationParts } from "./chores/application-parts.ts";
 import { guardStateStore } from "./hosting/guarded-state-store.ts";
 import { createHostedStateMachine } from "./hosting/hosted-state-machine.ts";
 import { KeyCounter } from "./chores/key-counter.ts";
@@ -31,7 +33,6 @@ import { KvCompactor } from "./chores/kv-compactor.ts";
 import { KvSweeper } from "./chores/kv-sweeper.ts";
 import type { MemoryPlan } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
-import { RulesSwitch, type RulesSwitchDependencies } from "./chores/rules-switch.ts";
 import { MIB } from "../utils/byte-units.ts";
 
 /**
@@ -100,6 +101,8 @@ export class AssignedNode {
   readonly stateMachine: StateMachine;
   /** The key-value state machine, or null if the node runs a custom state machine. */
   readonly kv: KvStateMachine | null;
+  /** What stamps the commands of a custom state machine, or null for the key-value store. */
+  readonly application: Application | null;
   readonly transport: GrpcTransport;
   /** The node's lease handling, or null if the node runs a custom state machine. */
   readonly leases: NodeLeases | null;
@@ -112,6 +115,7 @@ export class AssignedNode {
     readonly node: RaftNode;
     readonly stateMachine: StateMachine;
     readonly kv: KvStateMachine | null;
+    readonly application: Application | null;
     readonly transport: GrpcTransport;
     readonly leases: NodeLeases | null;
     readonly housekeeping: readonly Disposable[];
@@ -122,8 +126,9 @@ export class AssignedNode {
     this.transport = parts.transport;
     this.stateMachine = parts.stateMachine;
     this.kv = parts.kv;
-    const { node, stateMachine, kv, leases } = parts;
-    this.served = { node: servedNodeOf(node), stateMachine, kv, leases };
+    this.application = parts.application;
+    const { node, stateMachine, kv, leases, application } = parts;
+    this.served = { node: servedNodeOf(node), stateMachine, kv, leases, application };
   }
 
   /**
@@ -150,10 +155,11 @@ export class AssignedNode {
         dependencies.failed(error);
       },
     });
-    const { stateMachine, kv, rulesVersions } = await createHostedStateMachine(options, {
+    const formatUsed = (): number => storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min;
+    const { stateMachine, kv, rulesVersions, rows } = await createHostedStateMachine(options, {
       store,
       memory,
-      formatUsed: () => storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min,
+      formatUsed,
       // Lease checkpoints came with the first release that loads only the values it needs.
       hasOlderMembers: (): boolean => node.status().formats.knownByAll < FORMAT_VERSION_CHECKPOINTS,
       sessionMetrics,
@@ -206,9 +212,26 @@ export class AssignedNode {
     );
     const { clock, logger, failed, historyBounds: bounds } = dependencies;
     const formatVersion = (): number => node.status().formats.used;
+    const custom =
+      kv === null
+        ? createApplicationParts(
+            { ...options, keepsOwnStore: stateMachine.keepsOwnStore === true },
+            {
+              node,
+              rows,
+              rules: rulesVersions,
+              formatUsed,
+              knownBy: (nodeId) => transport.rulesVersionOf(nodeId),
+              wallMs: () => Date.now(),
+              clock,
+              logger,
+            },
+          )
+        : null;
+    const application = custom?.application ?? null;
     const housekeeping: readonly Disposable[] =
       kv === null
-        ? createRulesSwitch(rulesVersions, { node, transport, clock, logger })
+        ? (custom?.chores ?? [])
         : [
             new KvCompactor({ node, machine: kv, bounds, formatVersion, clock, logger }),
             new KvSweeper({ node, machine: kv, clock, logger }),
@@ -236,7 +259,15 @@ export class AssignedNode {
             },
             { ...dependencies, node, machine: kv, transport },
           );
-    return new AssignedNode({ node, stateMachine, kv, transport, leases, housekeeping });
+    return new AssignedNode({
+      node,
+      stateMachine,
+      kv,
+      application,
+      transport,
+      leases,
+      housekeeping,
+    });
   }
 
   /** Runs the Raft node. Resolves when it is closed, or rejects with the error that stopped it. */
@@ -252,17 +283,6 @@ export class AssignedNode {
     await this.node.close();
     await this.stateMachine.close();
   }
-}
-
-function createRulesSwitch(
-  rules: RulesVersions | null,
-  dependencies: Pick<RulesSwitchDependencies, "node" | "clock" | "logger"> & {
-    readonly transport: GrpcTransport;
-  },
-): readonly Disposable[] {
-  const { transport } = dependencies;
-  const knownBy = (nodeId: number): number | null => transport.rulesVersionOf(nodeId);
-  return rules === null ? [] : [new RulesSwitch({ ...dependencies, rules, knownBy })];
 }
 
 function createTransport(

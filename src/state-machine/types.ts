@@ -1,6 +1,15 @@
 import type { LogIndex, Term } from "../raft/types.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../model/key-value.ts";
+import type { QueryOrigin, RowInspection } from "./row-inspection.ts";
+
+/** What the member that proposed a command adds to it. No client can set these values. */
+export interface Stamp {
+  /** The Unix time of the proposal. It may be earlier than that of the previous command. */
+  readonly timeMs: number;
+  /** The name of the authenticated caller, or null if the caller is anonymous. */
+  readonly caller: string | null;
+}
 
 /**
  * One committed command, in log order. State machines never see empty entries or configuration
@@ -10,6 +19,11 @@ export interface Command {
   readonly index: LogIndex;
   readonly term: Term;
   readonly data: Uint8Array;
+  /**
+   * The stamp is missing before cluster format version 17, for a machine with its own store, and if
+   * the command was passed directly to `RaftNode.propose`.
+   */
+  readonly stamp?: Stamp | undefined;
 }
 
 /**
@@ -146,6 +160,8 @@ export interface StateMachine {
    * it if the meaning of a command never changes.
    */
   readonly rulesVersions?: RulesVersions;
+  /** Only `rowStateMachine` sets this. */
+  readonly rowInspection?: RowInspection;
   /**
    * Applies the commands in order and adds their writes to `batch`. After this resolves, these
    * writes and the applied index become visible together, in one atomic step. Results must be in
@@ -197,7 +213,10 @@ export interface StateMachine {
    */
   formatVersionOf?(data: Uint8Array): number;
   /** Answers a read from the applied state, without using the log. */
-  query(request: Uint8Array, options: { readonly signal: AbortSignal }): Promise<Uint8Array>;
+  query(
+    request: Uint8Array,
+    options: QueryOrigin & { readonly signal: AbortSignal },
+  ): Promise<Uint8Array>;
   /**
    * Returns the whole state in chunks of at most `chunkBytesMax`, frozen at the applied index of
    * this call. Chunks must be created while they are read, so that the whole state is never in

@@ -1,4 +1,5 @@
 import type {
+  ApplicationPort,
   LeasesPort,
   NodeAccess,
   RunningNode,
@@ -14,13 +15,21 @@ export interface FakeAccessParts {
   readonly stateMachine?: StateMachine;
   /** Takes the place of `stateMachine`. */
   readonly kv?: KvStateMachine;
+  readonly application?: ApplicationPort | null;
   readonly leases?: Partial<LeasesPort>;
   readonly transport?: Partial<TransportPort>;
 }
 
 export function fakeAccess(parts: FakeAccessParts): NodeAccess {
   const { node = {}, kv = null, stateMachine = kv, leases = {}, transport = {} } = parts;
-  const running = { node: withAppliedState(node), stateMachine, kv, leases } as RunningNode;
+  const { application = null } = parts;
+  const running = {
+    node: withAppliedState(node),
+    stateMachine,
+    kv,
+    leases,
+    application,
+  } as RunningNode;
   return { running: () => running, transport: () => transport as TransportPort };
 }
 

@@ -27,7 +27,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   core: ["raft", "storage", "state-machine", "transport", "model", "utils"],
   messaging: ["core", "raft", "storage", "transport", "model", "utils"],
   "node.ts": ["messaging", "core", "raft", "storage", "transport", "model", "utils"],
-  client: ["api/status.ts", "grpc", "gen", "tls", "utils"],
+  client: ["api/status.ts", "state-machine/definition", "grpc", "gen", "tls", "utils"],
+  testing: ["client", "state-machine", "utils"],
   "index.ts": [
     "process/member",
     "client",
@@ -56,6 +57,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   process: [
     "fairness",
+    "client",
     "api",
     "node.ts",
     "core",

@@ -3,6 +3,7 @@ import { CLIENT } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import {
   checkInteger,
+  onlyRequest,
   type RpcContext,
   type RpcService,
   streamMethod,
@@ -20,6 +21,7 @@ import {
   encodeSessionProposal,
 } from "../../state-machine/sessions/session-envelope.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
+import { nameOfCaller } from "../../model/caller.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { checkAnonymousAccess, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
@@ -30,6 +32,7 @@ import { auditFailure, type ProposalCall, stepOf } from "../propose-command.ts";
 import type { ServedNode } from "../served-node.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts";
+import { LiveQueryStreams } from "./live-query-streams.ts";
 import { locateMembers } from "./member-list.ts";
 import { ProposalStream } from "./proposal-stream.ts";
 import { checkRawCommand } from "./raw-command.ts";
@@ -48,6 +51,8 @@ export interface ClientServiceDependencies {
    * machine.
    */
   readonly queryBudget: { readonly budget: FairBudget; readonly readBytesMax: number } | null;
+  /** The memory budget for results of live queries that their clients have not read yet. */
+  readonly liveBudget?: FairBudget;
 }
 
 export const registration: ServiceRegistration = {
@@ -60,6 +65,7 @@ export const registration: ServiceRegistration = {
       queryBudget: environment.isKv
         ? { budget: environment.rangeBudget, readBytesMax: environment.rangeReadBytesMax }
         : null,
+      liveBudget: environment.rangeBudget,
     }),
 };
 
@@ -71,6 +77,7 @@ export function createClientService(
   options: ClientServiceOptions,
   dependencies: ClientServiceDependencies,
 ): RpcService {
+  const live = new LiveQueryStreams(options, dependencies);
   return {
     name: CLIENT.name,
     toStatus: toRaftStatus,
@@ -90,6 +97,9 @@ export function createClientService(
         CLIENT.Query,
         async (request, context) => await query(request, context, dependencies),
       ),
+      streamMethod({ ...CLIENT.LiveQuery, mayPause: true }, async function* (requests, context) {
+        yield* live.serve((await onlyRequest("LiveQuery", requests)).data, context);
+      }),
       unaryMethod(CLIENT.Members, async () => members(dependencies)),
     ],
   };
@@ -116,7 +126,7 @@ async function propose(
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.ProposeResponse.$Shape> {
   const sequence = checkInteger(request.sequence, "sequence");
-  const { node, stateMachine, kv, leases } = access.running();
+  const { node, stateMachine, kv, leases, application } = access.running();
   let decoded: KvCommand | null = null;
   if (kv !== null && leases !== null) {
     decoded = checkRawCommand(request.data, { machine: kv, leases });
@@ -124,11 +134,15 @@ async function propose(
       checkAnonymousAccess(() => decodeKvCommand(request.data), { caller }, kv);
     }
   }
-  const command = caller === null ? request.data : encodeCalled(caller, request.data);
-  const data = toProposal(request, { command, stateMachine });
+  const command =
+    caller === null || kv === null ? request.data : encodeCalled(caller, request.data);
+  const proposal = toProposal(request, { command, stateMachine });
   if (request.requireLeader) {
     checkLeader(node);
   }
+  const stamped =
+    application?.stamp(proposal, { deadlineMs, caller: nameOfCaller(caller) }) ?? proposal;
+  const data = stamped instanceof Promise ? await stamped : stamped;
   const audited = decoded && trace?.proposing(command);
   if (decoded?.type === "compact") {
     trace?.announce({ compact: decoded.revision });
@@ -284,7 +298,10 @@ async function query(
       checkAnonymousAccess(() => decodeKvQuery(request.data), context, kv);
     }
     context.trace?.enter("reading");
-    const result = await stateMachine.query(request.data, limit);
+    const result = await stateMachine.query(
+      request.data,
+      kv === null ? { signal: limit.signal, caller: nameOfCaller(context.caller) } : limit,
+    );
     if (reservation !== null) {
       holdUntilRead(reservation, result.byteLength, { context, clock });
     }

@@ -15,6 +15,8 @@ export interface RulesSwitchDependencies {
    * the peer is not connected.
    */
   readonly knownBy: (nodeId: NodeId) => number | null;
+  /** Returns the bytes to propose for the command that switches the rules. */
+  readonly wrap?: (command: Uint8Array) => Uint8Array;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -57,10 +59,10 @@ export class RulesSwitch implements Disposable {
   }
 
   async #switch(call: { readonly deadlineMs: number }): Promise<void> {
-    const { node, rules, logger } = this.#dependencies;
+    const { node, rules, logger, wrap = (command) => command } = this.#dependencies;
     const version = this.#knownByAll();
     if (version > rules.used()) {
-      await node.propose(rules.switchTo(version), call);
+      await node.propose(wrap(rules.switchTo(version)), call);
       logger.info("all members use a new version of the state machine's rules", { version });
     }
   }

@@ -1,4 +1,5 @@
 import { KvStateMachine, type ValueRepairs } from "../../state-machine/kv/kv-state-machine.ts";
+import type { RowInspection } from "../../state-machine/row-inspection.ts";
 import { hideSessionRows } from "../../state-machine/sessions/session-rows.ts";
 import type { SessionMetrics } from "../../state-machine/sessions/session-metrics.ts";
 import { SessionStateMachine } from "../../state-machine/sessions/session-state-machine.ts";
@@ -20,6 +21,8 @@ export interface HostedStateMachine {
   readonly kv: KvStateMachine | null;
   /** The versions of the user's state machine code, or null if that code is not versioned. */
   readonly rulesVersions: RulesVersions | null;
+  /** This is null unless the machine keeps its state in rows of JSON. */
+  readonly rows: RowInspection | null;
 }
 
 /**
@@ -62,7 +65,7 @@ export async function createHostedStateMachine(
       { store: own, repairs: dependencies.repairs ?? null },
     );
     const stateMachine = new SessionStateMachine({}, { store, inner: kv, metrics });
-    return { stateMachine, kv, rulesVersions: null };
+    return { stateMachine, kv, rulesVersions: null, rows: null };
   }
   const given = { store: own, ...(logger === undefined ? {} : { logger }) };
   const inner =
@@ -71,12 +74,17 @@ export async function createHostedStateMachine(
       : await createStateMachine(choice.create, { ...given, options: {}, name: "this program" });
   const rulesVersions = inner.rulesVersions ?? null;
   if (inner.keepsOwnStore === true) {
-    return { stateMachine: inner, kv: null, rulesVersions };
+    return { stateMachine: inner, kv: null, rulesVersions, rows: null };
   }
   const name = choice.kind === "module" ? choice.path : "of this program";
   checkStoreKept(inner, { store, name });
   const stateMachine = new SessionStateMachine({}, { store, inner, metrics });
-  return { stateMachine, kv: null, rulesVersions };
+  return {
+    stateMachine,
+    kv: null,
+    rulesVersions,
+    rows: (rulesVersions && inner.rowInspection) ?? null,
+  };
 }
 
 /**

@@ -81,9 +81,10 @@ export async function importStateMachine({
         name: path,
       });
   }
-  if (!isRowRules(module)) {
+  const rules = [module, Reflect.get(module, "default")].find(isRowRules);
+  if (rules === undefined) {
     throw new ConfigurationError(
-      `the state machine ${path} must export two functions, apply and query, or one, createStateMachine; found ${listExports(module)}`,
+      `the state machine ${path} must export two functions, apply and query, or one, createStateMachine, or the result of defineStateMachine as its default; found ${listExports(module)}`,
     );
   }
   if (Object.keys(options).length > 0) {
@@ -92,7 +93,7 @@ export async function importStateMachine({
     );
   }
   try {
-    const createRows = rowStateMachine(module);
+    const createRows = rowStateMachine(rules);
     return (dependencies) => createRows(options, dependencies);
   } catch (error) {
     throw error instanceof RangeError
@@ -146,8 +147,12 @@ function listExports(module: object): string {
   return Object.keys(module).join(", ") || "none";
 }
 
-function isRowRules(module: object): module is RowRules {
-  return ["apply", "query"].every((name) => typeof Reflect.get(module, name) === "function");
+function isRowRules(module: unknown): module is RowRules {
+  return (
+    typeof module === "object" &&
+    module !== null &&
+    ["apply", "query"].every((name) => typeof Reflect.get(module, name) === "function")
+  );
 }
 
 /** The required methods that this state machine lacks. */

@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
-import { FORMAT_VERSION_VALUE_FILES, FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSIONS, isKvFormat } from "../../model/format-versions.ts";
 import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.ts";
 import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
 import { SystemClock } from "../../utils/clock.ts";
@@ -59,7 +59,7 @@ export async function recoverVolume(
     }
     const { nodeId, clusterId } = identity;
     const { members, formatVersion = FORMAT_VERSIONS.min } = storage.memberBook();
-    const isKv = formatVersion >= FORMAT_VERSION_VALUE_FILES;
+    const isKv = isKvFormat(formatVersion);
     const keys = isKv ? (mayBeClosed(storage) ? "closed" : "open") : "unknown";
     const chosen = await decide({
       clusterId,

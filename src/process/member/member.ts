@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { AdminToken, bearerTokenIn, type TokenSet } from "../../api/admin-token.ts";
 import { describeVolume, type VolumeDescription } from "../../api/admin/describe-volume.ts";
+import type { StateMachineClient } from "../../client/typed-client.ts";
 import { initialClusterState, type RaftNode } from "../../node.ts";
+import type { StateMachineDefinition } from "../../state-machine/definition/types.ts";
 import { decodeJson, encodeJson } from "../../state-machine/rows/json.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
 import type { MemberAddress, Storage } from "../../storage/types.ts";
@@ -15,6 +17,7 @@ import { openStorage } from "../open-storage.ts";
 import type { ListeningAddresses } from "../ports/ports.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { readVersion } from "../version.ts";
+import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
 import { planFounding } from "./founding-plan.ts";
 import { checkMemberOptions, type MemberOptions } from "./member-options.ts";
 
@@ -36,6 +39,7 @@ export class Member {
   readonly #process: NodeProcess;
   readonly #storage: Storage;
   readonly #address: string;
+  readonly #ended = new AbortController();
   /** The addresses at which clients, metrics scrapers, probes and `raftctl` reach this member. */
   readonly addresses: ListeningAddresses;
   /**
@@ -87,7 +91,11 @@ export class Member {
     { timeoutMs = REQUEST_MS_MAX }: { readonly timeoutMs?: number } = {},
   ): Promise<unknown> {
     const deadlineMs = performance.now() + timeoutMs;
-    const { result } = await this.node.propose(encodeJson(command), { deadlineMs });
+    const { node, application } = this.#process.running();
+    const proposal = encodeJson(command);
+    const stamped = application?.stamp(proposal, { deadlineMs, caller: null }) ?? proposal;
+    const data = stamped instanceof Promise ? await stamped : stamped;
+    const { result } = await node.propose(data, { deadlineMs });
     if (result.kind === "rejected") {
       throw Object.assign(new Error(result.message), { code: result.code });
     }
@@ -105,9 +113,24 @@ export class Member {
   ): Promise<unknown> {
     await this.node.read({ deadlineMs: performance.now() + timeoutMs });
     const answer = await this.stateMachine.query(encodeJson(request), {
-      signal: AbortSignal.timeout(timeoutMs),
+      signal: timeoutMs < Infinity ? AbortSignal.timeout(timeoutMs) : new AbortController().signal,
     });
     return decodeJson(answer)?.value;
+  }
+
+  /**
+   * Returns a client of a state machine from `defineStateMachine`, which calls this member without
+   * a network. It behaves like the client from `createClient`, and is closed with the member.
+   * `caller` is the name that commands and queries see, by default none.
+   */
+  client<Definition extends StateMachineDefinition>(
+    options: EmbeddedClientOptions = {},
+  ): StateMachineClient<Definition> {
+    const access = {
+      running: () => this.#process.running().served,
+      transport: () => this.#process.running().transport,
+    };
+    return createEmbeddedClient(options, { access, ended: this.#ended.signal });
   }
 
   /** Hands leadership over, answers pending requests and closes the folder. Idempotent. */
@@ -118,6 +141,7 @@ export class Member {
 
   async #follow(): Promise<void> {
     const outcome = await this.#process.outcome;
+    this.#ended.abort();
     switch (outcome.kind) {
       case "stopped":
         return;

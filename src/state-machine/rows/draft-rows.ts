@@ -1,11 +1,10 @@
 import { Buffer } from "node:buffer";
-import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../../model/key-value.ts";
+import type { KeyValue, KeyValueView, ScanRange } from "../../model/key-value.ts";
 import { OrderedRows } from "../../model/ordered-rows.ts";
-import { asBuffer } from "../bytes.ts";
 import type { StateBatch } from "../types.ts";
-import { encodeJson } from "./json.ts";
+import { decodeStored } from "./json.ts";
 import { keyAfter, keyOfRow, rangeOf, rowKey } from "./row-layout.ts";
-import type { RowBounds, Rows } from "./types.ts";
+import type { ReadableRows, RowBounds } from "./types.ts";
 
 /**
  * The value that marks a row as deleted among the changes that are not written yet. It is
@@ -35,7 +34,7 @@ interface Range {
  * same commands into different batches and must still get the same results. So nothing here reveals
  * whether a row is already stored or only pending.
  */
-export class DraftRows implements Rows {
+export class DraftRows implements ReadableRows {
   readonly #view: KeyValueView;
   readonly #commandBytesMax: number;
   #changes = OrderedRows.EMPTY;
@@ -51,6 +50,7 @@ export class DraftRows implements Rows {
    * catches the exception.
    */
   #failure: { readonly kind: "store" | "tooLarge"; readonly error: unknown } | null = null;
+  #commandWrites: KeyValue[] = [];
   #isOpen = true;
 
   constructor(options: { readonly commandBytesMax: number }, { view }: { view: KeyValueView }) {
@@ -69,15 +69,7 @@ export class DraftRows implements Rows {
 
   get(key: string): unknown {
     const value = this.getRaw(rowKey(key));
-    return value === null ? undefined : decodeValue(value);
-  }
-
-  put(key: string, value: unknown): void {
-    this.putRaw(rowKey(key), encodeJson(value));
-  }
-
-  delete(key: string): void {
-    this.#write(rowKey(key), DELETED);
+    return value === null ? undefined : decodeStored(value);
   }
 
   *entries(bounds: RowBounds = {}): IterableIterator<[string, unknown]> {
@@ -91,7 +83,7 @@ export class DraftRows implements Rows {
       if (row === undefined) {
         return;
       }
-      yield [keyOfRow(row.key), decodeValue(row.value)];
+      yield [keyOfRow(row.key), decodeStored(row.value)];
       range = pastOf(range, { key: row.key, reverse });
     }
   }
@@ -108,24 +100,34 @@ export class DraftRows implements Rows {
     this.#write(key, value);
   }
 
+  deleteRaw(key: Uint8Array): void {
+    this.#write(key, DELETED);
+  }
+
+  /** What the current command has written, in order. A deleted row has an empty value. */
+  get commandWrites(): readonly KeyValue[] {
+    return this.#commandWrites;
+  }
+
   beginCommand(): void {
+    this.#commandWrites = [];
     this.#before = { changes: this.#changes, bytes: this.#bytes };
     this.#failure = null;
   }
 
   undoCommand(): void {
+    this.#commandWrites = [];
     this.#changes = this.#before.changes;
     this.#bytes = this.#before.bytes;
   }
 
-  writeTo(batch: StateBatch): void {
-    for (const { key, value } of this.#changes.scan({
-      start: DELETED,
-      end: null,
-      limit: Infinity,
-    })) {
+  /** Adds all changes to `batch`, and returns them. A deleted row has an empty value. */
+  writeTo(batch: StateBatch): readonly KeyValue[] {
+    const changes = this.#changes.scan({ start: DELETED, end: null, limit: Infinity });
+    for (const { key, value } of changes) {
       batch.write(value.length === 0 ? { op: "delete", key } : { op: "put", key, value });
     }
+    return changes;
   }
 
   /**
@@ -145,8 +147,9 @@ export class DraftRows implements Rows {
       this.#failure ??= { kind: "tooLarge", error };
       throw error;
     }
-    const write: KeyValueWrite = { op: "put", key, value };
+    const write = { op: "put", key, value } as const;
     this.#changes = this.#changes.written([write]);
+    this.#commandWrites.push(write);
   }
 
   /**
@@ -252,8 +255,4 @@ function pastOf(
   { key, reverse }: { readonly key: Uint8Array; readonly reverse: boolean },
 ): Range {
   return reverse ? { ...range, end: key } : { ...range, start: keyAfter(key) };
-}
-
-function decodeValue(bytes: Uint8Array): unknown {
-  return JSON.parse(asBuffer(bytes).toString());
 }

@@ -5,7 +5,7 @@ import { asBuffer } from "../bytes.ts";
  * The maximum nesting of JSON values. Deeper values could overflow the stack on one member but not
  * on another, and their results would then differ.
  */
-const LEVELS_MAX = 100;
+export const LEVELS_MAX = 100;
 
 /**
  * Parses JSON, and returns null if it is invalid or nested too deeply. The parser's message is
@@ -36,6 +36,11 @@ export function encodeJson(value: unknown): Buffer {
     throw new TypeError(`a ${typeof value} is not JSON`);
   }
   return Buffer.from(text);
+}
+
+/** Parses JSON that this machine has stored. */
+export function decodeStored(bytes: Uint8Array): unknown {
+  return JSON.parse(asBuffer(bytes).toString());
 }
 
 function isDeeper(value: unknown, levels: number): boolean {

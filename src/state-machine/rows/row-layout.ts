@@ -1,19 +1,41 @@
 import { Buffer } from "node:buffer";
 import type { KeyValueView } from "../../model/key-value.ts";
+import { writeUint64 } from "../../utils/bytes.ts";
 import { asBuffer, compareBytes } from "../bytes.ts";
 import { StateMachineError } from "../errors.ts";
 import type { RowBounds } from "./types.ts";
 
 /**
- * A row-based state machine has two kinds of rows:
+ * A row-based state machine has these kinds of rows:
  * - Key `0`: the version of the user's state machine code that is in use, as JSON. It is missing
  *   for version 1.
+ * - Key `0, "r", table, key`: what the machine keeps for stamped commands, by `OwnTable`.
  * - Key `1, key as UTF-8`: a row of the application, with its value as JSON.
  */
 export const VERSION_KEY: Uint8Array = Uint8Array.of(0);
 const ROW_PREFIX = 1;
 
+const OWN_MARK = 0x72;
+const OWN_TABLES = { ledger: 1, timers: 2, timersByTime: 3, results: 4, resultsByAge: 5 } as const;
+export type OwnTable = keyof typeof OWN_TABLES;
+/** The length of the prefix of a row in an `OwnTable`. */
+export const OWN_PREFIX_BYTES = 3;
+
 export const RULES_VERSION_FIRST = 1;
+
+/** Returns the key of one of the machine's own rows. Keys sort by `order`, and then by `name`. */
+export function ownKey(table: OwnTable, order: number | null, name = ""): Buffer {
+  const nameAt = OWN_PREFIX_BYTES + (order === null ? 0 : 8);
+  const bytes = Buffer.allocUnsafe(nameAt + Buffer.byteLength(name));
+  bytes[0] = 0;
+  bytes[1] = OWN_MARK;
+  bytes[2] = OWN_TABLES[table];
+  if (order !== null) {
+    writeUint64(bytes, OWN_PREFIX_BYTES, order);
+  }
+  bytes.write(name, nameAt);
+  return bytes;
+}
 
 export function rowKey(key: string): Buffer {
   const bytes = Buffer.allocUnsafe(1 + Buffer.byteLength(key));
@@ -26,9 +48,16 @@ export function keyOfRow(bytes: Uint8Array): string {
   return asBuffer(bytes).toString("utf8", 1);
 }
 
+export function isApplicationKey(key: Uint8Array): boolean {
+  return key[0] === ROW_PREFIX;
+}
+
 /** Returns whether a row-based state machine could have written a row with this key. */
 export function isOwnKey(key: Uint8Array): boolean {
-  return key[0] === ROW_PREFIX || (key.length === 1 && key[0] === VERSION_KEY[0]);
+  return (
+    isApplicationKey(key) ||
+    (key[0] === VERSION_KEY[0] && (key.length === 1 || key[1] === OWN_MARK))
+  );
 }
 
 /** Returns the first possible key after `key`. */

@@ -1,3 +1,5 @@
+import { assertNever } from "../../utils/assert.ts";
+import type { Logger } from "../../utils/logger.ts";
 import type { CommandRejection, ProposalRefusal } from "../types.ts";
 
 /**
@@ -26,7 +28,7 @@ const BUILT_IN = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, 
 const OUT_OF_RESOURCES = /call stack|allocation failed/i;
 
 /** How an error that the user's state machine code has thrown is handled. */
-export type RulesFailure =
+type RulesFailure =
   /** The user's state machine code refuses the command or the query. */
   | { readonly kind: "refused"; readonly refusal: ProposalRefusal }
   /**
@@ -40,7 +42,33 @@ export type RulesFailure =
    */
   | { readonly kind: "outOfResources" };
 
-export function explainFailure(error: unknown): RulesFailure {
+/** Returns an error that refuses a command or a query with this code and message. */
+export function ruleError(code: RuleCode, message: string): Error {
+  return Object.assign(new Error(message), { code });
+}
+
+/**
+ * Converts an error that the user's state machine code has thrown into a refusal of the command or
+ * query.
+ *
+ * @throws The error itself if this member must stop.
+ */
+export function refusalOf(error: unknown, logger: Logger): ProposalRefusal {
+  const failure = explainFailure(error);
+  switch (failure.kind) {
+    case "refused":
+      return failure.refusal;
+    case "unexpected":
+      logger.warn("the state machine failed", { err: error });
+      return failure.refusal;
+    case "outOfResources":
+      throw error;
+    default:
+      return assertNever(failure);
+  }
+}
+
+function explainFailure(error: unknown): RulesFailure {
   if (!(error instanceof Error)) {
     const message = String(error);
     return { kind: "refused", refusal: { code: "FAILED_PRECONDITION", message } };

@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
 import type { LogIndex } from "../../raft/types.ts";
-import { assertNever } from "../../utils/assert.ts";
-import type { KeyValue, KeyValueView } from "../../model/key-value.ts";
-import type { Logger } from "../../utils/logger.ts";
+import type { KeyValue, KeyValueView, ScanRange } from "../../model/key-value.ts";
+import { type Logger, SILENT_LOGGER } from "../../utils/logger.ts";
 import { asBuffer } from "../bytes.ts";
 import { corruptSnapshot, StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import { type ChunkFormat, rowChunks, stageRowChunks } from "../row-chunks.ts";
+import type { LiveQuery, QueryOrigin, RowInspection, WriteDigest } from "../row-inspection.ts";
 import type {
   Command,
   CommandResult,
@@ -19,44 +19,34 @@ import type {
 } from "../types.ts";
 import { DraftRows } from "./draft-rows.ts";
 import { decodeJson, encodeJson } from "./json.ts";
+import { type Ledger, readLedger } from "./ledger.ts";
+import { LiveQueries } from "./live-queries.ts";
+import { ReadRanges } from "./read-ranges.ts";
+import { RecentDigests } from "./recent-digests.ts";
+import { type BatchEffects, COMMAND_BYTES_MAX, NOT_JSON, RowBatch } from "./row-batch.ts";
+import { decodeRowEntry, encodeSwitch } from "./row-entry.ts";
 import {
   checkVersion,
-  encodeVersion,
   isOwnKey,
   keyAfter,
+  keyOfRow,
+  rangeOf,
   readVersion,
   RULES_VERSION_FIRST,
   VERSION_KEY,
 } from "./row-layout.ts";
-import { explainFailure } from "./row-refusal.ts";
-import type { RowRules } from "./types.ts";
+import { refusalOf } from "./row-refusal.ts";
+import { withoutStrayPromises } from "./stray-promises.ts";
+import { readTimer, TimerSchedule } from "./timer-rows.ts";
+import type { ReadableRows, RowRules } from "./types.ts";
+import { checkReturned, ValueEncoder } from "./value-encoder.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
-/** A batch of commands ends once their writes together reach this size. */
-const BATCH_BYTES_MAX: number = 8 * MIB;
-/**
- * The most bytes that one command may write. It is not configurable, because all members must
- * refuse the same commands.
- */
-const COMMAND_BYTES_MAX: number = 64 * MIB;
 const PAGE_ROWS = 256;
 const PAGE_BYTES_MAX: number = MIB;
 const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's rows" };
 /** The size of the largest row that a command can write, including its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
-/**
- * The prefix of the command that switches the cluster to another version of the user's state
- * machine code. It is not valid JSON, so no application command can look like it.
- */
-const SWITCH_MARK: Buffer = Buffer.from("\0rules ");
-const NOT_JSON: ProposalRefusal = {
-  code: "INVALID_ARGUMENT",
-  message: "a command must be JSON with at most 100 levels",
-};
-const TOO_LARGE: ProposalRefusal = {
-  code: "RESOURCE_EXHAUSTED",
-  message: `a command may write at most ${COMMAND_BYTES_MAX} bytes`,
-};
 
 /**
  * Builds a state machine from the user's `apply` and `query` functions, which read and write rows.
@@ -79,11 +69,20 @@ export function rowStateMachine(
 
 class RowStateMachine implements StateMachine {
   readonly rulesVersions: RulesVersions;
+  readonly rowInspection: RowInspection;
   readonly #rules: RowRules;
   readonly #known: number;
   readonly #store: StateStore;
-  readonly #logger: Logger | null;
+  readonly #logger: Logger;
+  readonly #values: ValueEncoder;
+  readonly #schedule = new TimerSchedule();
+  readonly #digests = new RecentDigests();
+  readonly #live = new LiveQueries();
   #appliedIndex: LogIndex;
+  #ledger: Ledger | null = null;
+  /** The batch that has been applied, but may not be stored yet. */
+  #pending: BatchEffects | null = null;
+  #failedTimers = 0;
   /**
    * The version of the user's state machine code that this member, as the leader, last proposed
    * switching to, having found that all members know it; 0 if none. A proposal to switch to any
@@ -98,12 +97,15 @@ class RowStateMachine implements StateMachine {
     this.#rules = rules;
     this.#known = version;
     this.#store = store;
-    this.#logger = logger ?? null;
+    this.#logger = logger ?? SILENT_LOGGER;
+    this.#values = new ValueEncoder({ logger: this.#logger });
     this.#appliedIndex = this.#read((view) => {
       checkOwner(view);
       checkVersion(readVersion(view), version);
       return view.appliedIndex;
     });
+    this.#load();
+    this.rowInspection = this.#inspection();
     this.rulesVersions = {
       known: version,
       used: () => this.#read(readVersion),
@@ -115,38 +117,53 @@ class RowStateMachine implements StateMachine {
   }
 
   checkProposal(data: Uint8Array): ProposalRefusal | null {
-    const next = decodeSwitch(data);
-    const isAllowed = next === null ? decodeJson(data) !== null : next === this.#offered;
+    const entry = decodeRowEntry(data);
+    // Anybody may ask for a timer, because only one that is due can fire.
+    const isAllowed =
+      entry.kind === "command" ||
+      (entry.kind === "switch" && entry.version === this.#offered) ||
+      (entry.kind === "timer" && this.#ledger !== null);
     return isAllowed ? null : NOT_JSON;
   }
 
   freesSpace(data: Uint8Array): boolean {
-    const command = decodeJson(data);
-    return command !== null && this.#rules.freesSpace?.(command.value) === true;
+    const entry = decodeRowEntry(data);
+    const frees = (command: unknown): boolean =>
+      withoutStrayPromises(() => this.#rules.freesSpace?.(command) === true, this.#logger);
+    if (entry.kind === "timer") {
+      const timer = this.#read((view) => readTimer(view, entry.name));
+      return timer !== null && frees(timer.command());
+    }
+    return entry.kind === "command" && frees(entry.command);
   }
 
   async apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]> {
     const results: CommandResult[] = [];
-    const rows = new DraftRows(
-      { commandBytesMax: COMMAND_BYTES_MAX },
-      { view: this.#store.view() },
+    using rows = new RowBatch(
+      { view: this.#store.view(), ledger: this.#ledger },
+      { rules: this.#rules, known: this.#known, values: this.#values, logger: this.#logger },
     );
-    try {
-      for (const command of commands) {
-        results.push(this.#applyOne(command, rows));
-        if (rows.bytes >= BATCH_BYTES_MAX) {
-          break;
-        }
+    for (const command of commands) {
+      results.push(rows.apply(command));
+      if (rows.isFull) {
+        break;
       }
-      rows.writeTo(batch);
-    } finally {
-      rows.close();
     }
+    this.#pending = rows.writeTo(batch);
     return results;
   }
 
   applied(index: LogIndex): void {
     this.#appliedIndex = index;
+    const effects = this.#pending;
+    this.#pending = null;
+    if (effects !== null) {
+      this.#ledger = effects.ledger;
+      this.#failedTimers += effects.failedTimers;
+      this.#digests.add(effects.digests);
+      this.#schedule.written(effects.changes);
+      this.#live.written(effects.changes);
+    }
   }
 
   appliedIndex(): LogIndex {
@@ -155,25 +172,10 @@ class RowStateMachine implements StateMachine {
 
   async query(
     request: Uint8Array,
-    { signal }: { readonly signal: AbortSignal },
+    options: QueryOrigin & { readonly signal: AbortSignal },
   ): Promise<Uint8Array> {
-    signal.throwIfAborted();
-    const decoded = request.length === 0 ? { value: null } : decodeJson(request);
-    if (decoded === null) {
-      throw rejected({ code: "INVALID_ARGUMENT", message: "a query must be JSON, or empty" });
-    }
-    const rows = new DraftRows({ commandBytesMax: 0 }, { view: this.#store.view() });
-    try {
-      const answer = this.#rules.query(decoded.value, {
-        get: (key) => rows.get(key),
-        entries: (bounds) => rows.entries(bounds),
-      });
-      return encodeJson(answer);
-    } catch (error) {
-      throw rows.failure === null ? rejected(this.#refusalOf(error)) : error;
-    } finally {
-      rows.close();
-    }
+    options.signal.throwIfAborted();
+    return this.#answer(request, options, (rows) => rows).result;
   }
 
   createSnapshot(options: {
@@ -208,68 +210,91 @@ class RowStateMachine implements StateMachine {
 
   installed(index: LogIndex): void {
     this.#appliedIndex = index;
+    this.#load();
+    this.#live.allChanged();
   }
 
   async close(): Promise<void> {}
 
-  #applyOne({ data, index }: Command, rows: DraftRows): CommandResult {
-    rows.beginCommand();
-    const next = decodeSwitch(data);
-    if (next !== null) {
-      return this.#switch(next, rows);
+  #load(): void {
+    this.#pending = null;
+    this.#ledger = this.#read(readLedger);
+    this.#digests.reset(this.#latestDigest());
+    this.#schedule.reset();
+  }
+
+  #latestDigest(): WriteDigest | null {
+    return this.#ledger && { index: this.#ledger.digestIndex, digest: this.#ledger.digest };
+  }
+
+  #inspection(): RowInspection {
+    const scan = (range: ScanRange): readonly KeyValue[] => this.#read((view) => view.scan(range));
+    return {
+      needsStamps: typeof this.#rules.idempotencyKeyOf === "function",
+      timeMs: () => this.#ledger?.timeMs ?? null,
+      isEmpty: () => scan({ start: new Uint8Array(0), end: null, limit: 1 }).length === 0,
+      dueTimers: (bounds) =>
+        (this.#ledger?.timerCount ?? 0) > 0 && this.#schedule.mayBeDue(bounds.nowMs)
+          ? this.#read((view) => this.#schedule.due(view, bounds))
+          : [],
+      timers: () => ({ pending: this.#ledger?.timerCount ?? 0, failed: this.#failedTimers }),
+      latestDigest: () => this.#latestDigest(),
+      digestAt: (index) => (index <= this.#appliedIndex ? this.#digests.at(index) : null),
+      browse: ({ limit, ...bounds }) => {
+        const range = rangeOf(bounds);
+        const isEmpty = Buffer.compare(range.start, range.end) >= 0;
+        return (isEmpty ? [] : scan({ ...range, limit, bytesMax: PAGE_BYTES_MAX })).map((row) => ({
+          key: keyOfRow(row.key),
+          value: asBuffer(row.value).toString(),
+        }));
+      },
+      follow: (request, options) => this.#follow(request, options),
+    };
+  }
+
+  #follow(request: Uint8Array, options: QueryOrigin & { readonly changed: () => void }): LiveQuery {
+    const follower = this.#live.add(options.changed);
+    return {
+      run: () => {
+        const reads = new ReadRanges();
+        const answer = this.#answer(request, options, (rows) => reads.record(rows));
+        this.#live.ran(follower, reads);
+        return answer;
+      },
+      [Symbol.dispose]: () => this.#live.delete(follower),
+    };
+  }
+
+  #answer(
+    request: Uint8Array,
+    { caller = null }: QueryOrigin,
+    wrap: (rows: ReadableRows) => ReadableRows,
+  ): { readonly index: LogIndex; readonly result: Uint8Array } {
+    const decoded = request.length === 0 ? { value: null } : decodeJson(request);
+    if (decoded === null) {
+      throw rejected({ code: "INVALID_ARGUMENT", message: "a query must be JSON, or empty" });
     }
-    const command = decodeJson(data);
-    if (command === null) {
-      return { kind: "rejected", ...NOT_JSON };
-    }
-    let result: CommandResult;
+    const view = this.#store.view();
+    const draft = new DraftRows({ commandBytesMax: 0 }, { view });
+    const rows = wrap({ get: (key) => draft.get(key), entries: (bounds) => draft.entries(bounds) });
+    const context = {
+      caller,
+      get version() {
+        return readVersion({ get: (key) => draft.getRaw(key) });
+      },
+    };
     try {
-      const version = readVersion({ get: (key) => rows.getRaw(key) });
-      const answer = this.#rules.apply(command.value, rows, { index, version });
-      result = { kind: "applied", result: encodeJson(answer) };
+      const result = withoutStrayPromises(() => {
+        const answer = this.#rules.query(decoded.value, rows, context);
+        checkReturned(answer, "query");
+        return encodeJson(answer);
+      }, this.#logger);
+      return { index: view.appliedIndex, result };
     } catch (error) {
-      result = { kind: "rejected", ...this.#refusalOf(error) };
+      throw draft.failure === null ? rejected(refusalOf(error, this.#logger)) : error;
+    } finally {
+      draft.close();
     }
-    const { failure } = rows;
-    if (failure?.kind === "store") {
-      throw failure.error;
-    }
-    if (failure?.kind === "tooLarge") {
-      result = { kind: "rejected", ...TOO_LARGE };
-    }
-    if (result.kind === "rejected") {
-      rows.undoCommand();
-    }
-    return result;
-  }
-
-  /**
-   * Converts an error that the user's state machine code has thrown into a refusal of the command
-   * or query.
-   *
-   * @throws The error itself if this member must stop.
-   */
-  #refusalOf(error: unknown): ProposalRefusal {
-    const failure = explainFailure(error);
-    switch (failure.kind) {
-      case "refused":
-        return failure.refusal;
-      case "unexpected":
-        this.#logger?.warn("the state machine failed", { err: error });
-        return failure.refusal;
-      case "outOfResources":
-        throw error;
-      default:
-        return assertNever(failure);
-    }
-  }
-
-  #switch(next: number, rows: DraftRows): CommandResult {
-    checkVersion(next, this.#known);
-    if (next > readVersion({ get: (key) => rows.getRaw(key) })) {
-      rows.putRaw(VERSION_KEY, encodeVersion(next));
-    }
-    return { kind: "applied", result: encodeVersion(next) };
   }
 
   #checkReceived({ key, value }: KeyValue, chunk: number): void {
@@ -325,18 +350,4 @@ function* allRows(view: KeyValueView): Generator<readonly KeyValue[], void, void
     yield page;
     start = keyAfter(last.key);
   }
-}
-
-function encodeSwitch(version: number): Buffer {
-  return Buffer.concat([SWITCH_MARK, encodeVersion(version)]);
-}
-
-/**
- * Returns the version in a command that switches the cluster to another version of the user's state
- * machine code; null for any other command.
- */
-function decodeSwitch(data: Uint8Array): number | null {
-  const text = data[0] === SWITCH_MARK[0] ? asBuffer(data).toString("latin1") : "";
-  const digits = /^\0rules ([1-9]\d{0,8})$/.exec(text)?.[1];
-  return digits === undefined ? null : Number(digits);
 }

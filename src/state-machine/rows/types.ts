@@ -23,9 +23,31 @@ export interface ReadableRows<Value = unknown> {
 
 /** The rows during a command. Reads include the writes of this command and all earlier ones. */
 export interface Rows<Value = unknown> extends ReadableRows<Value> {
-  /** `value` is stored as JSON: later changes to the object have no effect. */
+  /**
+   * Stores `value` as JSON, so later changes to the object have no effect. A value that JSON would
+   * lose, such as a `Map`, a `Set` or `NaN`, makes the command fail.
+   */
   put(key: string, value: Value): void;
   delete(key: string): void;
+}
+
+/** Commands that the cluster applies later, each once. Timers are part of the replicated state. */
+export interface RowTimers {
+  /**
+   * Applies `command` once the cluster's time has reached `atMs`, a Unix time in milliseconds. This
+   * replaces any timer with the same name.
+   */
+  set(name: string, atMs: number, command: unknown): void;
+  cancel(name: string): void;
+  /** Returns the time at which a timer is due, or undefined if it is not set. */
+  dueAt(name: string): number | undefined;
+}
+
+export interface QueryContext {
+  /** The name of the authenticated caller, or null if the caller is anonymous. */
+  readonly caller: string | null;
+  /** The version of your state machine code that is in force; see `RowRules.version`. */
+  readonly version: number;
 }
 
 export interface CommandContext {
@@ -40,12 +62,26 @@ export interface CommandContext {
   readonly version: number;
 }
 
+/** What a command knows besides the rows. All of it is the same on every member. */
+export interface StampedContext extends CommandContext {
+  /** The cluster's Unix time in milliseconds. It never goes back. */
+  readonly now: number;
+  /** Returns a number in [0, 1). It can be predicted, so do not use it for secrets. */
+  readonly random: () => number;
+  /** The name of the authenticated caller. It is null for an anonymous caller and for a timer. */
+  readonly caller: string | null;
+  readonly timers: RowTimers;
+  /** The name of the timer that applies this command, or null if a client has sent it. */
+  readonly timer: string | null;
+}
+
 /**
  * A replicated application that keeps its state in rows. A module for `raft-node --state-machine`
  * exports these as functions. Commands, requests and results are JSON.
  *
- * Every member calls `apply` with the same commands and must get the same rows and results: no
- * clock, no randomness, no I/O.
+ * Every member calls `apply` with the same commands and must get the same rows and results, so it
+ * must not do I/O or keep state outside the rows. While it runs, `Date` and `Math.random` return
+ * the same values on every member.
  */
 export interface RowRules {
   /**
@@ -53,9 +89,9 @@ export interface RowRules {
    * gets the message of the error. An error may have a `code` of CommandRejection, by default
    * FAILED_PRECONDITION.
    */
-  apply(command: unknown, rows: Rows, context: CommandContext): unknown;
+  apply(command: unknown, rows: Rows, context: StampedContext): unknown;
   /** Answers a read. It must not take long, because the node does nothing else meanwhile. */
-  query(request: unknown, rows: ReadableRows): unknown;
+  query(request: unknown, rows: ReadableRows, context: QueryContext): unknown;
   /**
    * The newest version of your state machine's behaviour that this code implements; default 1.
    * Increase it when a command gets a new meaning, and choose the meaning by `context.version`. The
@@ -64,4 +100,9 @@ export interface RowRules {
   readonly version?: number;
   /** True for commands that free more space than they need: a full volume accepts only these. */
   freesSpace?(command: unknown): boolean;
+  /**
+   * Returns a command's idempotency key, which must be a string, or undefined if it has none. A
+   * later command of the same caller with the same key is not applied, and gets the first result.
+   */
+  idempotencyKeyOf?(command: unknown): unknown;
 }

@@ -1,7 +1,8 @@
 import { Buffer } from "node:buffer";
-import { undecodable } from "../bytes.ts";
+import { asBuffer, undecodable } from "../bytes.ts";
 import { ByteReader, ByteWriter, varintBytes, writeVarint } from "../../utils/bytes.ts";
 import { StateMachineError } from "../errors.ts";
+import type { Stamp } from "../types.ts";
 
 /**
  * Identifies a proposal within a client session. A second proposal with the same client id and
@@ -41,6 +42,9 @@ const HEADER_BYTES = 6;
 const KIND_PLAIN = 1;
 const KIND_OPEN = 2;
 const KIND_REQUEST = 3;
+const KIND_STAMPED = 4;
+const VARINT_BYTES_MAX = 8;
+const STAMPED_HEADER: Uint8Array = header(KIND_STAMPED);
 
 /**
  * Returns true if the bytes begin like a session envelope (the header that ties a command to a
@@ -84,8 +88,47 @@ export function encodeSessionProposal(request: SessionRequest, data: Uint8Array)
 }
 
 /**
+ * Puts a stamp around a proposal, which may have a session envelope of its own. A client cannot
+ * forge one, because `encodePlainProposal` wraps whatever looks like an envelope.
+ */
+export function encodeStamped({ timeMs, caller }: Stamp, proposal: Uint8Array): Uint8Array {
+  const callerBytes = caller === null ? 0 : Buffer.byteLength(caller);
+  const bytes = Buffer.allocUnsafe(
+    HEADER_BYTES + 2 * VARINT_BYTES_MAX + callerBytes + proposal.length,
+  );
+  bytes.set(STAMPED_HEADER);
+  let at = writeVarint(bytes, writeVarint(bytes, HEADER_BYTES, timeMs), callerBytes);
+  at += caller === null ? 0 : bytes.write(caller, at);
+  bytes.set(proposal, at);
+  return bytes.subarray(0, at + proposal.length);
+}
+
+export function isStamped(bytes: Uint8Array): boolean {
+  return hasMark(bytes) && bytes[4] === SESSION_FORMAT && bytes[5] === KIND_STAMPED;
+}
+
+/**
+ * Separates a log entry's stamp, if it has one, from the proposal.
+ *
+ * @throws StateMachineError UNDECODABLE.
+ */
+export function decodeStamped(bytes: Uint8Array): {
+  readonly stamp: Stamp | undefined;
+  readonly proposal: Uint8Array;
+} {
+  if (!isStamped(bytes)) {
+    return { stamp: undefined, proposal: bytes };
+  }
+  const reader = new ByteReader(bytes, { start: HEADER_BYTES, fail: undecodable });
+  const timeMs = reader.varint("the time");
+  const caller = asBuffer(reader.bytes("the caller")).toString();
+  return { stamp: { timeMs, caller: caller === "" ? null : caller }, proposal: commandOf(reader) };
+}
+
+/**
  * Decodes a log entry that may have a client session header (envelope). Bytes that do not begin
- * with the header's magic bytes are a plain command. `data` is a view of `bytes`.
+ * with the header's magic bytes are a plain command. `data` is a view of `bytes`. A stamp must have
+ * been removed with `decodeStamped`.
  *
  * @throws StateMachineError UNDECODABLE for an invalid envelope; NEWER_FORMAT.
  */

@@ -1,13 +1,15 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert, assertNever } from "../../utils/assert.ts";
-import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_STAMPS, FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import { StateMachineError } from "../errors.ts";
+import type { QueryOrigin } from "../row-inspection.ts";
 import type {
   Command,
   CommandResult,
   ProposalRefusal,
   SnapshotOptions,
+  Stamp,
   StateBatch,
   StateMachine,
   StateStage,
@@ -15,8 +17,10 @@ import type {
 } from "../types.ts";
 import {
   decodeSessionEnvelope,
+  decodeStamped,
   encodeOpenResult,
   hasMark,
+  isStamped,
   type SessionEnvelope,
   type SessionRequest,
 } from "./session-envelope.ts";
@@ -41,7 +45,12 @@ import { SESSION_LIMITS, SessionDraft, type SessionLimits, SessionTable } from "
  * request is refused.
  */
 type Step =
-  | { readonly kind: "apply"; readonly data: Uint8Array; readonly request: SessionRequest | null }
+  | {
+      readonly kind: "apply";
+      readonly data: Uint8Array;
+      readonly request: SessionRequest | null;
+      readonly stamp: Stamp | undefined;
+    }
   | { readonly kind: "repeat"; readonly request: SessionRequest; readonly index: LogIndex }
   | { readonly kind: "answer"; readonly result: CommandResult };
 
@@ -54,7 +63,7 @@ interface Plan {
  * Wraps any state machine so that a command with a session envelope is applied only once, however
  * often it is proposed (Raft thesis, section 6.3). The results are stored by the same batch as the
  * inner machine's writes, and are part of every snapshot. Commands without an envelope are passed
- * through.
+ * through. This layer also takes the stamp off an entry, and gives it to the inner machine.
  *
  * The inner machine must keep its rows in the store that it receives. One with its own store could
  * be ahead of or behind the sessions after a crash, and a repetition could then be applied twice or
@@ -136,7 +145,7 @@ export class SessionStateMachine implements StateMachine {
   checkProposal(data: Uint8Array): ProposalRefusal | null {
     let envelope: SessionEnvelope;
     try {
-      envelope = decodeSessionEnvelope(data);
+      envelope = envelopeOf(data);
     } catch (error) {
       return refusalOf(error);
     }
@@ -144,23 +153,29 @@ export class SessionStateMachine implements StateMachine {
   }
 
   freesSpace(data: Uint8Array): boolean {
-    const envelope = decodeSessionEnvelope(data);
+    const envelope = envelopeOf(data);
     return envelope.kind !== "open" && (this.#inner.freesSpace?.(envelope.data) ?? false);
   }
 
   compacts(data: Uint8Array): boolean {
-    const envelope = decodeSessionEnvelope(data);
+    const envelope = envelopeOf(data);
     return envelope.kind !== "open" && (this.#inner.compacts?.(envelope.data) ?? false);
   }
 
   formatVersionOf(data: Uint8Array): number {
+    if (isStamped(data)) {
+      return FORMAT_VERSION_STAMPS;
+    }
     const envelope = decodeSessionEnvelope(data);
     return envelope.kind === "open"
       ? FORMAT_VERSIONS.min
       : (this.#inner.formatVersionOf?.(envelope.data) ?? FORMAT_VERSIONS.min);
   }
 
-  async query(request: Uint8Array, options: { readonly signal: AbortSignal }): Promise<Uint8Array> {
+  async query(
+    request: Uint8Array,
+    options: QueryOrigin & { readonly signal: AbortSignal },
+  ): Promise<Uint8Array> {
     return await this.#inner.query(request, options);
   }
 
@@ -320,13 +335,20 @@ function activityOf({ steps, draft }: Plan): SessionActivity {
   return { applied, repeated, refused, evicted: draft.evictedCount };
 }
 
+function envelopeOf(data: Uint8Array): SessionEnvelope {
+  return decodeSessionEnvelope(isStamped(data) ? decodeStamped(data).proposal : data);
+}
+
 function planStep({ data, index }: Command, draft: SessionDraft): Step {
   if (!hasMark(data)) {
-    return { kind: "apply", data, request: null };
+    return { kind: "apply", data, request: null, stamp: undefined };
   }
+  let stamp: Stamp | undefined;
   let envelope: SessionEnvelope;
   try {
-    envelope = decodeSessionEnvelope(data);
+    const stamped = decodeStamped(data);
+    stamp = stamped.stamp;
+    envelope = decodeSessionEnvelope(stamped.proposal);
   } catch (error) {
     if (error instanceof StateMachineError && error.code === "UNDECODABLE") {
       const { code, message } = refusalOf(error);
@@ -336,13 +358,13 @@ function planStep({ data, index }: Command, draft: SessionDraft): Step {
   }
   switch (envelope.kind) {
     case "plain":
-      return { kind: "apply", data: envelope.data, request: null };
+      return { kind: "apply", data: envelope.data, request: null, stamp };
     case "open": {
       const clientId = draft.open(index);
       return { kind: "answer", result: { kind: "applied", result: encodeOpenResult(clientId) } };
     }
     case "request":
-      return planRequest(envelope, index, draft);
+      return planRequest(envelope, { index, stamp }, draft);
     default:
       return assertNever(envelope);
   }
@@ -350,13 +372,13 @@ function planStep({ data, index }: Command, draft: SessionDraft): Step {
 
 function planRequest(
   { request, data }: Extract<SessionEnvelope, { readonly kind: "request" }>,
-  index: LogIndex,
+  { index, stamp }: Pick<Command, "index" | "stamp">,
   draft: SessionDraft,
 ): Step {
   const decision = draft.request(request, index);
   switch (decision.kind) {
     case "apply":
-      return { kind: "apply", data, request };
+      return { kind: "apply", data, request, stamp };
     case "repeat":
       return { kind: "repeat", request, index: decision.index };
     case "refuse":
@@ -369,7 +391,11 @@ function planRequest(
 function innerCommands(commands: readonly Command[], steps: readonly Step[]): readonly Command[] {
   return commands.flatMap(({ index, term }, at) => {
     const step = steps[at];
-    return step?.kind === "apply" ? [{ index, term, data: step.data }] : [];
+    if (step?.kind !== "apply") {
+      return [];
+    }
+    const { data, stamp } = step;
+    return [stamp === undefined ? { index, term, data } : { index, term, data, stamp }];
   });
 }
 

@@ -22,9 +22,11 @@ describe("connect", () => {
   it.each([
     [() => connect([]), "endpoints must be an array of at least one HOST:PORT, found none"],
     [
-      () => connect(["http://a:1"]),
-      'endpoints[0] must be HOST:PORT, such as 127.0.0.1:2379, found "http://a:1"',
+      () => connect(["http://a:1", "ftp://a:1"]),
+      'endpoints[1] must be HOST:PORT, such as 127.0.0.1:2379, found "ftp://a:1"',
     ],
+    [() => connect(["https://a:1"]), 'endpoints[0] is "https://a:1", which needs the option tls'],
+    [() => connect(["a:1"], { token: "two words" }), "token must be the cluster's admin token"],
     [() => connect(["a:1", "b:0"]), "endpoints[1] must be"],
     [
       () => connect(["a:1"], { timeoutMs: 0 }),

@@ -1776,11 +1776,11 @@ mutants:
     killedBy: sim
     profile: rows
     edits:
-      - file: src/state-machine/rows/row-state-machine.ts
+      - file: src/state-machine/rows/row-batch.ts
         before: |-
-          { index, version }
+          new EntryContext(index, this.#version, parts)
         after: |-
-          { index, version: Math.max(version, this.#known) }
+          new EntryContext(index, Math.max(this.#version, this.#dependencies.known), parts)
   - name: new-rules-before-all-know-them
     group: sessions
     rule: "the rules are switched once every member knows the new version"

@@ -3,16 +3,18 @@ import type {
   ClientEnvironment,
   MemberCall,
   MemberChannel,
+  MemberStream,
 } from "../../../../src/client/environment.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import { RPC_CODE, type RpcCode, type RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { CallError } from "../../../../src/grpc/unary-client.ts";
+import { createDeferred } from "../../../../src/utils/deferred.ts";
 import { onAbort } from "../../../../src/utils/on-abort.ts";
 import type { Random } from "../../../support/random.ts";
 import type { Life, SimProcess } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import { SimClock } from "../world.ts";
-import { CLIENT_PORT, serveClient } from "./client-port.ts";
+import { CLIENT_PORT, serveClient, serveLiveQuery } from "./client-port.ts";
 
 /** Percent of the answers with which the connection breaks. */
 const ANSWERS_LOST_PERCENT = 4;
@@ -63,6 +65,7 @@ export class SimClientEnvironment implements ClientEnvironment {
         return connected?.isDead === false;
       },
       call: async (call) => await this.#call(call, { connect, disconnect }),
+      listen: async (call) => await this.#listen(call, connect),
       close: disconnect,
     };
   }
@@ -120,6 +123,41 @@ export class SimClientEnvironment implements ClientEnvironment {
         one[Symbol.dispose]();
       }
     }
+  }
+
+  /** A response arrives after a delay, and the member sends the next one only then. */
+  async #listen<Request, Response>(
+    { method, request, signal, onResponse }: MemberStream<Request, Response>,
+    connect: () => Life | null,
+  ): Promise<void> {
+    const { world } = this.#simulation;
+    const travel = (): Promise<void> =>
+      new Promise((resolve) => void world.schedule(this.#delayUs(), resolve));
+    await travel();
+    signal.throwIfAborted();
+    const life = connect();
+    if (life === null) {
+      throw callError({ code: RPC_CODE.UNAVAILABLE, message: "connect ECONNREFUSED" });
+    }
+    const bytes = method.request.encode(request).finish();
+    const receive = async (): Promise<void> => {
+      for await (const message of serveLiveQuery(life, { bytes, signal }, this.#simulation)) {
+        await travel();
+        if (life.isDead || signal.aborted) {
+          return;
+        }
+        onResponse(method.response.decode(message));
+      }
+    };
+    const ended = createDeferred<void>();
+    const fail = (code: RpcCode, message: string): void =>
+      ended.reject(callError({ code, message }));
+    using _dying = life.onDeath(() => fail(RPC_CODE.UNAVAILABLE, "Connection dropped"));
+    using _cancelling = onAbort(signal, () => fail(RPC_CODE.CANCELLED, "Cancelled on client"));
+    life.schedule(0, () => {
+      receive().then(ended.resolve, (error: RpcError) => ended.reject(callError(error)));
+    });
+    await ended.promise;
   }
 
   #note(life: Life, { name, bytes }: { readonly name: string; readonly bytes: Uint8Array }): void {

@@ -1,6 +1,8 @@
 import { createClientService } from "../../../../src/api/services/client-service.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcService } from "../../../../src/grpc/rpc.ts";
+import { assert } from "../../../../src/utils/assert.ts";
 import type { RaftNode } from "../../../../src/node.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
@@ -9,6 +11,39 @@ import type { Simulation } from "../simulation.ts";
 
 /** Of every member, as its address says it. */
 export const CLIENT_PORT = ":2379";
+
+/**
+ * A member's responses to one live query, by the real service.
+ *
+ * @throws RpcError
+ */
+export async function* serveLiveQuery(
+  life: Life,
+  call: { readonly bytes: Uint8Array; readonly signal: AbortSignal },
+  simulation: Simulation,
+): AsyncIterable<Uint8Array> {
+  const method = serviceOf(life, simulation).methods.find(({ name }) => name === "LiveQuery");
+  assert(method?.kind === "stream", "the service has live queries");
+  async function* requests(): AsyncIterable<Uint8Array> {
+    yield call.bytes;
+  }
+  try {
+    yield* method.call(requests(), fakeContext({ deadlineMs: Infinity, signal: call.signal }));
+  } catch (error) {
+    throw toRaftStatus(error);
+  }
+}
+
+function serviceOf(life: Life, simulation: Simulation): RpcService {
+  const { parts } = life;
+  if (parts === null) {
+    throw new RpcError(RPC_CODE.UNAVAILABLE, "this node has no identity yet");
+  }
+  return createClientService(
+    { requestTimeoutMs: simulation.options.clients.timeoutMs, streamProposalsMax: 1 },
+    { access: accessTo(life, parts, simulation), clock: life.clock, queryBudget: null },
+  );
+}
 
 /**
  * A member's answer to one call of `raft.v1.Client`, by the real service.
@@ -20,15 +55,8 @@ export async function serveClient(
   call: { readonly name: string; readonly bytes: Uint8Array; readonly timeoutMs: number },
   simulation: Simulation,
 ): Promise<Uint8Array> {
-  const { parts } = life;
-  if (parts === null) {
-    throw new RpcError(RPC_CODE.UNAVAILABLE, "this node has no identity yet");
-  }
+  const service = serviceOf(life, simulation);
   const requestTimeoutMs = simulation.options.clients.timeoutMs;
-  const service = createClientService(
-    { requestTimeoutMs, streamProposalsMax: 1 },
-    { access: accessTo(life, parts, simulation), clock: life.clock, queryBudget: null },
-  );
   const deadlineMs = life.clock.now() + Math.min(call.timeoutMs, requestTimeoutMs);
   try {
     return await callUnary(service, call.name, call.bytes, fakeContext({ deadlineMs }));

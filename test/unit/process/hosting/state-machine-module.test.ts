@@ -46,7 +46,7 @@ describe("a state machine's module", () => {
     [
       "exports-none",
       "export const x = 1",
-      /must export two functions, apply and query, or one, createStateMachine; found x$/,
+      /must export two functions, apply and query, or one, createStateMachine, or the result of defineStateMachine as its default; found x$/,
     ],
     [
       "gives-a-number",

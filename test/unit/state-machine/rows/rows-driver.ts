@@ -6,7 +6,9 @@ import {
 } from "../../../../src/state-machine/memory-state-store.ts";
 import { rowStateMachine } from "../../../../src/state-machine/rows/row-state-machine.ts";
 import type { RowRules } from "../../../../src/state-machine/rows/types.ts";
-import type { StateMachine } from "../../../../src/state-machine/types.ts";
+import type { RowInspection } from "../../../../src/state-machine/row-inspection.ts";
+import { type Logger, SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import type { Stamp, StateMachine } from "../../../../src/state-machine/types.ts";
 
 const { signal } = new AbortController();
 
@@ -15,10 +17,32 @@ export class RowsDriver {
   readonly store: MemoryStateStore;
   machine: StateMachine;
   index = 0;
+  /** The stamp of all following commands. */
+  stamp: Stamp | undefined;
+  /** The warnings and errors that the machine has logged. */
+  readonly logged: ({ readonly message: string } & Record<string, unknown>)[] = [];
 
   constructor(rules: RowRules, store: MemoryStateStore = new MemoryStateStore()) {
+    const log: Logger["warn"] = (message, fields) => void this.logged.push({ ...fields, message });
+    const logger = { ...SILENT_LOGGER, warn: log, error: log };
     this.store = store;
-    this.machine = rowStateMachine(rules)({}, { store });
+    this.machine = rowStateMachine(rules)({}, { store, logger });
+  }
+
+  get inspection(): RowInspection {
+    return this.machine.rowInspection as RowInspection;
+  }
+
+  /** Stamps all following commands. */
+  at(timeMs: number, caller: string | null = null): this {
+    this.stamp = { timeMs, caller };
+    return this;
+  }
+
+  /** Fires the timers that are due, as a leader does. */
+  async fireAt(nowMs: number): Promise<readonly unknown[]> {
+    const due = this.inspection.dueTimers({ nowMs, limit: 1000 });
+    return await this.at(nowMs).applyBytes(due.map(({ firing }) => firing));
   }
 
   /** In one batch, unless the machine stops early. A refusal is its code and message. */
@@ -33,7 +57,7 @@ export class RowsDriver {
       const taken = await this.machine.apply(
         commands
           .slice(results.length)
-          .map((data, at) => ({ index: this.index + at + 1, term: 1, data })),
+          .map((data, at) => ({ index: this.index + at + 1, term: 1, data, stamp: this.stamp })),
         batch,
       );
       this.index += taken.length;

@@ -1,0 +1,231 @@
+import { createHash } from "node:crypto";
+import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
+import { FairQueue } from "../../fairness/fair-queue.ts";
+import type { Hold } from "../../fairness/holds.ts";
+import type { Party } from "../../fairness/party.ts";
+import type { raft } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { RpcContext } from "../../grpc/rpc.ts";
+import { nameOfCaller } from "../../model/caller.ts";
+import type { LiveQuery } from "../../state-machine/row-inspection.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
+import { WakeUp } from "../../utils/wake-up.ts";
+import { stepDeadline } from "../limits/step-limit.ts";
+import type { NodeAccess } from "../node-access.ts";
+import { PolledStreams } from "../polled-streams.ts";
+import { checkServedState } from "../served-state.ts";
+
+/** The most live queries of one member. */
+export const LIVE_QUERIES_MAX = 50_000;
+/** A live query keeps its request in memory for as long as it runs. */
+const REQUEST_BYTES_MAX = 16 * 1024;
+/** How long queries may run before the member attends to its sockets and its log again. */
+const SLICE_MS = 2;
+/** The same limit as a number of queries, because sending their results takes time too. */
+const SLICE_QUERIES = 64;
+const LOOK_INTERVAL_MS = 250;
+/** A normal election is shorter than this, and should not make all clients reconnect. */
+const LEADERLESS_MAX_MS = 3000;
+/** A client that leaves a result unread for this long is disconnected once memory is short. */
+const UNREAD_MS_MAX = 5000;
+
+export interface LiveQueryDependencies {
+  readonly access: NodeAccess;
+  readonly clock: Clock;
+  readonly liveBudget?: FairBudget;
+}
+
+interface Stream {
+  fail(reason: unknown): void;
+}
+
+type Answer = ReturnType<LiveQuery["run"]> & { readonly hold: Hold | null };
+
+/**
+ * Serves live queries. A query runs only when its client has read the previous result, so a slow
+ * client holds one result, and skips those that it had no time for.
+ */
+export class LiveQueryStreams {
+  readonly #options: { readonly requestTimeoutMs: number };
+  readonly #dependencies: LiveQueryDependencies;
+  readonly #open: PolledStreams<Stream>;
+  readonly #runs = new FairQueue<() => void>();
+  #isRunning = false;
+  #leaderSeenMs = 0;
+
+  constructor(options: { readonly requestTimeoutMs: number }, dependencies: LiveQueryDependencies) {
+    this.#options = options;
+    this.#dependencies = dependencies;
+    this.#open = new PolledStreams(LOOK_INTERVAL_MS, dependencies.clock, () => this.#look());
+  }
+
+  async *serve(
+    data: Uint8Array,
+    context: RpcContext,
+  ): AsyncGenerator<raft.v1.QueryResponse.$Shape, void, void> {
+    const { access, clock } = this.#dependencies;
+    const { node, application } = access.running();
+    if (!application?.rows) {
+      throw new RpcError(
+        RPC_CODE.UNIMPLEMENTED,
+        "live queries need a state machine that keeps its state in rows, and this cluster has another",
+      );
+    }
+    this.#checkLimits(data);
+    const wakeUp = new WakeUp();
+    const failures: unknown[] = [];
+    const stream: Stream = {
+      fail: (reason) => {
+        failures.push(reason);
+        this.#open.delete(stream);
+        wakeUp.ring();
+      },
+    };
+    const stop = (): void => stream.fail(unavailable("this node is stopping"));
+    using _ending = onAbort(context.signal, () => stream.fail(context.signal.reason));
+    using _stopping = onSharedAbort(context.stopping, stop);
+    using _opened = this.#add(stream);
+    using query = application.rows.follow(Uint8Array.from(data), {
+      caller: nameOfCaller(context.caller),
+      changed: () => wakeUp.ring(),
+    });
+    context.signal.throwIfAborted();
+    // After this read, the state includes everything that any other member has shown the client.
+    await node.read({ deadlineMs: stepDeadline(context, { ...this.#options, clock }) });
+    this.#leaderSeenMs = clock.now();
+    if (context.stopping.aborted) {
+      stop();
+    }
+    const sent = { hash: "" };
+    while (failures.length === 0) {
+      wakeUp.clear();
+      yield* this.#sendIfChanged(query, { context, sent });
+      await wakeUp.wait();
+    }
+    throw failures[0];
+  }
+
+  /** This is a generator of its own, so that an idle stream does not keep its last result. */
+  async *#sendIfChanged(
+    query: LiveQuery,
+    { context, sent }: { readonly context: RpcContext; readonly sent: { hash: string } },
+  ): AsyncGenerator<raft.v1.QueryResponse.$Shape, void, void> {
+    const { index, result, hold } = await this.#run(query, context);
+    using _held = this.#holdUntilRead(hold, context);
+    const hash = createHash("sha256").update(result).digest("base64");
+    if (hash !== sent.hash) {
+      sent.hash = hash;
+      yield { index, result };
+    }
+  }
+
+  #checkLimits(data: Uint8Array): void {
+    if (data.length > REQUEST_BYTES_MAX) {
+      throw new RpcError(
+        RPC_CODE.INVALID_ARGUMENT,
+        `the request of a live query may have at most ${REQUEST_BYTES_MAX} bytes, found ${data.length}`,
+      );
+    }
+    if (this.#open.streams.size >= LIVE_QUERIES_MAX) {
+      throw unavailable(`this member already has ${LIVE_QUERIES_MAX} live queries`);
+    }
+  }
+
+  #add(stream: Stream): Disposable {
+    if (this.#open.streams.size === 0) {
+      this.#leaderSeenMs = this.#dependencies.clock.now();
+    }
+    this.#open.add(stream);
+    return { [Symbol.dispose]: () => this.#open.delete(stream) };
+  }
+
+  /** Runs the query once it has a permit, and there is memory for results. */
+  async #run(query: LiveQuery, context: RpcContext): Promise<Answer> {
+    const { liveBudget } = this.#dependencies;
+    for (;;) {
+      const answer = await this.#withPermit(context.party, () => {
+        if (liveBudget !== undefined && liveBudget.roomFor(context.party) < 1) {
+          return null;
+        }
+        const { index, result } = query.run();
+        return { index, result, hold: liveBudget?.hold(context.party, result.byteLength) ?? null };
+      });
+      if (answer !== null) {
+        return answer;
+      }
+      const room = await liveBudget?.take(context.party, 1, context).catch((error: unknown) => {
+        throw error instanceof BudgetError ? unavailable(error.message) : error;
+      });
+      room?.release();
+    }
+  }
+
+  /** A client that does not read must not keep the memory that the results of others need. */
+  #holdUntilRead(hold: Hold | null, context: RpcContext): Disposable | null {
+    if (hold === null) {
+      return null;
+    }
+    const { clock, liveBudget } = this.#dependencies;
+    const timer = clock.every(UNREAD_MS_MAX, () => {
+      if ((liveBudget?.waiting ?? 0) > 0) {
+        context.disconnectUnread("evictedResponse");
+      }
+    });
+    return {
+      [Symbol.dispose]: () => {
+        timer[Symbol.dispose]();
+        hold.release();
+      },
+    };
+  }
+
+  /** One command can change the results of all queries, which must not stop the member. */
+  #withPermit<T>(party: Party, run: () => T): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#runs.push(party, () => {
+        try {
+          resolve(run());
+        } catch (error) {
+          reject(error);
+        }
+      });
+      this.#scheduleRuns();
+    });
+  }
+
+  #scheduleRuns(): void {
+    if (this.#isRunning || this.#runs.size === 0) {
+      return;
+    }
+    const { clock } = this.#dependencies;
+    this.#isRunning = true;
+    clock.after(0, () => {
+      const endMs = clock.now() + SLICE_MS;
+      for (let count = 0; count < SLICE_QUERIES && clock.now() < endMs; count += 1) {
+        this.#runs.shift()?.();
+      }
+      this.#isRunning = false;
+      this.#scheduleRuns();
+    });
+  }
+
+  /** A member that is cut off learns of no changes, so its clients must go to another. */
+  #look(): void {
+    const { access, clock } = this.#dependencies;
+    const status = access.running().node.status();
+    checkServedState(status);
+    if (status.serving.kind === "refusing") {
+      throw unavailable(`this member cannot serve: ${status.serving.reason}`);
+    }
+    if (status.leader !== null) {
+      this.#leaderSeenMs = clock.now();
+    } else if (clock.now() - this.#leaderSeenMs >= LEADERLESS_MAX_MS) {
+      throw unavailable("this member knows no leader");
+    }
+  }
+}
+
+function unavailable(reason: string): RpcError {
+  return new RpcError(RPC_CODE.UNAVAILABLE, `${reason}: continue at another member`);
+}

@@ -1,0 +1,214 @@
+import type { ApplicationPort } from "../../api/node-access.ts";
+import { RaftError } from "../../core/errors.ts";
+import { INITIAL_SNAPSHOT_INDEX } from "../../core/members/initial-cluster-state.ts";
+import { FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
+import type { RaftNode, RequestOptions } from "../../node.ts";
+import type { NodeId } from "../../raft/index.ts";
+import type { RowInspection } from "../../state-machine/row-inspection.ts";
+import { encodeStamped } from "../../state-machine/sessions/session-envelope.ts";
+import type { RulesVersions } from "../../state-machine/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+
+/** How long one attempt to prepare the cluster for stamps may take. */
+const PREPARE_MS_MAX = 10_000;
+/** How long the first members of a cluster wait to learn which releases the others run. */
+const FOUNDERS_WAIT_MS = 3000;
+const FOUNDERS_POLL_MS = 20;
+/**
+ * The speed of the cluster's time while it is ahead of the wall clock, as after that clock was set
+ * back. Standing still would stop all timers, and at full speed it would stay ahead for ever.
+ */
+const AHEAD_RATE = 0.99;
+
+export interface ApplicationDependencies {
+  readonly node: Pick<RaftNode, "propose" | "read" | "status">;
+  readonly rows: RowInspection | null;
+  readonly rules: RulesVersions | null;
+  /** Returns the format version that the cluster uses. It is called for every command. */
+  readonly formatUsed: () => number;
+  /** Returns the newest version of the rules that a peer knows, or null if it is not connected. */
+  readonly knownBy: (nodeId: NodeId) => number | null;
+  /** Returns the Unix time, or a promise of it while this member does not know it yet. */
+  readonly wallMs: () => number | Promise<number>;
+  readonly clock: Pick<Clock, "now" | "after">;
+}
+
+type StampedCall = Parameters<ApplicationPort["stamp"]>[1];
+
+/** Stamps the commands of a custom state machine with the time and the caller. */
+export class Application implements ApplicationPort {
+  readonly rows: RowInspection | null;
+  readonly #canBeStamped: boolean;
+  readonly #dependencies: ApplicationDependencies;
+  /** The latest time that was seen in the state, and when that was on the monotonic clock. */
+  #seen = { timeMs: 0, atMs: 0 };
+  #preparing: Promise<void> | null = null;
+  /**
+   * True if this process has just founded the cluster, perhaps together with members of an older
+   * release. Unless that is so, the cluster uses stamps from its first command.
+   */
+  #isFounder: boolean;
+
+  /** This must be called before the node runs, while the log of a new cluster is still empty. */
+  constructor(options: { readonly keepsOwnStore: boolean }, dependencies: ApplicationDependencies) {
+    // The session layer takes the stamps off, and a machine with its own store does not have one.
+    this.#canBeStamped = !options.keepsOwnStore;
+    this.#dependencies = dependencies;
+    this.rows = dependencies.rows;
+    const { nodeId, lastIndex, confState } = dependencies.node.status();
+    this.#isFounder =
+      this.rows !== null &&
+      lastIndex === INITIAL_SNAPSHOT_INDEX &&
+      confState.voters.includes(nodeId);
+  }
+
+  stamp(proposal: Uint8Array, call: StampedCall): Uint8Array | Promise<Uint8Array> {
+    if (!this.#usesStamps(call.caller)) {
+      return proposal;
+    }
+    // While any command waits, later ones wait too, so that they keep their order.
+    const timeMs = this.#preparing === null && this.#hasBegun() ? this.nowMs() : null;
+    return timeMs === null
+      ? this.#whenPrepared(call).then(() => this.stamp(proposal, call))
+      : encodeStamped({ timeMs, caller: call.caller }, proposal);
+  }
+
+  /**
+   * Returns the bytes to propose for a switch of the rules. If all members support stamps, it gets
+   * one, so that the new version of a module can rely on them from its first command.
+   */
+  stampSwitch(command: Uint8Array): Uint8Array {
+    const { knownByAll } = this.#dependencies.node.status().formats;
+    return this.rows !== null && knownByAll >= FORMAT_VERSION_STAMPS
+      ? encodeStamped({ timeMs: 0, caller: null }, command)
+      : command;
+  }
+
+  /** Returns the cluster's time, or null while this member does not know it yet. */
+  nowMs(): number | null {
+    const wallMs = this.#dependencies.wallMs();
+    if (typeof wallMs !== "number") {
+      return null;
+    }
+    const atMs = this.#dependencies.clock.now();
+    const aheadMs = this.#seen.timeMs + AHEAD_RATE * (atMs - this.#seen.atMs);
+    const timeMs = this.rows?.timeMs() ?? 0;
+    if (timeMs > aheadMs) {
+      this.#seen = { timeMs, atMs };
+    }
+    return Math.floor(Math.max(wallMs, timeMs, this.#seen.timeMs === 0 ? 0 : aheadMs));
+  }
+
+  /** True if the cluster is to use stamps, but its state machine has not seen one yet. */
+  get needsBeginning(): boolean {
+    return (
+      !this.#hasBegun() &&
+      (this.#isFounder || this.#dependencies.formatUsed() >= FORMAT_VERSION_STAMPS)
+    );
+  }
+
+  /**
+   * Proposes the first stamped entry, unless there is one. It also sets the version of the rules,
+   * so that a new cluster applies its first command with the version of its module.
+   */
+  async begin(call: RequestOptions & { readonly caller?: string | null }): Promise<void> {
+    const { node, rules, knownBy } = this.#dependencies;
+    if (this.#hasBegun() || rules === null) {
+      return;
+    }
+    await node.read(call);
+    if (this.#isFounder) {
+      this.#isFounder = await this.#allSupportStamps();
+    }
+    if (this.#hasBegun() || !this.#usesStamps(call.caller ?? null)) {
+      return;
+    }
+    const { nodeId, memberBook } = node.status();
+    // A new cluster does not wait for a member that is down, because all began with one module.
+    const absent = this.rows?.isEmpty() === true ? rules.known : 0;
+    const known = memberBook.members.map((member) =>
+      member.nodeId === nodeId ? rules.known : (knownBy(member.nodeId) ?? absent),
+    );
+    const command = rules.switchTo(Math.max(rules.used(), Math.min(rules.known, ...known)));
+    await node.propose(encodeStamped({ timeMs: 0, caller: null }, command), call);
+  }
+
+  async #allSupportStamps(): Promise<boolean> {
+    const { node, clock } = this.#dependencies;
+    const endMs = clock.now() + FOUNDERS_WAIT_MS;
+    for (;;) {
+      const { known, knownByAll } = node.status().formats;
+      const isKnown = knownByAll >= FORMAT_VERSION_STAMPS || ![...known.values()].includes(null);
+      if (isKnown || clock.now() >= endMs) {
+        return knownByAll >= FORMAT_VERSION_STAMPS;
+      }
+      await new Promise<void>((resolve) => void clock.after(FOUNDERS_POLL_MS, resolve));
+    }
+  }
+
+  #hasBegun(): boolean {
+    return this.rows?.timeMs() !== null;
+  }
+
+  #usesStamps(caller: string | null): boolean {
+    const { formatUsed, node } = this.#dependencies;
+    if (!this.#canBeStamped) {
+      return false;
+    }
+    // A caller's name must not make commands fail in the middle of an upgrade.
+    return (
+      formatUsed() >= FORMAT_VERSION_STAMPS ||
+      this.#isFounder ||
+      this.rows?.needsStamps === true ||
+      (caller !== null && node.status().formats.knownByAll >= FORMAT_VERSION_STAMPS)
+    );
+  }
+
+  /** All waiting commands share one attempt, but each keeps its own deadline. */
+  #whenPrepared({ deadlineMs, caller }: StampedCall): Promise<void> {
+    const { clock } = this.#dependencies;
+    if (clock.now() >= deadlineMs) {
+      return Promise.reject(notPrepared());
+    }
+    this.#preparing ??= this.#prepare(caller).finally(() => {
+      this.#preparing = null;
+    });
+    const preparing = this.#preparing;
+    return new Promise((resolve, reject) => {
+      const waitMs = deadlineMs - clock.now();
+      const timer =
+        waitMs < PREPARE_MS_MAX ? clock.after(waitMs, () => reject(notPrepared())) : null;
+      void preparing.then(resolve, reject).finally(() => timer?.[Symbol.dispose]());
+    });
+  }
+
+  /** Resolves without success if another attempt may succeed. */
+  async #prepare(caller: string | null): Promise<void> {
+    const { clock, wallMs } = this.#dependencies;
+    try {
+      await this.begin({ deadlineMs: clock.now() + PREPARE_MS_MAX, caller });
+    } catch (error) {
+      if (!mayRepeat(error)) {
+        throw error;
+      }
+    }
+    await wallMs();
+  }
+}
+
+function mayRepeat(error: unknown): boolean {
+  if (!(error instanceof RaftError)) {
+    return false;
+  }
+  const { detail } = error;
+  return detail.code === "PROPOSAL_DROPPED"
+    ? detail.reason === "expired" || detail.reason === "overwritten"
+    : detail.code === "OUTCOME_UNKNOWN" || detail.code === "NOT_LEADER";
+}
+
+function notPrepared(): RaftError {
+  return new RaftError("the command was not proposed, because no majority has answered in time", {
+    code: "PROPOSAL_DROPPED",
+    reason: "expired",
+  });
+}

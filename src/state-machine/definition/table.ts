@@ -1,0 +1,39 @@
+import type { ReadableRows, RowBounds, Rows } from "../rows/types.ts";
+
+/** The rows with one prefix, whose values all have one type. Keys are given without the prefix. */
+export interface Table<Value> {
+  get(rows: ReadableRows, key: string): Value | undefined;
+  /** Reads rows in key order while you iterate, so stop as soon as you have enough. */
+  entries(rows: ReadableRows, bounds?: RowBounds): IterableIterator<[key: string, value: Value]>;
+  put(rows: Rows, key: string, value: Value): void;
+  delete(rows: Rows, key: string): void;
+}
+
+/** Declares a table, whose rows have the keys `NAME/KEY`. */
+export function defineTable<Value>(name: string): Table<Value> {
+  checkName("table", name);
+  const stored = (key: string): string => `${name}/${key}`;
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only `put` writes these rows
+  const typed = (rows: ReadableRows): ReadableRows<Value> => rows as ReadableRows<Value>;
+  return {
+    get: (rows, key) => typed(rows).get(stored(key)),
+    *entries(rows, { prefix = "", start = "", end, reverse = false } = {}) {
+      const bounds = { prefix: stored(prefix), start: stored(start), reverse };
+      const last = end === undefined ? {} : { end: stored(end) };
+      for (const [key, value] of typed(rows).entries({ ...bounds, ...last })) {
+        yield [key.slice(name.length + 1), value];
+      }
+    },
+    put: (rows, key, value) => rows.put(stored(key), value),
+    delete: (rows, key) => rows.delete(stored(key)),
+  };
+}
+
+/** A slash in a name could give the rows or timers of two kinds the same key. */
+export function checkName(kind: "table" | "timer", name: unknown): void {
+  if (typeof name !== "string" || !/^[^/]+$/.test(name)) {
+    throw new TypeError(
+      `the name of a ${kind} must be a string without a slash, found ${JSON.stringify(name)}`,
+    );
+  }
+}

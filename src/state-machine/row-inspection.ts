@@ -1,0 +1,55 @@
+import type { LogIndex } from "../raft/types.ts";
+
+/** Who sends a query. */
+export interface QueryOrigin {
+  /** The name of the authenticated caller, or null if the caller is anonymous. */
+  readonly caller?: string | null | undefined;
+}
+
+/** A checksum of all that commands have written, up to the last command that wrote anything. */
+export interface WriteDigest {
+  readonly index: LogIndex;
+  readonly digest: number;
+}
+
+export interface DueTimer {
+  readonly atMs: number;
+  /** The command that fires the timer. */
+  readonly firing: Uint8Array;
+}
+
+/** A query that knows when its result may have changed. */
+export interface LiveQuery extends Disposable {
+  /**
+   * Answers the query from the applied state, and remembers which rows it has read.
+   *
+   * @throws StateMachineError REJECTED if the application refuses the query.
+   */
+  run(): { readonly index: LogIndex; readonly result: Uint8Array };
+}
+
+/** What a row machine offers to the member that runs it, beyond the methods of any machine. */
+export interface RowInspection {
+  /** True if the application cannot work without stamps, even in an upgraded cluster. */
+  readonly needsStamps: boolean;
+  /** Returns the time of the last stamped command, or null if there was none. */
+  timeMs(): number | null;
+  /** Returns true if no command has left anything in the state. */
+  isEmpty(): boolean;
+  /** Returns the timers that are due at `nowMs`, the earliest first. */
+  dueTimers(bounds: { readonly nowMs: number; readonly limit: number }): readonly DueTimer[];
+  /** Counts the timers that are set, and those that have thrown since this process started. */
+  timers(): { readonly pending: number; readonly failed: number };
+  /** Returns null until the first stamped command. */
+  latestDigest(): WriteDigest | null;
+  /** Returns the digest after the entry at `index`, or null if that is too old or not applied. */
+  digestAt(index: LogIndex): number | null;
+  /** Returns the first rows of the application from `start` on. The values are JSON. */
+  browse(bounds: {
+    readonly prefix: string;
+    readonly start: string;
+    readonly limit: number;
+  }): readonly { readonly key: string; readonly value: string }[];
+  /** Creates a live query. After each `run`, `changed` is called at most once. */
+  follow(request: Uint8Array, options: QueryOrigin & { readonly changed: () => void }): LiveQuery;
+}

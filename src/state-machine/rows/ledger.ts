@@ -1,0 +1,83 @@
+import type { Buffer } from "node:buffer";
+import type { KeyValueView } from "../../model/key-value.ts";
+import { ByteReader, ByteWriter } from "../../utils/bytes.ts";
+import { StateMachineError } from "../errors.ts";
+import { ownKey } from "./row-layout.ts";
+
+/**
+ * The row in which a row machine keeps its totals. The first stamped entry creates it. Until then,
+ * every command has exactly the effect that it has in older releases.
+ */
+export interface Ledger {
+  /** The latest time of all stamps so far. */
+  timeMs: number;
+  /** True if a command is refused when JSON would lose part of a value. */
+  isStrict: boolean;
+  /** A checksum of all writes of the application, and the index of the entry with the last one. */
+  digest: number;
+  digestIndex: number;
+  timerCount: number;
+  /** Idempotency keys are numbered. These are the numbers of the oldest key and of the next one. */
+  firstResult: number;
+  nextResult: number;
+  resultBytes: number;
+}
+
+export const LEDGER_KEY: Buffer = ownKey("ledger", null);
+
+export function emptyLedger(index: number): Ledger {
+  return {
+    timeMs: 0,
+    isStrict: false,
+    digest: 0,
+    digestIndex: index,
+    timerCount: 0,
+    firstResult: 0,
+    nextResult: 0,
+    resultBytes: 0,
+  };
+}
+
+export function encodeLedger(ledger: Ledger): Uint8Array {
+  return new ByteWriter(64)
+    .varint(ledger.timeMs)
+    .byte(ledger.isStrict ? 1 : 0)
+    .uint32(ledger.digest)
+    .varint(ledger.digestIndex)
+    .varint(ledger.timerCount)
+    .varint(ledger.firstResult)
+    .varint(ledger.nextResult)
+    .varint(ledger.resultBytes)
+    .finish();
+}
+
+/** @throws StateMachineError CORRUPT_ROW. */
+export function readLedger(view: Pick<KeyValueView, "get">): Ledger | null {
+  const row = view.get(LEDGER_KEY);
+  if (row === null) {
+    return null;
+  }
+  const reader = ownRowReader(row);
+  return {
+    timeMs: reader.varint("the time"),
+    isStrict: reader.boolean("the strictness"),
+    digest: reader.uint32("the digest"),
+    digestIndex: reader.varint("the digest's index"),
+    timerCount: reader.varint("the number of timers"),
+    firstResult: reader.varint("the first idempotency key"),
+    nextResult: reader.varint("the next idempotency key"),
+    resultBytes: reader.varint("the size of the kept results"),
+  };
+}
+
+/** Reads one of the machine's own rows. If the row is invalid, the member must stop. */
+export function ownRowReader(row: Uint8Array): ByteReader {
+  return new ByteReader(row, { fail: corruptOwnRow });
+}
+
+export function corruptOwnRow(reason: string): StateMachineError {
+  return new StateMachineError(
+    `a row of the state machine is invalid (${reason}): replace this member's volume`,
+    { code: "CORRUPT_ROW" },
+  );
+}

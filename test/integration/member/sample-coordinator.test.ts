@@ -1,0 +1,27 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { repositoryPath } from "../../unit/manifests/repository.ts";
+
+async function node(...given: readonly string[]): Promise<string> {
+  const options = { cwd: repositoryPath("."), encoding: "utf8" } as const;
+  return (await promisify(execFile)(process.execPath, given, options)).stdout;
+}
+
+it("the coordinator passes its own unit tests, with the built package", async () => {
+  const file = "samples/coordinator/coordinator.test.ts";
+
+  const output = await node("--import=tsx", "--test-reporter=tap", file);
+
+  expect(output).toMatch(/^# pass 5\n# fail 0$/m);
+});
+
+it.each([
+  ["raftcluster/client", false],
+  ["raftcluster", true],
+])("does %s load native code? %s", async (entry, isNative) => {
+  const program = `await import("${entry}");
+    console.log(process.report.getReport().sharedObjects.some((file) => file.endsWith(".node")));`;
+
+  expect(await node("--input-type=module", `--eval=${program}`)).toBe(`${isNative}\n`);
+});
