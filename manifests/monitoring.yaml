@@ -1707,6 +1707,38 @@ spec:
               `kubectl raft check {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}`
               compares them again, and shows which members agree.
             runbook_url: docs/reference/alerts.md#raftmembersdiffer
+        - alert: RaftWritesDiffer
+          expr: min by (namespace, raftcluster) (raft_writes_differ_index)
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: The members have written different rows
+            description: >-
+              The members of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} have
+              written different rows since log entry {{ $value | printf "%.0f" }} or an earlier one,
+              so clients may get different answers from them. The state machine is not deterministic.
+              `kubectl raft status {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}`
+              shows which members differ.
+            runbook_url: docs/reference/alerts.md#raftwritesdiffer
+        - alert: RaftTimersFailed
+          # Every member counts the same failure. The second half sees those before the first scrape.
+          expr: |
+            max by (namespace, raftcluster) (
+              increase(raft_timers_failed_total[1h]) > 0
+                or
+              (raft_timers_failed_total > 0 and time() - process_start_time_seconds < 60*60)
+            )
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A timer has failed and was dropped
+            description: >-
+              A timer of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} has thrown an
+              error within the last hour, so its work was not done. The log of each member has the
+              timer's name and the error.
+            runbook_url: docs/reference/alerts.md#rafttimersfailed
         - alert: RaftScrubOverdue
           expr: raft_scrub_overdue_seconds > 6*60*60
           for: 15m

@@ -21,6 +21,7 @@ const { CallMetrics } = await import("../src/grpc/call-metrics.ts");
 const { ProcessMetrics } = await import("../src/process/process-metrics.ts");
 const { reportFairness } = await import("../src/process/fairness-metrics.ts");
 const { IntegrityMetrics } = await import("../src/process/integrity/integrity-metrics.ts");
+const { registerMachineMetrics } = await import("../src/process/hosting/machine-metrics.ts");
 const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
@@ -170,6 +171,7 @@ async function metricsPage() {
     version: "",
   });
   register(IntegrityMetrics, { figures: () => ({ repairedValues: 0, scrubOverdueSeconds: 0 }) });
+  registerMachineMetrics(registry, () => null);
   registerMeters(registry, { read: () => [] });
   registerRetained(registry, () => null);
   const node = await metricsList(registry);

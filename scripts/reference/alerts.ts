@@ -167,6 +167,25 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "If one member differs from the majority, [save its data and then replace it](../operating/something-is-lost.md#a-member-has-diverged). If no majority agrees, first bring back the members that are down, and check again. The alert lasts until the next comparison, which the leader starts as soon as one of the compared members is removed.",
       ],
     },
+    RaftWritesDiffer: {
+      when: "the members of a custom state machine have written different rows for the same command",
+      meaning:
+        "The state machine is not deterministic, or the members run different code under the same version. All members keep serving, so clients may get different answers from them.",
+      steps: [
+        "Run `kubectl raft status NAME` to see which members differ, and since which log entry. **Restart no member before you have noted that entry.**",
+        "[Correct the state machine, and then replace the members that differ](../operating/damage.md#writes-that-differ).",
+      ],
+    },
+    RaftTimersFailed: {
+      when: "a timer of a custom state machine has thrown an error within the last hour",
+      numbers: "1h 60 60",
+      meaning:
+        "The timer was dropped without writing anything, and does not fire again. Whatever it was meant to do, such as ending a session, has not happened.",
+      steps: [
+        "Find the timer's name and its error in the log of any member.",
+        "Correct the state machine, and then send a command that sets the timer again or does its work.",
+      ],
+    },
     RaftScrubOverdue: {
       when: "a member's scrub is more than six hours overdue",
       numbers: "6 60 60",

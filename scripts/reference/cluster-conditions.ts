@@ -299,6 +299,10 @@ export const CLUSTER_CONDITIONS: {
         ],
         NoGoodCopy,
         MemberDamaged,
+        WritesDiffer: [
+          "The members of a custom state machine have written different rows for the same command. All of them keep serving.",
+          "[Correct the state machine, and then replace the members that differ](../operating/damage.md#writes-that-differ).",
+        ],
         MembersDiffer: [
           "The last comparison found [members with different data](../operating/damage.md#members-that-differ) at the same log index.",
           "Delete no volume yet, because you may have to save its data. Follow the steps for [`RaftMembersDiffer`](alerts.md#raftmembersdiffer).",

@@ -27,7 +27,12 @@ export interface ApplicationPort {
    */
   stamp(
     proposal: Uint8Array,
-    call: { readonly deadlineMs: number; readonly caller: string | null },
+    call: {
+      readonly deadlineMs: number;
+      readonly caller: string | null;
+      /** If true, the call does not wait while this member refuses clients. */
+      readonly failsFast?: boolean;
+    },
   ): Uint8Array | Promise<Uint8Array>;
 }
 

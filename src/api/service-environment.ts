@@ -7,6 +7,7 @@ import type { Callers } from "./auth/callers.ts";
 import type { Tokens } from "./auth/tokens.ts";
 import type { EtcdRelease } from "./etcd-version.ts";
 import type { IntegrityPort } from "./integrity/integrity-port.ts";
+import type { MachinePort } from "./integrity/machine-port.ts";
 import type { NodeAccess } from "./node-access.ts";
 import type { ProcessControl } from "./process-control.ts";
 import type { UserMeters } from "./tenants/user-meters.ts";
@@ -20,6 +21,8 @@ import type { WatchHubs } from "./watch/watch-hubs.ts";
 export interface ServiceEnvironment extends NodeAccess {
   readonly control: ProcessControl;
   readonly integrity: IntegrityPort;
+  /** Returns null with the key-value store, and while the node belongs to no cluster. */
+  readonly customMachine: () => MachinePort | null;
   readonly clock: Clock;
   readonly adminToken: AdminTokens;
   readonly tokens: Pick<Tokens, "issue">;

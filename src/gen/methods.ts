@@ -224,11 +224,21 @@ export const MEMBER_CHECKS: {
   readonly FetchValues: Method<"unary", typeof raft.v1.FetchValuesRequest, typeof raft.v1.FetchValuesResponse>;
   readonly HashAt: Method<"unary", typeof raft.v1.HashAtRequest, typeof raft.v1.HashAtResponse>;
   readonly ReportComparison: Method<"unary", typeof raft.v1.ReportComparisonRequest, typeof raft.v1.ReportComparisonResponse>;
+  readonly Exchange: Method<"unary", typeof raft.v1.ExchangeRequest, typeof raft.v1.ExchangeResponse>;
 } = {
   name: "raft.v1.MemberChecks",
   FetchValues: { name: "FetchValues", path: "/raft.v1.MemberChecks/FetchValues", shape: "unary", request: raft.v1.FetchValuesRequest, response: raft.v1.FetchValuesResponse },
   HashAt: { name: "HashAt", path: "/raft.v1.MemberChecks/HashAt", shape: "unary", request: raft.v1.HashAtRequest, response: raft.v1.HashAtResponse },
   ReportComparison: { name: "ReportComparison", path: "/raft.v1.MemberChecks/ReportComparison", shape: "unary", request: raft.v1.ReportComparisonRequest, response: raft.v1.ReportComparisonResponse },
+  Exchange: { name: "Exchange", path: "/raft.v1.MemberChecks/Exchange", shape: "unary", request: raft.v1.ExchangeRequest, response: raft.v1.ExchangeResponse },
+};
+
+export const ROWS: {
+  readonly name: string;
+  readonly Browse: Method<"unary", typeof raft.v1.BrowseRequest, typeof raft.v1.BrowseResponse>;
+} = {
+  name: "raft.v1.Rows",
+  Browse: { name: "Browse", path: "/raft.v1.Rows/Browse", shape: "unary", request: raft.v1.BrowseRequest, response: raft.v1.BrowseResponse },
 };
 
 export const MANAGED_USERS: {

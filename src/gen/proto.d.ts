@@ -9849,6 +9849,9 @@ export namespace raft {
             /** StatusResponse holdsClients. */
             holdsClients: boolean;
 
+            /** StatusResponse machine. */
+            machine?: (raft.v1.MachineStatus.$Properties|null);
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -9992,6 +9995,9 @@ export namespace raft {
 
                 /** StatusResponse holdsClients */
                 holdsClients?: (boolean|null);
+
+                /** StatusResponse machine */
+                machine?: (raft.v1.MachineStatus.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11695,6 +11701,213 @@ export namespace raft {
         }
 
         /**
+         * Properties of an ExchangeRequest.
+         * @deprecated Use raft.v1.ExchangeRequest.$Properties instead.
+         */
+        interface IExchangeRequest extends raft.v1.ExchangeRequest.$Properties {
+        }
+
+        /** Represents an ExchangeRequest. */
+        class ExchangeRequest {
+
+            /**
+             * Constructs a new ExchangeRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ExchangeRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExchangeRequest clusterId. */
+            clusterId: string;
+
+            /** ExchangeRequest toNodeId. */
+            toNodeId: number;
+
+            /** ExchangeRequest indexes. */
+            indexes: number[];
+
+            /**
+             * Encodes the specified ExchangeRequest message. Does not implicitly {@link raft.v1.ExchangeRequest.verify|verify} messages.
+             * @param message ExchangeRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ExchangeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExchangeRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeRequest & raft.v1.ExchangeRequest.$Shape} ExchangeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ExchangeRequest & raft.v1.ExchangeRequest.$Shape;
+        }
+
+        namespace ExchangeRequest {
+
+            /** Properties of an ExchangeRequest. */
+            interface $Properties {
+
+                /** ExchangeRequest clusterId */
+                clusterId?: (string|null);
+
+                /** ExchangeRequest toNodeId */
+                toNodeId?: (number|null);
+
+                /** ExchangeRequest indexes */
+                indexes?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExchangeRequest. */
+            type $Shape = raft.v1.ExchangeRequest.$Properties;
+        }
+
+        /**
+         * Properties of an ExchangeResponse.
+         * @deprecated Use raft.v1.ExchangeResponse.$Properties instead.
+         */
+        interface IExchangeResponse extends raft.v1.ExchangeResponse.$Properties {
+        }
+
+        /** Represents an ExchangeResponse. */
+        class ExchangeResponse {
+
+            /**
+             * Constructs a new ExchangeResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ExchangeResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExchangeResponse wallMs. */
+            wallMs: number;
+
+            /** ExchangeResponse agreedMs. */
+            agreedMs: number;
+
+            /** ExchangeResponse latest. */
+            latest?: (raft.v1.WriteDigest.$Properties|null);
+
+            /** ExchangeResponse asked. */
+            asked: raft.v1.WriteDigest.$Properties[];
+
+            /**
+             * Encodes the specified ExchangeResponse message. Does not implicitly {@link raft.v1.ExchangeResponse.verify|verify} messages.
+             * @param message ExchangeResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ExchangeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExchangeResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeResponse & raft.v1.ExchangeResponse.$Shape} ExchangeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ExchangeResponse & raft.v1.ExchangeResponse.$Shape;
+        }
+
+        namespace ExchangeResponse {
+
+            /** Properties of an ExchangeResponse. */
+            interface $Properties {
+
+                /** ExchangeResponse wallMs */
+                wallMs?: (number|null);
+
+                /** ExchangeResponse agreedMs */
+                agreedMs?: (number|null);
+
+                /** ExchangeResponse latest */
+                latest?: (raft.v1.WriteDigest.$Properties|null);
+
+                /** ExchangeResponse asked */
+                asked?: (raft.v1.WriteDigest.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExchangeResponse. */
+            type $Shape = raft.v1.ExchangeResponse.$Properties;
+        }
+
+        /**
+         * Properties of a WriteDigest.
+         * @deprecated Use raft.v1.WriteDigest.$Properties instead.
+         */
+        interface IWriteDigest extends raft.v1.WriteDigest.$Properties {
+        }
+
+        /** Represents a WriteDigest. */
+        class WriteDigest {
+
+            /**
+             * Constructs a new WriteDigest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.WriteDigest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WriteDigest index. */
+            index: number;
+
+            /** WriteDigest digest. */
+            digest: number;
+
+            /**
+             * Encodes the specified WriteDigest message. Does not implicitly {@link raft.v1.WriteDigest.verify|verify} messages.
+             * @param message WriteDigest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.WriteDigest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WriteDigest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.WriteDigest & raft.v1.WriteDigest.$Shape} WriteDigest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.WriteDigest & raft.v1.WriteDigest.$Shape;
+        }
+
+        namespace WriteDigest {
+
+            /** Properties of a WriteDigest. */
+            interface $Properties {
+
+                /** WriteDigest index */
+                index?: (number|null);
+
+                /** WriteDigest digest */
+                digest?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WriteDigest. */
+            type $Shape = raft.v1.WriteDigest.$Properties;
+        }
+
+        /**
          * Properties of a FetchValuesRequest.
          * @deprecated Use raft.v1.FetchValuesRequest.$Properties instead.
          */
@@ -12976,6 +13189,432 @@ export namespace raft {
 
             /** Shape of a MemberHash. */
             type $Shape = raft.v1.MemberHash.$Properties;
+        }
+
+        /**
+         * Properties of a BrowseRequest.
+         * @deprecated Use raft.v1.BrowseRequest.$Properties instead.
+         */
+        interface IBrowseRequest extends raft.v1.BrowseRequest.$Properties {
+        }
+
+        /** Represents a BrowseRequest. */
+        class BrowseRequest {
+
+            /**
+             * Constructs a new BrowseRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.BrowseRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BrowseRequest prefix. */
+            prefix: string;
+
+            /** BrowseRequest start. */
+            start: string;
+
+            /** BrowseRequest limit. */
+            limit: number;
+
+            /**
+             * Encodes the specified BrowseRequest message. Does not implicitly {@link raft.v1.BrowseRequest.verify|verify} messages.
+             * @param message BrowseRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.BrowseRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BrowseRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.BrowseRequest & raft.v1.BrowseRequest.$Shape} BrowseRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.BrowseRequest & raft.v1.BrowseRequest.$Shape;
+        }
+
+        namespace BrowseRequest {
+
+            /** Properties of a BrowseRequest. */
+            interface $Properties {
+
+                /** BrowseRequest prefix */
+                prefix?: (string|null);
+
+                /** BrowseRequest start */
+                start?: (string|null);
+
+                /** BrowseRequest limit */
+                limit?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BrowseRequest. */
+            type $Shape = raft.v1.BrowseRequest.$Properties;
+        }
+
+        /**
+         * Properties of a BrowseResponse.
+         * @deprecated Use raft.v1.BrowseResponse.$Properties instead.
+         */
+        interface IBrowseResponse extends raft.v1.BrowseResponse.$Properties {
+        }
+
+        /** Represents a BrowseResponse. */
+        class BrowseResponse {
+
+            /**
+             * Constructs a new BrowseResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.BrowseResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BrowseResponse rows. */
+            rows: raft.v1.BrowsedRow.$Properties[];
+
+            /** BrowseResponse next. */
+            next: string;
+
+            /**
+             * Encodes the specified BrowseResponse message. Does not implicitly {@link raft.v1.BrowseResponse.verify|verify} messages.
+             * @param message BrowseResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.BrowseResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BrowseResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.BrowseResponse & raft.v1.BrowseResponse.$Shape} BrowseResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.BrowseResponse & raft.v1.BrowseResponse.$Shape;
+        }
+
+        namespace BrowseResponse {
+
+            /** Properties of a BrowseResponse. */
+            interface $Properties {
+
+                /** BrowseResponse rows */
+                rows?: (raft.v1.BrowsedRow.$Properties[]|null);
+
+                /** BrowseResponse next */
+                next?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BrowseResponse. */
+            type $Shape = raft.v1.BrowseResponse.$Properties;
+        }
+
+        /**
+         * Properties of a BrowsedRow.
+         * @deprecated Use raft.v1.BrowsedRow.$Properties instead.
+         */
+        interface IBrowsedRow extends raft.v1.BrowsedRow.$Properties {
+        }
+
+        /** Represents a BrowsedRow. */
+        class BrowsedRow {
+
+            /**
+             * Constructs a new BrowsedRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.BrowsedRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BrowsedRow key. */
+            key: string;
+
+            /** BrowsedRow value. */
+            value: string;
+
+            /** BrowsedRow isCut. */
+            isCut: boolean;
+
+            /**
+             * Encodes the specified BrowsedRow message. Does not implicitly {@link raft.v1.BrowsedRow.verify|verify} messages.
+             * @param message BrowsedRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.BrowsedRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BrowsedRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.BrowsedRow & raft.v1.BrowsedRow.$Shape} BrowsedRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.BrowsedRow & raft.v1.BrowsedRow.$Shape;
+        }
+
+        namespace BrowsedRow {
+
+            /** Properties of a BrowsedRow. */
+            interface $Properties {
+
+                /** BrowsedRow key */
+                key?: (string|null);
+
+                /** BrowsedRow value */
+                value?: (string|null);
+
+                /** BrowsedRow isCut */
+                isCut?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BrowsedRow. */
+            type $Shape = raft.v1.BrowsedRow.$Properties;
+        }
+
+        /**
+         * Properties of a MachineStatus.
+         * @deprecated Use raft.v1.MachineStatus.$Properties instead.
+         */
+        interface IMachineStatus extends raft.v1.MachineStatus.$Properties {
+        }
+
+        /** Represents a MachineStatus. */
+        class MachineStatus {
+
+            /**
+             * Constructs a new MachineStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.MachineStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MachineStatus rulesVersion. */
+            rulesVersion: number;
+
+            /** MachineStatus knownRulesVersion. */
+            knownRulesVersion: number;
+
+            /** MachineStatus codeHash. */
+            codeHash: string;
+
+            /** MachineStatus isEmbedded. */
+            isEmbedded: boolean;
+
+            /** MachineStatus timers. */
+            timers?: (raft.v1.Timers.$Properties|null);
+
+            /** MachineStatus clockSkewMs. */
+            clockSkewMs: number;
+
+            /** MachineStatus writeDifferences. */
+            writeDifferences: raft.v1.WriteDifference.$Properties[];
+
+            /**
+             * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
+             * @param message MachineStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.MachineStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MachineStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.MachineStatus & raft.v1.MachineStatus.$Shape} MachineStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MachineStatus & raft.v1.MachineStatus.$Shape;
+        }
+
+        namespace MachineStatus {
+
+            /** Properties of a MachineStatus. */
+            interface $Properties {
+
+                /** MachineStatus rulesVersion */
+                rulesVersion?: (number|null);
+
+                /** MachineStatus knownRulesVersion */
+                knownRulesVersion?: (number|null);
+
+                /** MachineStatus codeHash */
+                codeHash?: (string|null);
+
+                /** MachineStatus isEmbedded */
+                isEmbedded?: (boolean|null);
+
+                /** MachineStatus timers */
+                timers?: (raft.v1.Timers.$Properties|null);
+
+                /** MachineStatus clockSkewMs */
+                clockSkewMs?: (number|null);
+
+                /** MachineStatus writeDifferences */
+                writeDifferences?: (raft.v1.WriteDifference.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MachineStatus. */
+            type $Shape = raft.v1.MachineStatus.$Properties;
+        }
+
+        /**
+         * Properties of a Timers.
+         * @deprecated Use raft.v1.Timers.$Properties instead.
+         */
+        interface ITimers extends raft.v1.Timers.$Properties {
+        }
+
+        /** Represents a Timers. */
+        class Timers {
+
+            /**
+             * Constructs a new Timers.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.Timers.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Timers pending. */
+            pending: number;
+
+            /** Timers failed. */
+            failed: number;
+
+            /**
+             * Encodes the specified Timers message. Does not implicitly {@link raft.v1.Timers.verify|verify} messages.
+             * @param message Timers message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.Timers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Timers message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.Timers & raft.v1.Timers.$Shape} Timers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Timers & raft.v1.Timers.$Shape;
+        }
+
+        namespace Timers {
+
+            /** Properties of a Timers. */
+            interface $Properties {
+
+                /** Timers pending */
+                pending?: (number|null);
+
+                /** Timers failed */
+                failed?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Timers. */
+            type $Shape = raft.v1.Timers.$Properties;
+        }
+
+        /**
+         * Properties of a WriteDifference.
+         * @deprecated Use raft.v1.WriteDifference.$Properties instead.
+         */
+        interface IWriteDifference extends raft.v1.WriteDifference.$Properties {
+        }
+
+        /** Represents a WriteDifference. */
+        class WriteDifference {
+
+            /**
+             * Constructs a new WriteDifference.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.WriteDifference.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WriteDifference nodeId. */
+            nodeId: number;
+
+            /** WriteDifference index. */
+            index: number;
+
+            /** WriteDifference isFirst. */
+            isFirst: boolean;
+
+            /**
+             * Encodes the specified WriteDifference message. Does not implicitly {@link raft.v1.WriteDifference.verify|verify} messages.
+             * @param message WriteDifference message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.WriteDifference.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WriteDifference message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.WriteDifference & raft.v1.WriteDifference.$Shape} WriteDifference
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.WriteDifference & raft.v1.WriteDifference.$Shape;
+        }
+
+        namespace WriteDifference {
+
+            /** Properties of a WriteDifference. */
+            interface $Properties {
+
+                /** WriteDifference nodeId */
+                nodeId?: (number|null);
+
+                /** WriteDifference index */
+                index?: (number|null);
+
+                /** WriteDifference isFirst */
+                isFirst?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WriteDifference. */
+            type $Shape = raft.v1.WriteDifference.$Properties;
         }
 
         /**

@@ -23740,6 +23740,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.CredentialsStatus.$Properties|null} [credentials] StatusResponse credentials
              * @property {boolean|null} [canRaiseRevision] StatusResponse canRaiseRevision
              * @property {boolean|null} [holdsClients] StatusResponse holdsClients
+             * @property {raft.v1.MachineStatus.$Properties|null} [machine] StatusResponse machine
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24094,6 +24095,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.holdsClients = false;
 
             /**
+             * StatusResponse machine.
+             * @member {raft.v1.MachineStatus.$Properties|null|undefined} machine
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.machine = null;
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -24191,6 +24200,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 39, wireType 0 =*/312).bool(message.canRaiseRevision);
                 if (message.holdsClients != null && $Object.hasOwnProperty.call(message, "holdsClients") && message.holdsClients !== false)
                     writer.uint32(/* id 40, wireType 0 =*/320).bool(message.holdsClients);
+                if (message.machine != null && $Object.hasOwnProperty.call(message, "machine"))
+                    $root.raft.v1.MachineStatus.encode(message.machine, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24570,6 +24581,12 @@ export const raft = $root.raft = (() => {
                                 message.holdsClients = value;
                             else
                                 delete message.holdsClients;
+                            continue;
+                        }
+                    case 45: {
+                            if (wireType !== 2)
+                                break;
+                            message.machine = $root.raft.v1.MachineStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.machine);
                             continue;
                         }
                     }
@@ -28711,6 +28728,538 @@ export const raft = $root.raft = (() => {
             return HashStateResponse;
         })();
 
+        v1.ExchangeRequest = (function() {
+
+            /**
+             * Properties of an ExchangeRequest.
+             * @typedef {Object} raft.v1.ExchangeRequest.$Properties
+             * @property {string|null} [clusterId] ExchangeRequest clusterId
+             * @property {number|null} [toNodeId] ExchangeRequest toNodeId
+             * @property {Array.<number>|null} [indexes] ExchangeRequest indexes
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an ExchangeRequest.
+             * @memberof raft.v1
+             * @interface IExchangeRequest
+             * @augments raft.v1.ExchangeRequest.$Properties
+             * @deprecated Use raft.v1.ExchangeRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of an ExchangeRequest.
+             * @typedef {raft.v1.ExchangeRequest.$Properties} raft.v1.ExchangeRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ExchangeRequest.
+             * @memberof raft.v1
+             * @classdesc Represents an ExchangeRequest.
+             * @constructor
+             * @param {raft.v1.ExchangeRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ExchangeRequest = function (properties) {
+                this.indexes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ExchangeRequest clusterId.
+             * @member {string} clusterId
+             * @memberof raft.v1.ExchangeRequest
+             * @instance
+             */
+            ExchangeRequest.prototype.clusterId = "";
+
+            /**
+             * ExchangeRequest toNodeId.
+             * @member {number} toNodeId
+             * @memberof raft.v1.ExchangeRequest
+             * @instance
+             */
+            ExchangeRequest.prototype.toNodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ExchangeRequest indexes.
+             * @member {Array.<number>} indexes
+             * @memberof raft.v1.ExchangeRequest
+             * @instance
+             */
+            ExchangeRequest.prototype.indexes = $util.emptyArray;
+
+            /**
+             * Encodes the specified ExchangeRequest message. Does not implicitly {@link raft.v1.ExchangeRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ExchangeRequest
+             * @static
+             * @param {raft.v1.ExchangeRequest.$Properties} message ExchangeRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ExchangeRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.toNodeId != null && $Object.hasOwnProperty.call(message, "toNodeId") && (typeof message.toNodeId === "object" ? message.toNodeId.low || message.toNodeId.high : message.toNodeId !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.toNodeId);
+                if (message.indexes != null && message.indexes.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).uint64s(message.indexes);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an ExchangeRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ExchangeRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeRequest & raft.v1.ExchangeRequest.$Shape} ExchangeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ExchangeRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ExchangeRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.toNodeId = value;
+                            else
+                                delete message.toNodeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.indexes && message.indexes.length))
+                                    message.indexes = [];
+                                reader.uint64s(message.indexes);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.indexes && message.indexes.length))
+                                message.indexes = [];
+                            message.indexes.push(reader.uint64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ExchangeRequest;
+        })();
+
+        v1.ExchangeResponse = (function() {
+
+            /**
+             * Properties of an ExchangeResponse.
+             * @typedef {Object} raft.v1.ExchangeResponse.$Properties
+             * @property {number|null} [wallMs] ExchangeResponse wallMs
+             * @property {number|null} [agreedMs] ExchangeResponse agreedMs
+             * @property {raft.v1.WriteDigest.$Properties|null} [latest] ExchangeResponse latest
+             * @property {Array.<raft.v1.WriteDigest.$Properties>|null} [asked] ExchangeResponse asked
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an ExchangeResponse.
+             * @memberof raft.v1
+             * @interface IExchangeResponse
+             * @augments raft.v1.ExchangeResponse.$Properties
+             * @deprecated Use raft.v1.ExchangeResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of an ExchangeResponse.
+             * @typedef {raft.v1.ExchangeResponse.$Properties} raft.v1.ExchangeResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ExchangeResponse.
+             * @memberof raft.v1
+             * @classdesc Represents an ExchangeResponse.
+             * @constructor
+             * @param {raft.v1.ExchangeResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ExchangeResponse = function (properties) {
+                this.asked = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ExchangeResponse wallMs.
+             * @member {number} wallMs
+             * @memberof raft.v1.ExchangeResponse
+             * @instance
+             */
+            ExchangeResponse.prototype.wallMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ExchangeResponse agreedMs.
+             * @member {number} agreedMs
+             * @memberof raft.v1.ExchangeResponse
+             * @instance
+             */
+            ExchangeResponse.prototype.agreedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ExchangeResponse latest.
+             * @member {raft.v1.WriteDigest.$Properties|null|undefined} latest
+             * @memberof raft.v1.ExchangeResponse
+             * @instance
+             */
+            ExchangeResponse.prototype.latest = null;
+
+            /**
+             * ExchangeResponse asked.
+             * @member {Array.<raft.v1.WriteDigest.$Properties>} asked
+             * @memberof raft.v1.ExchangeResponse
+             * @instance
+             */
+            ExchangeResponse.prototype.asked = $util.emptyArray;
+
+            /**
+             * Encodes the specified ExchangeResponse message. Does not implicitly {@link raft.v1.ExchangeResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ExchangeResponse
+             * @static
+             * @param {raft.v1.ExchangeResponse.$Properties} message ExchangeResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ExchangeResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.wallMs != null && $Object.hasOwnProperty.call(message, "wallMs") && (typeof message.wallMs === "object" ? message.wallMs.low || message.wallMs.high : message.wallMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.wallMs);
+                if (message.agreedMs != null && $Object.hasOwnProperty.call(message, "agreedMs") && (typeof message.agreedMs === "object" ? message.agreedMs.low || message.agreedMs.high : message.agreedMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.agreedMs);
+                if (message.latest != null && $Object.hasOwnProperty.call(message, "latest"))
+                    $root.raft.v1.WriteDigest.encode(message.latest, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.asked != null && message.asked.length)
+                    for (let i = 0; i < message.asked.length; ++i)
+                        $root.raft.v1.WriteDigest.encode(message.asked[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an ExchangeResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ExchangeResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeResponse & raft.v1.ExchangeResponse.$Shape} ExchangeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ExchangeResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ExchangeResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.wallMs = value;
+                            else
+                                delete message.wallMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.agreedMs = value;
+                            else
+                                delete message.agreedMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.latest = $root.raft.v1.WriteDigest.decode(reader, reader.size(), $undefined, _depth + 1, message.latest);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.asked && message.asked.length))
+                                message.asked = [];
+                            message.asked.push($root.raft.v1.WriteDigest.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ExchangeResponse;
+        })();
+
+        v1.WriteDigest = (function() {
+
+            /**
+             * Properties of a WriteDigest.
+             * @typedef {Object} raft.v1.WriteDigest.$Properties
+             * @property {number|null} [index] WriteDigest index
+             * @property {number|null} [digest] WriteDigest digest
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a WriteDigest.
+             * @memberof raft.v1
+             * @interface IWriteDigest
+             * @augments raft.v1.WriteDigest.$Properties
+             * @deprecated Use raft.v1.WriteDigest.$Properties instead.
+             */
+
+            /**
+             * Shape of a WriteDigest.
+             * @typedef {raft.v1.WriteDigest.$Properties} raft.v1.WriteDigest.$Shape
+             */
+
+            /**
+             * Constructs a new WriteDigest.
+             * @memberof raft.v1
+             * @classdesc Represents a WriteDigest.
+             * @constructor
+             * @param {raft.v1.WriteDigest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const WriteDigest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * WriteDigest index.
+             * @member {number} index
+             * @memberof raft.v1.WriteDigest
+             * @instance
+             */
+            WriteDigest.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * WriteDigest digest.
+             * @member {number} digest
+             * @memberof raft.v1.WriteDigest
+             * @instance
+             */
+            WriteDigest.prototype.digest = 0;
+
+            /**
+             * Encodes the specified WriteDigest message. Does not implicitly {@link raft.v1.WriteDigest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.WriteDigest
+             * @static
+             * @param {raft.v1.WriteDigest.$Properties} message WriteDigest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            WriteDigest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
+                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && !$Object.is(message.digest, 0))
+                    writer.uint32(/* id 2, wireType 1 =*/17).double(message.digest);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a WriteDigest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.WriteDigest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.WriteDigest & raft.v1.WriteDigest.$Shape} WriteDigest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            WriteDigest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.WriteDigest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return WriteDigest;
+        })();
+
         v1.FetchValuesRequest = (function() {
 
             /**
@@ -31900,6 +32449,1101 @@ export const raft = $root.raft = (() => {
             };
 
             return MemberHash;
+        })();
+
+        v1.BrowseRequest = (function() {
+
+            /**
+             * Properties of a BrowseRequest.
+             * @typedef {Object} raft.v1.BrowseRequest.$Properties
+             * @property {string|null} [prefix] BrowseRequest prefix
+             * @property {string|null} [start] BrowseRequest start
+             * @property {number|null} [limit] BrowseRequest limit
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a BrowseRequest.
+             * @memberof raft.v1
+             * @interface IBrowseRequest
+             * @augments raft.v1.BrowseRequest.$Properties
+             * @deprecated Use raft.v1.BrowseRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a BrowseRequest.
+             * @typedef {raft.v1.BrowseRequest.$Properties} raft.v1.BrowseRequest.$Shape
+             */
+
+            /**
+             * Constructs a new BrowseRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a BrowseRequest.
+             * @constructor
+             * @param {raft.v1.BrowseRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const BrowseRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * BrowseRequest prefix.
+             * @member {string} prefix
+             * @memberof raft.v1.BrowseRequest
+             * @instance
+             */
+            BrowseRequest.prototype.prefix = "";
+
+            /**
+             * BrowseRequest start.
+             * @member {string} start
+             * @memberof raft.v1.BrowseRequest
+             * @instance
+             */
+            BrowseRequest.prototype.start = "";
+
+            /**
+             * BrowseRequest limit.
+             * @member {number} limit
+             * @memberof raft.v1.BrowseRequest
+             * @instance
+             */
+            BrowseRequest.prototype.limit = 0;
+
+            /**
+             * Encodes the specified BrowseRequest message. Does not implicitly {@link raft.v1.BrowseRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.BrowseRequest
+             * @static
+             * @param {raft.v1.BrowseRequest.$Properties} message BrowseRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BrowseRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.prefix);
+                if (message.start != null && $Object.hasOwnProperty.call(message, "start") && message.start !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.start);
+                if (message.limit != null && $Object.hasOwnProperty.call(message, "limit") && message.limit !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.limit);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a BrowseRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.BrowseRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.BrowseRequest & raft.v1.BrowseRequest.$Shape} BrowseRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BrowseRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.BrowseRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.prefix = value;
+                            else
+                                delete message.prefix;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.start = value;
+                            else
+                                delete message.start;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.limit = value;
+                            else
+                                delete message.limit;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BrowseRequest;
+        })();
+
+        v1.BrowseResponse = (function() {
+
+            /**
+             * Properties of a BrowseResponse.
+             * @typedef {Object} raft.v1.BrowseResponse.$Properties
+             * @property {Array.<raft.v1.BrowsedRow.$Properties>|null} [rows] BrowseResponse rows
+             * @property {string|null} [next] BrowseResponse next
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a BrowseResponse.
+             * @memberof raft.v1
+             * @interface IBrowseResponse
+             * @augments raft.v1.BrowseResponse.$Properties
+             * @deprecated Use raft.v1.BrowseResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a BrowseResponse.
+             * @typedef {raft.v1.BrowseResponse.$Properties} raft.v1.BrowseResponse.$Shape
+             */
+
+            /**
+             * Constructs a new BrowseResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a BrowseResponse.
+             * @constructor
+             * @param {raft.v1.BrowseResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const BrowseResponse = function (properties) {
+                this.rows = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * BrowseResponse rows.
+             * @member {Array.<raft.v1.BrowsedRow.$Properties>} rows
+             * @memberof raft.v1.BrowseResponse
+             * @instance
+             */
+            BrowseResponse.prototype.rows = $util.emptyArray;
+
+            /**
+             * BrowseResponse next.
+             * @member {string} next
+             * @memberof raft.v1.BrowseResponse
+             * @instance
+             */
+            BrowseResponse.prototype.next = "";
+
+            /**
+             * Encodes the specified BrowseResponse message. Does not implicitly {@link raft.v1.BrowseResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.BrowseResponse
+             * @static
+             * @param {raft.v1.BrowseResponse.$Properties} message BrowseResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BrowseResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.rows != null && message.rows.length)
+                    for (let i = 0; i < message.rows.length; ++i)
+                        $root.raft.v1.BrowsedRow.encode(message.rows[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.next != null && $Object.hasOwnProperty.call(message, "next") && message.next !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.next);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a BrowseResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.BrowseResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.BrowseResponse & raft.v1.BrowseResponse.$Shape} BrowseResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BrowseResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.BrowseResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rows && message.rows.length))
+                                message.rows = [];
+                            message.rows.push($root.raft.v1.BrowsedRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.next = value;
+                            else
+                                delete message.next;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BrowseResponse;
+        })();
+
+        v1.BrowsedRow = (function() {
+
+            /**
+             * Properties of a BrowsedRow.
+             * @typedef {Object} raft.v1.BrowsedRow.$Properties
+             * @property {string|null} [key] BrowsedRow key
+             * @property {string|null} [value] BrowsedRow value
+             * @property {boolean|null} [isCut] BrowsedRow isCut
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a BrowsedRow.
+             * @memberof raft.v1
+             * @interface IBrowsedRow
+             * @augments raft.v1.BrowsedRow.$Properties
+             * @deprecated Use raft.v1.BrowsedRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a BrowsedRow.
+             * @typedef {raft.v1.BrowsedRow.$Properties} raft.v1.BrowsedRow.$Shape
+             */
+
+            /**
+             * Constructs a new BrowsedRow.
+             * @memberof raft.v1
+             * @classdesc Represents a BrowsedRow.
+             * @constructor
+             * @param {raft.v1.BrowsedRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const BrowsedRow = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * BrowsedRow key.
+             * @member {string} key
+             * @memberof raft.v1.BrowsedRow
+             * @instance
+             */
+            BrowsedRow.prototype.key = "";
+
+            /**
+             * BrowsedRow value.
+             * @member {string} value
+             * @memberof raft.v1.BrowsedRow
+             * @instance
+             */
+            BrowsedRow.prototype.value = "";
+
+            /**
+             * BrowsedRow isCut.
+             * @member {boolean} isCut
+             * @memberof raft.v1.BrowsedRow
+             * @instance
+             */
+            BrowsedRow.prototype.isCut = false;
+
+            /**
+             * Encodes the specified BrowsedRow message. Does not implicitly {@link raft.v1.BrowsedRow.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.BrowsedRow
+             * @static
+             * @param {raft.v1.BrowsedRow.$Properties} message BrowsedRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BrowsedRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
+                if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.value);
+                if (message.isCut != null && $Object.hasOwnProperty.call(message, "isCut") && message.isCut !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isCut);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a BrowsedRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.BrowsedRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.BrowsedRow & raft.v1.BrowsedRow.$Shape} BrowsedRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BrowsedRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.BrowsedRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.key = value;
+                            else
+                                delete message.key;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.value = value;
+                            else
+                                delete message.value;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isCut = value;
+                            else
+                                delete message.isCut;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BrowsedRow;
+        })();
+
+        v1.MachineStatus = (function() {
+
+            /**
+             * Properties of a MachineStatus.
+             * @typedef {Object} raft.v1.MachineStatus.$Properties
+             * @property {number|null} [rulesVersion] MachineStatus rulesVersion
+             * @property {number|null} [knownRulesVersion] MachineStatus knownRulesVersion
+             * @property {string|null} [codeHash] MachineStatus codeHash
+             * @property {boolean|null} [isEmbedded] MachineStatus isEmbedded
+             * @property {raft.v1.Timers.$Properties|null} [timers] MachineStatus timers
+             * @property {number|null} [clockSkewMs] MachineStatus clockSkewMs
+             * @property {Array.<raft.v1.WriteDifference.$Properties>|null} [writeDifferences] MachineStatus writeDifferences
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a MachineStatus.
+             * @memberof raft.v1
+             * @interface IMachineStatus
+             * @augments raft.v1.MachineStatus.$Properties
+             * @deprecated Use raft.v1.MachineStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of a MachineStatus.
+             * @typedef {raft.v1.MachineStatus.$Properties} raft.v1.MachineStatus.$Shape
+             */
+
+            /**
+             * Constructs a new MachineStatus.
+             * @memberof raft.v1
+             * @classdesc Represents a MachineStatus.
+             * @constructor
+             * @param {raft.v1.MachineStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const MachineStatus = function (properties) {
+                this.writeDifferences = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * MachineStatus rulesVersion.
+             * @member {number} rulesVersion
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.rulesVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * MachineStatus knownRulesVersion.
+             * @member {number} knownRulesVersion
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.knownRulesVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * MachineStatus codeHash.
+             * @member {string} codeHash
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.codeHash = "";
+
+            /**
+             * MachineStatus isEmbedded.
+             * @member {boolean} isEmbedded
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.isEmbedded = false;
+
+            /**
+             * MachineStatus timers.
+             * @member {raft.v1.Timers.$Properties|null|undefined} timers
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.timers = null;
+
+            /**
+             * MachineStatus clockSkewMs.
+             * @member {number} clockSkewMs
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.clockSkewMs = 0;
+
+            /**
+             * MachineStatus writeDifferences.
+             * @member {Array.<raft.v1.WriteDifference.$Properties>} writeDifferences
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.writeDifferences = $util.emptyArray;
+
+            /**
+             * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.MachineStatus
+             * @static
+             * @param {raft.v1.MachineStatus.$Properties} message MachineStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MachineStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.rulesVersion != null && $Object.hasOwnProperty.call(message, "rulesVersion") && (typeof message.rulesVersion === "object" ? message.rulesVersion.low || message.rulesVersion.high : message.rulesVersion !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rulesVersion);
+                if (message.knownRulesVersion != null && $Object.hasOwnProperty.call(message, "knownRulesVersion") && (typeof message.knownRulesVersion === "object" ? message.knownRulesVersion.low || message.knownRulesVersion.high : message.knownRulesVersion !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.knownRulesVersion);
+                if (message.codeHash != null && $Object.hasOwnProperty.call(message, "codeHash") && message.codeHash !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.codeHash);
+                if (message.isEmbedded != null && $Object.hasOwnProperty.call(message, "isEmbedded") && message.isEmbedded !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isEmbedded);
+                if (message.timers != null && $Object.hasOwnProperty.call(message, "timers"))
+                    $root.raft.v1.Timers.encode(message.timers, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.clockSkewMs != null && $Object.hasOwnProperty.call(message, "clockSkewMs") && !$Object.is(message.clockSkewMs, 0))
+                    writer.uint32(/* id 6, wireType 1 =*/49).double(message.clockSkewMs);
+                if (message.writeDifferences != null && message.writeDifferences.length)
+                    for (let i = 0; i < message.writeDifferences.length; ++i)
+                        $root.raft.v1.WriteDifference.encode(message.writeDifferences[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a MachineStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.MachineStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.MachineStatus & raft.v1.MachineStatus.$Shape} MachineStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MachineStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.MachineStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.rulesVersion = value;
+                            else
+                                delete message.rulesVersion;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.knownRulesVersion = value;
+                            else
+                                delete message.knownRulesVersion;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.codeHash = value;
+                            else
+                                delete message.codeHash;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isEmbedded = value;
+                            else
+                                delete message.isEmbedded;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.timers = $root.raft.v1.Timers.decode(reader, reader.size(), $undefined, _depth + 1, message.timers);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.clockSkewMs = value;
+                            else
+                                delete message.clockSkewMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.writeDifferences && message.writeDifferences.length))
+                                message.writeDifferences = [];
+                            message.writeDifferences.push($root.raft.v1.WriteDifference.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MachineStatus;
+        })();
+
+        v1.Timers = (function() {
+
+            /**
+             * Properties of a Timers.
+             * @typedef {Object} raft.v1.Timers.$Properties
+             * @property {number|null} [pending] Timers pending
+             * @property {number|null} [failed] Timers failed
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Timers.
+             * @memberof raft.v1
+             * @interface ITimers
+             * @augments raft.v1.Timers.$Properties
+             * @deprecated Use raft.v1.Timers.$Properties instead.
+             */
+
+            /**
+             * Shape of a Timers.
+             * @typedef {raft.v1.Timers.$Properties} raft.v1.Timers.$Shape
+             */
+
+            /**
+             * Constructs a new Timers.
+             * @memberof raft.v1
+             * @classdesc Represents a Timers.
+             * @constructor
+             * @param {raft.v1.Timers.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Timers = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Timers pending.
+             * @member {number} pending
+             * @memberof raft.v1.Timers
+             * @instance
+             */
+            Timers.prototype.pending = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Timers failed.
+             * @member {number} failed
+             * @memberof raft.v1.Timers
+             * @instance
+             */
+            Timers.prototype.failed = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified Timers message. Does not implicitly {@link raft.v1.Timers.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.Timers
+             * @static
+             * @param {raft.v1.Timers.$Properties} message Timers message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Timers.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.pending != null && $Object.hasOwnProperty.call(message, "pending") && (typeof message.pending === "object" ? message.pending.low || message.pending.high : message.pending !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.pending);
+                if (message.failed != null && $Object.hasOwnProperty.call(message, "failed") && (typeof message.failed === "object" ? message.failed.low || message.failed.high : message.failed !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.failed);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Timers message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.Timers
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.Timers & raft.v1.Timers.$Shape} Timers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Timers.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.Timers();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.pending = value;
+                            else
+                                delete message.pending;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.failed = value;
+                            else
+                                delete message.failed;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Timers;
+        })();
+
+        v1.WriteDifference = (function() {
+
+            /**
+             * Properties of a WriteDifference.
+             * @typedef {Object} raft.v1.WriteDifference.$Properties
+             * @property {number|null} [nodeId] WriteDifference nodeId
+             * @property {number|null} [index] WriteDifference index
+             * @property {boolean|null} [isFirst] WriteDifference isFirst
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a WriteDifference.
+             * @memberof raft.v1
+             * @interface IWriteDifference
+             * @augments raft.v1.WriteDifference.$Properties
+             * @deprecated Use raft.v1.WriteDifference.$Properties instead.
+             */
+
+            /**
+             * Shape of a WriteDifference.
+             * @typedef {raft.v1.WriteDifference.$Properties} raft.v1.WriteDifference.$Shape
+             */
+
+            /**
+             * Constructs a new WriteDifference.
+             * @memberof raft.v1
+             * @classdesc Represents a WriteDifference.
+             * @constructor
+             * @param {raft.v1.WriteDifference.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const WriteDifference = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * WriteDifference nodeId.
+             * @member {number} nodeId
+             * @memberof raft.v1.WriteDifference
+             * @instance
+             */
+            WriteDifference.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * WriteDifference index.
+             * @member {number} index
+             * @memberof raft.v1.WriteDifference
+             * @instance
+             */
+            WriteDifference.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * WriteDifference isFirst.
+             * @member {boolean} isFirst
+             * @memberof raft.v1.WriteDifference
+             * @instance
+             */
+            WriteDifference.prototype.isFirst = false;
+
+            /**
+             * Encodes the specified WriteDifference message. Does not implicitly {@link raft.v1.WriteDifference.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.WriteDifference
+             * @static
+             * @param {raft.v1.WriteDifference.$Properties} message WriteDifference message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            WriteDifference.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && (typeof message.nodeId === "object" ? message.nodeId.low || message.nodeId.high : message.nodeId !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.nodeId);
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.index);
+                if (message.isFirst != null && $Object.hasOwnProperty.call(message, "isFirst") && message.isFirst !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isFirst);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a WriteDifference message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.WriteDifference
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.WriteDifference & raft.v1.WriteDifference.$Shape} WriteDifference
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            WriteDifference.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.WriteDifference();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isFirst = value;
+                            else
+                                delete message.isFirst;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return WriteDifference;
         })();
 
         v1.UserLimits = (function() {

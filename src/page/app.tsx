@@ -5,8 +5,10 @@ import { ChangeList } from "./change-list.tsx";
 import { timeText } from "./format.ts";
 import { Headline, wordsFor } from "./headline.tsx";
 import { KeySection } from "./key-section.tsx";
+import { MachineSection } from "./machine-section.tsx";
 import { MemberTable } from "./member-table.tsx";
 import { OperatorSection } from "./operator-section.tsx";
+import { RowSection } from "./row-section.tsx";
 import { Sentence } from "./sentence.tsx";
 import { UsageSection } from "./usage-section.tsx";
 import { type Seen, useCluster } from "./use-cluster.ts";
@@ -47,8 +49,17 @@ export function App(): JSX.Element {
               <OperatorSection operator={state.operator} nowMs={seen.unixMs} />
               <ChangeList changes={state.changes} nowMs={seen.unixMs} />
             </div>
-            <KeySection />
-            <UsageSection />
+            {state.machine === null ? (
+              <>
+                <KeySection />
+                <UsageSection />
+              </>
+            ) : (
+              <>
+                <MachineSection machine={state.machine} />
+                {state.machine.hasRows === true && <RowSection />}
+              </>
+            )}
           </>
         )}
       </main>

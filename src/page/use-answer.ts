@@ -6,9 +6,9 @@ export type Answer<T> =
   | { readonly kind: "problem"; readonly sentence: string }
   | { readonly kind: "answered"; readonly value: T };
 
-/** Returns the relative URL of a request about keys. Fields that are null are left out. */
+/** Returns the relative URL of a request about keys or rows. Fields that are null are left out. */
 export function questionOf(
-  path: "keys" | "value" | "history",
+  path: "keys" | "value" | "history" | "rows",
   fields: Readonly<Record<string, string | null>>,
 ): string {
   const query = new URLSearchParams();

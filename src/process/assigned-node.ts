@@ -28,6 +28,7 @@ import type { Application } from "./hosting/application.ts";
 import { createApplicationParts } from "./chores/application-parts.ts";
 import { guardStateStore } from "./hosting/guarded-state-store.ts";
 import { createHostedStateMachine } from "./hosting/hosted-state-machine.ts";
+import { createObserver, type MachineObserver } from "./hosting/machine-observer.ts";
 import { KeyCounter } from "./chores/key-counter.ts";
 import { KvCompactor } from "./chores/kv-compactor.ts";
 import { KvSweeper } from "./chores/kv-sweeper.ts";
@@ -106,6 +107,8 @@ export class AssignedNode {
   readonly transport: GrpcTransport;
   /** The node's lease handling, or null if the node runs a custom state machine. */
   readonly leases: NodeLeases | null;
+  /** It is null if the node runs the key-value state machine. */
+  readonly observer: MachineObserver | null;
   /** This node as the gRPC services see it. */
   readonly served: RunningNode;
   /** The background tasks of this node. */
@@ -118,8 +121,10 @@ export class AssignedNode {
     readonly application: Application | null;
     readonly transport: GrpcTransport;
     readonly leases: NodeLeases | null;
+    readonly observer: MachineObserver | null;
     readonly housekeeping: readonly Disposable[];
   }) {
+    this.observer = parts.observer;
     this.leases = parts.leases;
     this.#housekeeping = parts.housekeeping;
     this.node = parts.node;
@@ -210,10 +215,17 @@ export class AssignedNode {
         whyUntrusted: () => (kv === null ? readFailure : null),
       },
     );
+    const observer = await createObserver(options, {
+      ...dependencies,
+      stateMachine,
+      rows,
+      rulesVersions,
+      addressOf: (nodeId) => transport.reachedAddressOf(nodeId),
+    });
     const { clock, logger, failed, historyBounds: bounds } = dependencies;
     const formatVersion = (): number => node.status().formats.used;
     const custom =
-      kv === null
+      observer !== null
         ? createApplicationParts(
             { ...options, keepsOwnStore: stateMachine.keepsOwnStore === true },
             {
@@ -222,7 +234,7 @@ export class AssignedNode {
               rules: rulesVersions,
               formatUsed,
               knownBy: (nodeId) => transport.rulesVersionOf(nodeId),
-              wallMs: () => Date.now(),
+              wallMs: () => observer.exchange.wallMs(),
               clock,
               logger,
             },
@@ -266,12 +278,14 @@ export class AssignedNode {
       application,
       transport,
       leases,
+      observer,
       housekeeping,
     });
   }
 
   /** Runs the Raft node. Resolves when it is closed, or rejects with the error that stopped it. */
   async run(): Promise<void> {
+    using _exchange = this.observer?.exchange.start();
     await this.node.run();
   }
 

@@ -111,7 +111,12 @@ export type StateMachineChoice =
       readonly options: Readonly<Record<string, string>>;
     }
   /** The state machine is created by a function of the program that embeds this node. */
-  | { readonly kind: "function"; readonly create: CreateStateMachine<StateMachineCore> };
+  | {
+      readonly kind: "function";
+      readonly create: CreateStateMachine<StateMachineCore>;
+      /** The object with the application's own functions, from which the code is hashed. */
+      readonly source?: object;
+    };
 
 export interface NodeProcessLimits {
   readonly requestBytesMax: number;

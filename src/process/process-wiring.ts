@@ -22,6 +22,7 @@ import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import type { AssignedNode } from "./assigned-node.ts";
+import { registerMachineMetrics } from "./hosting/machine-metrics.ts";
 import { IntegrityNotes } from "./integrity/integrity-notes.ts";
 import { Integrity, type IntegrityDependencies } from "./integrity/integrity.ts";
 import { memberPeers } from "./integrity/member-peers.ts";
@@ -136,6 +137,8 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     watchHubs,
     version,
   });
+  const customMachine = (): AssignedNode["observer"] => assigned()?.observer ?? null;
+  registerMachineMetrics(registry, () => customMachine()?.status() ?? null);
   const releases = new ReleaseOfAll(() => assigned()?.node.status().formats ?? null);
   const machine = (): AssignedNode["kv"] => assigned()?.kv ?? null;
   const meters = reportedMeters({ registry, fairness, machine });
@@ -146,6 +149,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     transport: () => running().transport,
     control,
     integrity,
+    customMachine,
     clock,
     adminToken,
     ...logins,

@@ -118,7 +118,9 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
     // The module of the user's state machine is imported now to reveal mistakes early. The state
     // machine itself is created once the volume belongs to a cluster, which may be much later.
     const { importStateMachine } = await import("./hosting/state-machine-module.ts");
+    const { codeHashOf } = await import("./hosting/code-hash.ts");
     await importStateMachine(options.stateMachine);
+    await codeHashOf(options.stateMachine);
   }
   const adminToken = new AdminToken({ path: options.adminTokenFile }, { clock, logger });
   const { IntegrityNotes } = await import("./integrity/integrity-notes.ts");

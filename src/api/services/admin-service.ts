@@ -16,6 +16,7 @@ import {
 } from "../identity-request.ts";
 import { checkSchedule, toIntegrityMessage } from "../integrity/integrity-messages.ts";
 import type { IntegrityPort } from "../integrity/integrity-port.ts";
+import type { MachinePort } from "../integrity/machine-port.ts";
 import { createMembershipMethods } from "../admin/membership-methods.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
@@ -85,6 +86,7 @@ export const registration: ServiceRegistration = {
         control: environment.control,
         access: environment,
         integrity: environment.integrity,
+        customMachine: environment.customMachine,
         adminToken: environment.adminToken,
       },
     ),
@@ -98,6 +100,8 @@ export function createAdminService(
     readonly access: NodeAccess;
     /** If this is omitted, the status has no information about integrity checks. */
     readonly integrity?: Pick<IntegrityPort, "status" | "setSchedule">;
+    /** If this is omitted, the status has no information about a custom state machine. */
+    readonly customMachine?: () => Pick<MachinePort, "status"> | null;
     /** If this is omitted, the status has no information about rotations. */
     readonly adminToken?: Pick<AdminTokens, "tokens">;
   },
@@ -164,8 +168,12 @@ export function createAdminService(
         }
         const status = control.status();
         const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
+        const machine = dependencies.customMachine?.()?.status();
         return {
           ...toStatusResponse(status, options),
+          ...(machine && {
+            machine: { ...machine, writeDifferences: [...machine.writeDifferences] },
+          }),
           ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
           credentials: adminToken ? toCredentialsStatus(adminToken.tokens(), status) : null,
         };

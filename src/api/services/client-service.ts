@@ -141,7 +141,8 @@ async function propose(
     checkLeader(node);
   }
   const stamped =
-    application?.stamp(proposal, { deadlineMs, caller: nameOfCaller(caller) }) ?? proposal;
+    application?.stamp(proposal, { deadlineMs, caller: nameOfCaller(caller), failsFast: true }) ??
+    proposal;
   const data = stamped instanceof Promise ? await stamped : stamped;
   const audited = decoded && trace?.proposing(command);
   if (decoded?.type === "compact") {

@@ -9,6 +9,7 @@ import {
   toCopyMessage,
 } from "../integrity/integrity-messages.ts";
 import { FETCHED_VALUES_MAX } from "../integrity/integrity-port.ts";
+import { ASKED_DIGESTS_MAX } from "../integrity/machine-port.ts";
 import { checkMeant } from "./meant-member.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
@@ -22,10 +23,10 @@ export const registration: ServiceRegistration = {
  * Creates `raft.v1.MemberChecks`, which gives other members intact copies of stored values to
  * repair their corrupt ones, and hashes of this member's state to compare with theirs.
  */
-function createMemberChecksService({
-  control,
-  integrity,
-}: Pick<ServiceEnvironment, "control" | "integrity">): RpcService {
+function createMemberChecksService(
+  environment: Pick<ServiceEnvironment, "control" | "integrity" | "customMachine" | "running">,
+): RpcService {
+  const { control, integrity } = environment;
   // Check only that the request is addressed to this member. A member that has stopped serving
   // clients, for example because its data differs from the majority's, must still answer its peers,
   // because it may have the only intact copy of a value that they need to repair.
@@ -66,6 +67,24 @@ function createMemberChecksService({
         const comparison = fromComparisonMessage(request.comparison ?? {});
         await integrity.report({ comparison, outvotedNodeIds: request.outvotedNodeIds }, context);
         return {};
+      }),
+      unaryMethod(MEMBER_CHECKS.Exchange, async (request) => {
+        checkReceiver(request);
+        // A withdrawn member must not answer. Its log may differ from the majority's, which the
+        // others would mistake for a state machine that is not deterministic.
+        environment.running();
+        const machine = environment.customMachine();
+        if (machine === null) {
+          throw new RpcError(RPC_CODE.UNIMPLEMENTED, "this node runs the key-value store");
+        }
+        if (request.indexes.length > ASKED_DIGESTS_MAX) {
+          throw new RpcError(
+            RPC_CODE.INVALID_ARGUMENT,
+            `indexes must be at most ${ASKED_DIGESTS_MAX}, found ${request.indexes.length}`,
+          );
+        }
+        const answer = machine.answer(request.indexes.map((one) => checkInteger(one, "indexes")));
+        return { ...answer, agreedMs: answer.agreedMs ?? 0, asked: [...answer.asked] };
       }),
     ],
   };

@@ -14,6 +14,7 @@ import { registration as managedUsers } from "./managed-users-service.ts";
 import { registration as memberChecks } from "./member-checks-service.ts";
 import { registration as peer } from "./peer-service.ts";
 import { registration as keyspaces } from "./keyspaces-service.ts";
+import { registration as rows } from "./rows-service.ts";
 import { registration as usage } from "./usage-service.ts";
 import { registration as volumes } from "./volumes-service.ts";
 import { registration as watch } from "./watch-service.ts";
@@ -36,6 +37,7 @@ export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   managedUsers,
   memberChecks,
   peer,
+  rows,
   spaces: keyspaces,
   usage,
   volumes,

@@ -129,7 +129,7 @@ export interface ClusterReasons {
   Closed: { True: "MirrorTarget" | "Fenced"; False: "TargetOpened" | "FenceLifted" };
   DataIntact: {
     True: "NoDamageFound";
-    False: "MemberDamaged" | "NoGoodCopy" | "MembersDiffer" | "RepairingValues";
+    False: "MemberDamaged" | "NoGoodCopy" | "WritesDiffer" | "MembersDiffer" | "RepairingValues";
   };
   Encrypted: {
     True: "InForce";

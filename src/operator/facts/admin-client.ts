@@ -17,6 +17,7 @@ import type { HistoryBounds } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 import { decodeAuth, encodeAuthMode, type NodeAuth } from "./node-auth.ts";
 import { decodeIntegrity, type NodeIntegrity } from "./node-integrity.ts";
+import { machineFrom, type NodeMachine } from "./node-machine.ts";
 import { credentialsFrom, type NodeCredentials } from "./node-credentials.ts";
 import { decodeShortfall, type Shortfall } from "./shortfall.ts";
 
@@ -138,6 +139,8 @@ export type NodeStatus =
        * without such checks.
        */
       readonly integrity?: NodeIntegrity;
+      /** It is absent with the key-value store, and from nodes of older releases. */
+      readonly machine?: NodeMachine;
       readonly tls?: NodeTls;
       readonly credentials?: NodeCredentials;
       /**
@@ -719,6 +722,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     ...credentialsFrom(answer),
     ...(closedAs === "target" || closedAs === "fenced" ? { closedAs } : {}),
     ...(auth === null ? {} : { auth }),
+    ...machineFrom(answer),
     ...(answer.integrity ? { integrity: decodeIntegrity(answer.integrity) } : {}),
     ...(divergence === null || divergence === undefined
       ? {}

@@ -1,5 +1,6 @@
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { NodeComparison, NodeDamage } from "../facts/node-integrity.ts";
+import { describeWriteDifference } from "../facts/node-machine.ts";
 import type { MemberStatus } from "../crd/api-types.ts";
 import { type AssignedPod, assignedPods } from "./identity.ts";
 
@@ -37,6 +38,20 @@ export function damagedMembers(
 /** Whether the node answers, but neither votes nor replicates because its volume is damaged. */
 export function isStoppedByDamage({ integrity }: AssignedPod["node"]): boolean {
   return integrity?.damage?.stopped === true;
+}
+
+/** Describes which members of a custom state machine have written different rows, if any have. */
+export function writeDifferenceSentence(
+  observation: ClusterObservation,
+  members: readonly MemberStatus[],
+): string | null {
+  return describeWriteDifference(
+    members.map((member) => ({
+      nodeID: member.nodeID,
+      name: member.podName,
+      machine: answerOf(observation, member)?.node.machine,
+    })),
+  );
 }
 
 /**

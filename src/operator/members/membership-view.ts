@@ -20,7 +20,7 @@ import { podName } from "../crd/names.ts";
 import type { NodeDamage } from "../facts/node-integrity.ts";
 import type { EventReason } from "../crd/reasons.ts";
 import { type ReplaceRequest, replaceRequestOf } from "../crd/replace-request.ts";
-import { differenceSentence } from "./damage.ts";
+import { differenceSentence, writeDifferenceSentence } from "./damage.ts";
 import { blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
 import { extraOrdinal, lowestNeededOrdinal, ordinalsToRead, wantedOrdinals } from "./ordinals.ts";
@@ -77,8 +77,8 @@ export class MembershipView {
    */
   readonly mayDiscardVolumes: boolean;
   /**
-   * Describes an unresolved difference between the members' states that a hash comparison has
-   * found, or is null if there is none.
+   * Describes an unresolved difference between the members' states that a comparison of their
+   * hashes or writes has found, or is null if there is none.
    */
   readonly difference: string | null;
   readonly operation: MembershipOperation | null;
@@ -117,7 +117,9 @@ export class MembershipView {
     this.mayDiscardVolumes =
       cluster.spec.storage.retentionPolicy.whenScaled === "Delete" ||
       facts.observation.setsVolumesAside;
-    this.difference = differenceSentence(facts.observation, facts.assessment.members);
+    this.difference =
+      differenceSentence(facts.observation, facts.assessment.members) ??
+      writeDifferenceSentence(facts.observation, facts.assessment.members);
     this.operation =
       status.operation === undefined || status.operation.type === "Bootstrap"
         ? null

@@ -3,11 +3,13 @@ import { oneLine } from "../../utils/one-line.ts";
 import { escapeControls } from "../../utils/printable.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { NodeDamage } from "../facts/node-integrity.ts";
+import { WRITES_ADVICE } from "../facts/node-machine.ts";
 import {
   answerOf,
   type DamagedMember,
   damagedMembers,
   differenceSentence,
+  writeDifferenceSentence,
 } from "../members/damage.ts";
 import { type ConditionFacts, conditionOf, no, yes, kept, type VerdictOf } from "./verdict.ts";
 
@@ -31,6 +33,7 @@ export function dataIntactVerdict(facts: ConditionFacts): VerdictOf<"DataIntact"
   const findings = [
     ["MemberDamaged", permanentDamageSentence(facts)],
     ["NoGoodCopy", noGoodCopySentence(facts)],
+    ["WritesDiffer", writesDifferSentence(facts)],
     ["MembersDiffer", membersDifferSentence(facts)],
     ["RepairingValues", repairSentence(facts)],
   ] as const;
@@ -148,6 +151,11 @@ export function noGoodCopySentence(facts: ConditionFacts): string | null {
     ? "All other data is served. Overwrite or delete these keys, or restore"
     : "If these members stay unready, they cannot apply their log without the values: restore";
   return `no member has a good copy of values that are damaged on ${podNames(damaged)}${which}. ${advice} ${backupFor(facts.observation, revision)}`;
+}
+
+function writesDifferSentence({ observation, assessment }: ConditionFacts): string | null {
+  const difference = writeDifferenceSentence(observation, assessment.members);
+  return difference === null ? null : `${difference}: ${WRITES_ADVICE}`;
 }
 
 function membersDifferSentence({ observation, assessment }: ConditionFacts): string | null {

@@ -28,8 +28,11 @@ export interface ApplicationDependencies {
   readonly formatUsed: () => number;
   /** Returns the newest version of the rules that a peer knows, or null if it is not connected. */
   readonly knownBy: (nodeId: NodeId) => number | null;
-  /** Returns the Unix time, or a promise of it while this member does not know it yet. */
-  readonly wallMs: () => number | Promise<number>;
+  /**
+   * Returns the Unix time. While this member does not know it yet, the result is a promise that
+   * resolves when it is worth asking again.
+   */
+  readonly wallMs: () => number | Promise<unknown>;
   readonly clock: Pick<Clock, "now" | "after">;
 }
 
@@ -165,8 +168,12 @@ export class Application implements ApplicationPort {
   }
 
   /** All waiting commands share one attempt, but each keeps its own deadline. */
-  #whenPrepared({ deadlineMs, caller }: StampedCall): Promise<void> {
-    const { clock } = this.#dependencies;
+  #whenPrepared({ deadlineMs, caller, failsFast }: StampedCall): Promise<unknown> {
+    const { clock, node } = this.#dependencies;
+    if (failsFast === true && node.status().serving.kind === "refusing") {
+      // The read fails at once with the reason, so that the client turns to another member.
+      return node.read({ deadlineMs, failsFast });
+    }
     if (clock.now() >= deadlineMs) {
       return Promise.reject(notPrepared());
     }

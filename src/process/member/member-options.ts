@@ -110,7 +110,7 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
       ? stateMachine.createStateMachine
       : rowStateMachine(stateMachine);
   return {
-    node: { ...parsed.options, stateMachine: { kind: "function", create } },
+    node: { ...parsed.options, stateMachine: { kind: "function", create, source: stateMachine } },
     peers,
     hasToken,
   };

@@ -65,6 +65,7 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
     version,
     commands: definition.commands,
     queries: definition.queries,
+    timers: timerList,
     apply: (call, rows, context) => {
       const given: Context = {
         rows,
@@ -102,7 +103,7 @@ export function validated<Input, Output, Result, Given extends ReadContext>(
   schema: StandardSchema<Input, Output>,
   call: (input: Output, context: Given) => Result,
 ): (input: Input, context: Given) => Result {
-  return (input, context) => {
+  return wrapping(call, (input: Input, context: Given) => {
     const result = schema["~standard"].validate(input);
     if (types.isPromise(result)) {
       throw ruleError("INVALID_ARGUMENT", "the input's schema must not be async, or throw");
@@ -112,7 +113,7 @@ export function validated<Input, Output, Result, Given extends ReadContext>(
       throw ruleError("INVALID_ARGUMENT", issues.join("; "));
     }
     return call(result.value, context);
-  };
+  });
 }
 
 /**
@@ -123,12 +124,17 @@ export function since<Input, Result>(
   version: number,
   call: (input: Input, context: Context) => Result,
 ): (input: Input, context: Context) => Result {
-  return (input, context) => {
+  return wrapping(call, (input: Input, context: Context) => {
     if (context.version < version) {
       throw NOT_IN_FORCE;
     }
     return call(input, context);
-  };
+  });
+}
+
+/** Keeps the application's function visible to the hash of an embedded member's code. */
+function wrapping<Wrapper extends object>(wrapped: unknown, wrapper: Wrapper): Wrapper {
+  return Object.assign(wrapper, { wrapped });
 }
 
 const NOT_IN_FORCE = new Error("this command is not known yet");

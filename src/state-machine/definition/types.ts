@@ -43,6 +43,7 @@ export interface StateMachineDefinition<C = Commands, Q = Queries> extends RowRu
   readonly version: number;
   readonly commands: C;
   readonly queries: Q;
+  readonly timers: readonly Timer<never>[];
 }
 
 /** A schema of any library that implements Standard Schema, such as Zod, Valibot or ArkType. */

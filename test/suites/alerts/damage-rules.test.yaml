@@ -73,3 +73,29 @@ tests:
       - <<: *at
         eval_time: 90m
         exp_samples: [*broken, *lost, *stuck]
+  - interval: 1m
+    input_series:
+      # The odd member is replaced at 30m.
+      - series: raft_writes_differ_index{raftcluster="odd", pod="odd-0", peer="3", first="true"}
+        values: _x10 12345678+0x19 stale
+      - series: raft_writes_differ_index{raftcluster="odd", pod="odd-2", peer="1", first="false"}
+        values: _x10 12345999+0x19 stale
+      - series: raft_timers_failed_total{raftcluster="late", pod="late-0"}
+        values: 0+0x9 1+0x80
+      - series: raft_timers_failed_total{raftcluster="late", pod="late-1"}
+        values: 0+0x9 1+0x80
+      - series: raft_timers_failed_total{raftcluster="well", pod="well-0"}
+        values: 0+0x90
+    promql_expr_test:
+      - <<: *at
+        eval_time: 9m
+      - <<: *at
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="RaftWritesDiffer", raftcluster="odd"}', value: 1 }
+          - &late { labels: '{alertname="RaftTimersFailed", raftcluster="late"}', value: 1 }
+      - <<: *at
+        eval_time: 31m
+        exp_samples: [*late]
+      - <<: *at
+        eval_time: 75m

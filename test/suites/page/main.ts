@@ -18,6 +18,7 @@ import {
   openWatched,
   startBrowser,
 } from "./browser.ts";
+import { showsFullMachine, showsRows } from "./custom-machines.ts";
 import { PageCluster } from "./page-cluster.ts";
 import { REFUSALS, send } from "./refusals.ts";
 
@@ -56,6 +57,10 @@ async function shoot({ screenshots }: Subject, page: Page, name: string): Promis
   if (screenshots !== null) {
     await page.screenshot({ path: join(screenshots, `${name}.png`), fullPage: true });
   }
+}
+
+function viewerOf(subject: Subject): Parameters<typeof showsRows>[0] {
+  return { browser: subject.browser, shoot: (page, name) => shoot(subject, page, name) };
 }
 
 async function fitsEveryScreen(subject: Subject): Promise<string> {
@@ -271,6 +276,8 @@ const CLAIMS: readonly (readonly [string, (subject: Subject) => Promise<string>]
   ["a list shows that there is more", showsThatThereIsMore],
   ["the keyboard is enough", worksByKeyboard],
   ["it shows who uses the cluster", showsTenants],
+  ["a custom machine shows its rows", (subject) => showsRows(viewerOf(subject))],
+  ["a custom machine without rows looks whole", (subject) => showsFullMachine(viewerOf(subject))],
   ["it follows the cluster", followsTheCluster],
 ];
 

@@ -22,9 +22,9 @@ export class PageCluster {
     this.#folder = folder;
   }
 
-  static async start(name: string): Promise<PageCluster> {
+  static async start(name: string, options: readonly string[] = []): Promise<PageCluster> {
     const cluster = new PageCluster(await createTempFolder("raft-page-"), name);
-    await cluster.raftctl(["local", "up", name, "--detach", "--timeout", "600"]);
+    await cluster.raftctl(["local", "up", name, "--detach", "--timeout", "600", ...options]);
     return cluster;
   }
 

@@ -56,6 +56,20 @@ export interface KeyHistory {
   readonly before: "nothing" | "compacted" | "more";
 }
 
+/** One page of the rows of a custom state machine. */
+export interface RowList {
+  /** The member that the rows were read from. */
+  readonly member: string;
+  readonly rows: readonly {
+    readonly key: string;
+    /** The value as JSON. It is incomplete if `isCut` is true. */
+    readonly value: string;
+    readonly isCut: boolean;
+  }[];
+  /** The key at which the next page starts, or null on the last page. */
+  readonly next: string | null;
+}
+
 export interface KeyProblem {
   readonly problem: string;
 }

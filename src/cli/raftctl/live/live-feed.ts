@@ -3,8 +3,9 @@ import { HostError } from "../../../operator/crd/host-error.ts";
 import { WakeUp } from "../../../utils/wake-up.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { differenceSentence, newestComparison, stillDiffers } from "../status/differences.ts";
+import { machineFacts, machineProblems, machineView } from "../status/machine-view.ts";
 import { ChangeLog } from "./change-log.ts";
-import type { LiveMessage, LiveReading, LiveSource, LiveState } from "./live-state.ts";
+import type { LiveMachine, LiveMessage, LiveReading, LiveSource, LiveState } from "./live-state.ts";
 import { writeStateOf } from "./write-state.ts";
 
 /**
@@ -31,6 +32,8 @@ export class LiveFeed {
   #rates: readonly (number | null)[] = [];
   #committed: { readonly index: number; readonly unixMs: number } | null = null;
   #last: LiveMessage | null = null;
+  /** It is kept while no member answers, so that the page does not turn into a key browser. */
+  #machine: LiveMachine | null = null;
 
   constructor(
     options: LiveFeedOptions,
@@ -44,6 +47,15 @@ export class LiveFeed {
   /** False if the latest poll found no leader. True if it found one, or if nothing is known. */
   get hasLeader(): boolean {
     return this.#last?.kind !== "state" || this.#last.state.members.some(isLeader);
+  }
+
+  /** The pods of the members in the latest poll, with the most up-to-date one first. */
+  get podsByProgress(): readonly string[] {
+    const members = this.#last?.kind === "state" ? this.#last.state.members : [];
+    return members
+      .filter(({ role }) => role !== "Removed")
+      .toSorted((left, right) => (right.applied ?? -1) - (left.applied ?? -1))
+      .map(({ pod }) => pod);
   }
 
   /** Calls `receive` with the latest message, if there is one, and with every later message. */
@@ -103,6 +115,12 @@ export class LiveFeed {
       comparison !== null && stillDiffers(comparison, view.members)
         ? [differenceSentence(comparison, view)]
         : [];
+    const machine = machineView(view);
+    if (machine !== null) {
+      this.#machine = { hasRows: machine.timers !== null, facts: machineFacts(machine) };
+    } else if (reading.isCustom === true) {
+      this.#machine ??= { hasRows: null, facts: [] };
+    }
     return {
       cluster: view.name,
       place: this.#source.place,
@@ -112,7 +130,8 @@ export class LiveFeed {
         awaySinceMs: this.#log.awaySince(member.pod),
       })),
       operator: { doing: view.doing, conditions },
-      notices: [...notices, ...differences],
+      machine: this.#machine,
+      notices: [...notices, ...machineProblems(machine), ...differences],
       changes: this.#log.newest,
       rates: this.#rates,
       rateEveryMs: this.#options.intervalMs,

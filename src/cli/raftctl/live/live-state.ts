@@ -25,6 +25,8 @@ export interface LiveState {
   readonly writes: WriteState;
   readonly members: readonly LiveMember[];
   readonly operator: OperatorState;
+  /** It is null unless the cluster is known to run a custom state machine. */
+  readonly machine: LiveMachine | null;
   /** One sentence for each problem that does not belong to a single member. */
   readonly notices: readonly string[];
   /** The recent changes in the cluster, newest first. */
@@ -32,6 +34,12 @@ export interface LiveState {
   /** The entries committed per second at each poll, oldest first. An unknown rate is null. */
   readonly rates: readonly (number | null)[];
   readonly rateEveryMs: number;
+}
+
+export interface LiveMachine {
+  /** It is null until a member has reported the kind of state machine. */
+  readonly hasRows: boolean | null;
+  readonly facts: readonly { readonly name: string; readonly text: string }[];
 }
 
 export type WriteState =
@@ -95,6 +103,8 @@ export interface LiveReading {
    * list goes back as far as events are still available.
    */
   readonly reports: readonly Change[];
+  /** True if the cluster is known to run a custom state machine, even if no member answers. */
+  readonly isCustom?: boolean;
   readonly notices: readonly string[];
 }
 

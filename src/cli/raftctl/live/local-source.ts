@@ -62,6 +62,7 @@ export async function localSource(context: CommandContext): Promise<LiveSource> 
         view: withVolumes(viewOfAnswers(key.name, answers, current), volumes),
         conditions: current === null ? [] : conditionsOf(current),
         reports: reportsOf(cluster.resource),
+        isCustom: cluster.state.stateMachine !== undefined,
         notices: [full, unattended(context, cluster)].filter((notice) => notice !== null),
       };
     },

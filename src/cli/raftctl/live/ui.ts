@@ -15,6 +15,7 @@ import type { LiveSource } from "./live-state.ts";
 import { localSource } from "./local-source.ts";
 import { openBrowser, openerOf } from "./open-browser.ts";
 import { readPageFiles } from "./page-files.ts";
+import { rowQueries } from "./row-queries.ts";
 import { usagePage } from "./usage-page.ts";
 import { resultLine } from "../shell/result.ts";
 
@@ -29,6 +30,7 @@ export async function ui(context: CommandContext): Promise<ExitCode> {
   const feed = new LiveFeed(source, { source, unixMs: Date.now });
   const browser = new KeyBrowser({ store: source.keys, hasLeader: () => feed.hasLeader });
   const [keys, usage] = [keyQueries(browser), usagePage(context)];
+  const rows = rowQueries(context, () => feed.podsByProgress);
   const bug = createDeferred<never>();
   const server = new LiveServer(
     { port, token: randomBytes(TOKEN_BYTES).toString("base64url") },
@@ -36,7 +38,9 @@ export async function ui(context: CommandContext): Promise<ExitCode> {
       files,
       feed,
       keys: async (path, ...rest) =>
-        path === "usage" ? { status: 200, body: await usage() } : await keys(path, ...rest),
+        path === "usage"
+          ? { status: 200, body: await usage() }
+          : await (path === "rows" ? rows : keys)(path, ...rest),
       failed: (error) => bug.reject(toError(error)),
     },
   );

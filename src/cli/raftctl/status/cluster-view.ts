@@ -5,6 +5,8 @@ import { activeRestore } from "../../../operator/crd/restore.ts";
 import { isGone } from "../../../operator/reconcile/other-operator.ts";
 import { CLOSED_TEXTS, type ClosedAs, closedAs } from "../../../operator/crd/closed-cluster.ts";
 import { damageSummary, integrityView, type IntegrityView } from "./integrity-view.ts";
+import { machineView } from "./machine-view.ts";
+import type { NodeMachine } from "../../../operator/facts/node-machine.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
 /** The result of asking one node for its status. */
@@ -54,6 +56,8 @@ export interface MemberView {
    * runs a release that does not check its data.
    */
   readonly integrity?: IntegrityView;
+  /** What the member reports about its custom state machine. Absent if it reports none. */
+  readonly machine?: NodeMachine;
 }
 
 export interface VolumeUse {
@@ -276,6 +280,7 @@ export function headline({ name, members, doing, closedAs: closed }: ClusterView
  */
 export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>> {
   const leader = view.members.find(({ role }) => role === "Leader");
+  const stateMachine = machineView(view);
   return {
     cluster: view.name,
     source: view.source,
@@ -284,6 +289,7 @@ export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>>
     doing: view.doing,
     ...(view.closedAs === undefined ? {} : { closedAs: view.closedAs }),
     ...(view.clients === undefined ? {} : { clientEndpoints: view.clients.endpoints }),
+    ...(stateMachine === null ? {} : { stateMachine }),
     members: view.members.map((member) => ({
       nodeID: member.nodeId,
       podName: member.pod,
@@ -298,6 +304,7 @@ export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>>
       spaceShortage: member.spaceShortage,
       volume: member.volume,
       integrity: member.integrity ?? null,
+      ...(member.machine === undefined ? {} : { stateMachine: member.machine }),
     })),
   };
 }
@@ -330,6 +337,7 @@ function memberOf({ endpoint, status, problem }: NodeAnswer, known: Known): Memb
   return {
     ...place,
     ...(integrity === undefined ? {} : { integrity }),
+    ...(status.machine === undefined ? {} : { machine: status.machine }),
     nodeId: String(status.nodeId),
     role: roleOf(status, known),
     term: status.term,

@@ -1,6 +1,7 @@
 import { assertNever } from "../../../utils/assert.ts";
 import type { ClusterView, MemberView } from "./cluster-view.ts";
 import { damageSummary, integrityOfGauges } from "./integrity-view.ts";
+import { machineOfGauges } from "./machine-view.ts";
 import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
 
 /** What a pod has answered to the requests for its metrics and its readiness. */
@@ -88,10 +89,12 @@ function withGauges(
   const hasLeader = gauges.get("raft_has_leader") === 1;
   const spaceShortage = shortageOf(gauges);
   const integrity = integrityOfGauges(gauges);
+  const machine = machineOfGauges(gauges);
   const damage = integrity?.damage ? damageSummary(integrity.damage) : null;
   return {
     ...member,
     ...(integrity === null ? {} : { integrity }),
+    ...(machine === null ? {} : { machine }),
     role: leader?.pod === member.pod ? "Leader" : member.role,
     term: gauges.get("raft_term") ?? null,
     commit: gauges.get("raft_commit_index") ?? null,

@@ -7,17 +7,16 @@ import type { VolumeUse } from "./cluster-view.ts";
 export const NOSPACE_ALARM = 'raft_alarm{alarm="NOSPACE"}';
 
 /**
- * The values of a node's `/metrics` by name. It has only the metrics without labels, and
- * NOSPACE_ALARM.
+ * The values of a node's `/metrics` by name. It has only the metrics without labels,
+ * NOSPACE_ALARM, and `raft_writes_differ_index` with its labels.
  */
 export type Gauges = ReadonlyMap<string, number>;
 
+const GAUGE_LINE = /^(\w+(?:\{alarm="NOSPACE"\})?|raft_writes_differ_index\S+) (\S+)$/gm;
+
 export function parseGauges(metrics: string): Gauges {
   return new Map(
-    [...metrics.matchAll(/^(\w+(?:\{alarm="NOSPACE"\})?) (\S+)$/gm)].map(([, name = "", value]) => [
-      name,
-      Number(value),
-    ]),
+    [...metrics.matchAll(GAUGE_LINE)].map(([, name = "", value]) => [name, Number(value)]),
   );
 }
 

@@ -17,6 +17,7 @@ import { withAdminDetails } from "./admin-details.ts";
 import { hasIntegrityProblem } from "./differences.ts";
 import { findings, warningsOf } from "./findings.ts";
 import { lastCheckLines } from "./last-checks.ts";
+import { machineFacts, machineProblems, machineView } from "./machine-view.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
 import { withAnswers } from "./kubernetes-members.ts";
 import { PodReader } from "./pod-answers.ts";
@@ -104,8 +105,10 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   if (away !== "") {
     terminal.note(away);
   }
-  [...warnings, ...findings(context, view)].forEach((line) => terminal.note(line));
-  if (hasIntegrityProblem(view)) {
+  const machine = machineView(view);
+  const problems = machineProblems(machine).map((sentence) => `warning: ${sentence}`);
+  [...warnings, ...problems, ...findings(context, view)].forEach((line) => terminal.note(line));
+  if (hasIntegrityProblem(view) || (machine?.writeDifference ?? null) !== null) {
     return EXIT_CODE.io;
   }
   if (away !== "") {
@@ -127,7 +130,16 @@ function drawOnce(view: ClusterView, screen: Screen | null): readonly string[] {
     ...drawMembers(view.members, { columns, colour, notes: NO_NOTES }),
     // The lines below the table of members are not cut to the terminal's width, because the last
     // one tells clients how to connect and is meant to be copied.
-    ...[...lastCheckLines(view, Date.now()), ...clientLines(view)].map((line) => fit(line, null)),
+    ...[...factLines(view), ...clientLines(view)].map((line) => fit(line, null)),
+  ];
+}
+
+function factLines(view: ClusterView): readonly string[] {
+  const machine = machineView(view);
+  const facts = machine === null ? [] : machineFacts(machine);
+  return [
+    ...facts.map(({ name, text }) => `${name}: ${text}`),
+    ...lastCheckLines(view, Date.now()),
   ];
 }
 
@@ -317,7 +329,8 @@ function liveOutput({
       const notes = changes.notes(nowMs());
       table = [
         ...drawMembers(view.members, { columns: columns - 1, colour, notes }),
-        ...lastCheckLines(view, Date.now()).map((line) => fit(line, columns - 1)),
+        ...factLines(view).map((line) => fit(line, columns - 1)),
+        ...machineProblems(machineView(view)).map((line) => fit(`warning: ${line}`, columns - 1)),
         ...clientLines(view)
           .filter((line) => line.length < columns)
           .map((line) => fit(line, null)),

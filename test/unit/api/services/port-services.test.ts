@@ -37,6 +37,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
   const environment: ServiceEnvironment = {
     running: refuse("the running node was asked"),
     transport: refuse("the transport was asked"),
+    customMachine: () => null,
     control: {
       status: refuse("the process was asked"),
       claimVolume: refuse("the process was asked"),
@@ -153,6 +154,7 @@ describe("the services of a node", () => {
       "raft.v1.Checks",
       "raft.v1.Client",
       "raft.v1.ManagedUsers",
+      "raft.v1.Rows",
       "raft.v1.Usage",
     ]);
     expect(namesOf(peer)).toEqual([
@@ -268,7 +270,7 @@ describe("a method of the client port", () => {
         (name) => `etcdserverpb.Maintenance/${name}`,
       ),
       "raft.v1.Archive/Observe",
-      ...["OpenSession", "Propose", "ProposeStream", "Query"].map(
+      ...["LiveQuery", "OpenSession", "Propose", "ProposeStream", "Query"].map(
         (name) => `raft.v1.Client/${name}`,
       ),
       ...["Close", "Copy", "Describe", "Open"].map((name) => `raft.v1.Spaces/${name}`),

@@ -466,6 +466,29 @@ describe("the checks of a cluster", () => {
     expect(world.condition("DataIntact")).toBe("True/NoDamageFound");
   });
 
+  it("report writes that differ until the odd member is gone, and keep all members", async () => {
+    const world = await start(3);
+    const machine = {
+      rulesVersion: 1,
+      knownRulesVersion: 1,
+      codeHash: "aa",
+      isEmbedded: false,
+      timers: null,
+      clockSkewMs: 0,
+      writeDifferences: [{ nodeID: "3", index: 77, isFirst: true }],
+    };
+    world.amendStatus = (status, ordinal) => (ordinal === 2 ? status : { ...status, machine });
+    await settle(world);
+    expect(world.condition("DataIntact")).toBe("False/WritesDiffer");
+    expect(world.message("DataIntact")).toContain("entry 77 (demo-0, demo-1 against demo-2)");
+    expectReady(world, [0, 1, 2]);
+
+    world.loseVolume(2);
+    await settle(world);
+
+    expect(world.condition("DataIntact")).toBe("True/NoDamageFound");
+  });
+
   it("do not blame set-back volumes for a member whose state differs", async () => {
     const world = await start(3);
     const divergence = { index: 900, committedIndex: 1000, stateDiffers: true } as const;

@@ -1,0 +1,155 @@
+import {
+  describeWriteDifference,
+  type NodeMachine,
+  WRITES_ADVICE,
+} from "../../../operator/facts/node-machine.ts";
+
+const SKEW_MAX_MS = 2000;
+const UNITS = [
+  ["days", 86_400_000],
+  ["hours", 3_600_000],
+  ["minutes", 60_000],
+] as const;
+const HASH_DIGITS = 12;
+const DIFFERENCE_GAUGE = /^raft_writes_differ_index\{peer="(\d+)",first="(\w+)"\}$/;
+
+/** What the members together report about a custom state machine, as `--json` prints it. */
+export interface MachineView {
+  /** The version of the rules that is in force, or null if the state machine has no versions. */
+  readonly rulesVersion: number | null;
+  /** The members whose code knows a version that is not in force yet. */
+  readonly newerRules: readonly { readonly podName: string; readonly version: number }[];
+  /** It is null unless the state machine keeps its state in rows. */
+  readonly timers: NodeMachine["timers"];
+  /** Which members have written different rows, and since when. It is null if none have. */
+  readonly writeDifference: string | null;
+  /** One sentence for different code under the same version, and one for each wrong clock. */
+  readonly warnings: readonly string[];
+}
+
+/** The fields of a `MemberView` that matter here. */
+interface Member {
+  readonly pod: string;
+  readonly nodeId: string | null;
+  readonly role: string;
+  readonly applied: number | null;
+  readonly machine?: NodeMachine;
+}
+
+type Reporting = Member & { readonly machine: NodeMachine };
+
+/** Returns null if no member reports a custom state machine. */
+export function machineView(view: { readonly members: readonly Member[] }): MachineView | null {
+  const members = view.members.filter(({ role }) => role !== "Removed");
+  const reporting = members.filter((member): member is Reporting => member.machine !== undefined);
+  const [newest] = reporting.toSorted((left, right) => (right.applied ?? 0) - (left.applied ?? 0));
+  if (newest === undefined) {
+    return null;
+  }
+  const { rulesVersion, timers } = newest.machine;
+  return {
+    rulesVersion,
+    newerRules: reporting.flatMap(({ pod, machine: { knownRulesVersion: version } }) =>
+      version !== null && version > (rulesVersion ?? version) ? { podName: pod, version } : [],
+    ),
+    // Each member counts the failures since its own start.
+    timers: timers && {
+      pending: timers.pending,
+      failed: Math.max(...reporting.map(({ machine }) => machine.timers?.failed ?? 0)),
+    },
+    writeDifference: describeWriteDifference(
+      members.map(({ nodeId, pod, machine }) => ({ nodeID: nodeId, name: pod, machine })),
+    ),
+    warnings: [...codeWarnings(reporting), ...reporting.flatMap(clockWarning)],
+  };
+}
+
+/** Returns the facts that `status` prints below its table and that the dashboard lists. */
+export function machineFacts(
+  machine: MachineView,
+): readonly { readonly name: "rules" | "timers"; readonly text: string }[] {
+  const { rulesVersion, newerRules, timers } = machine;
+  const newer = grouped(newerRules.map(({ podName, version }) => [version, podName])).map(
+    ([version, pods]) =>
+      `${pods.join(", ")} know${pods.length === 1 ? "s" : ""} version ${version}`,
+  );
+  const rules =
+    rulesVersion === null
+      ? "this state machine has no versions"
+      : [`version ${rulesVersion} is in force`, ...newer].join("; ");
+  const facts = [{ name: "rules", text: rules }] as const;
+  return timers === null
+    ? facts
+    : [...facts, { name: "timers", text: `${timers.pending} pending, ${timers.failed} failed` }];
+}
+
+/** Returns a sentence for each problem of the state machine, with the most serious first. */
+export function machineProblems(machine: MachineView | null): readonly string[] {
+  const { writeDifference = null, warnings = [] } = machine ?? {};
+  return writeDifference === null
+    ? warnings
+    : [`${writeDifference}: ${WRITES_ADVICE}`, ...warnings];
+}
+
+/** Reads the same facts from a member's metrics. Returns null if it has none of them. */
+export function machineOfGauges(gauges: ReadonlyMap<string, number>): NodeMachine | null {
+  const hash = gauges.get("raft_rules_code_hash");
+  const pending = gauges.get("raft_timers_pending");
+  if (hash === undefined) {
+    return null;
+  }
+  return {
+    rulesVersion: gauges.get("raft_rules_version") || null,
+    knownRulesVersion: gauges.get("raft_rules_known_version") || null,
+    codeHash: hash.toString(16).padStart(HASH_DIGITS, "0"),
+    isEmbedded: false,
+    timers:
+      pending === undefined
+        ? null
+        : { pending, failed: gauges.get("raft_timers_failed_total") ?? 0 },
+    clockSkewMs: Math.round(1000 * (gauges.get("raft_clock_skew_seconds") ?? 0)),
+    writeDifferences: [...gauges].flatMap(([name, index]) => {
+      const [, nodeID, first] = DIFFERENCE_GAUGE.exec(name) ?? [];
+      return nodeID === undefined ? [] : { nodeID, index, isFirst: first === "true" };
+    }),
+  };
+}
+
+function codeWarnings(members: readonly Reporting[]): readonly string[] {
+  // The hash of an embedded member covers other text than the hash of a module does.
+  const comparable = grouped(
+    members.map((one) => [`${one.machine.knownRulesVersion} ${one.machine.isEmbedded}`, one]),
+  );
+  return comparable.flatMap(([, alike]) => {
+    const hashes = grouped(alike.map(({ pod, machine }) => [machine.codeHash, pod]));
+    const version = alike[0]?.machine.knownRulesVersion ?? null;
+    const which = hashes.map(([hash, pods]) => `${hash} on ${pods.join(", ")}`).join("; ");
+    return hashes.length < 2
+      ? []
+      : `the members run different code${version === null ? "" : ` as version ${version} of the rules`} (${which}), so a command may have different effects on them: give all members the same code, and raise its version whenever a command changes`;
+  });
+}
+
+function clockWarning({ pod, machine: { clockSkewMs } }: Reporting): readonly string[] {
+  const [unit, unitMs] = UNITS.find(([, ms]) => Math.abs(clockSkewMs) >= 2 * ms) ?? [
+    "seconds",
+    1000,
+  ];
+  const amount = `${Number((Math.abs(clockSkewMs) / unitMs).toFixed(1))} ${unit}`;
+  const side = clockSkewMs > 0 ? "ahead of" : "behind";
+  return Math.abs(clockSkewMs) > SKEW_MAX_MS
+    ? [
+        `the clock of ${pod} is ${amount} ${side} the time that the members agree on: check the time synchronization of their machines`,
+      ]
+    : [];
+}
+
+function grouped<Key, Item>(
+  items: readonly (readonly [Key, Item])[],
+): readonly (readonly [Key, readonly Item[]])[] {
+  const groups = new Map<Key, readonly Item[]>();
+  for (const [key, item] of items) {
+    groups.set(key, [...(groups.get(key) ?? []), item]);
+  }
+  return [...groups];
+}

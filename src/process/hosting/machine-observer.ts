@@ -1,0 +1,120 @@
+import type {
+  ExchangeAnswer,
+  MachinePort,
+  MachineStatus,
+  RowPage,
+  RowPageRequest,
+} from "../../api/integrity/machine-port.ts";
+import type { RemoteExchangeDependencies } from "../../api/integrity/remote-exchange.ts";
+import type { LogIndex, NodeId } from "../../raft/types.ts";
+import type { RowInspection } from "../../state-machine/row-inspection.ts";
+import type { RulesVersions, StateMachine } from "../../state-machine/types.ts";
+import type { Storage } from "../../storage/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { MemberExchange } from "../integrity/member-exchange.ts";
+import type { StateMachineChoice } from "../options.ts";
+import { codeHashOf } from "./code-hash.ts";
+
+interface Identity {
+  readonly nodeId: NodeId;
+  readonly clusterId: string;
+}
+
+type Code = Pick<MachineStatus, "codeHash" | "isEmbedded">;
+
+interface ObserverDependencies extends RemoteExchangeDependencies {
+  readonly stateMachine: Pick<StateMachine, "appliedIndex">;
+  readonly rows: RowInspection | null;
+  readonly rulesVersions: RulesVersions | null;
+  readonly storage: Pick<Storage, "initialState" | "memberBook">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Returns null for the key-value store. */
+export async function createObserver(
+  options: { readonly identity: Identity; readonly stateMachine: StateMachineChoice },
+  dependencies: ObserverDependencies,
+): Promise<MachineObserver | null> {
+  const { identity, stateMachine: choice } = options;
+  if (choice.kind === "kv") {
+    return null;
+  }
+  const code = { codeHash: await codeHashOf(choice), isEmbedded: choice.kind === "function" };
+  return new MachineObserver({ identity, code }, dependencies);
+}
+
+/** Shows a custom state machine to administrators, to the metrics and to the other members. */
+export class MachineObserver implements MachinePort {
+  readonly exchange: MemberExchange;
+  readonly #code: Code;
+  readonly #dependencies: ObserverDependencies;
+  /** The version that was last read from the store. */
+  #rulesVersion = 0;
+
+  constructor(
+    { identity, code }: { readonly identity: Identity; readonly code: Code },
+    dependencies: ObserverDependencies,
+  ) {
+    const { storage, stateMachine, rows } = dependencies;
+    this.#code = code;
+    this.#dependencies = dependencies;
+    this.exchange = new MemberExchange(identity, {
+      ...dependencies,
+      members: () => ({
+        voters: storage.initialState().confState.voters,
+        all: storage.memberBook().members.map(({ nodeId }) => nodeId),
+      }),
+      digests: {
+        latest: () => {
+          // The last write's digest still holds at the applied index, which idle members share.
+          const digest = rows?.latestDigest()?.digest;
+          return digest === undefined ? null : { index: stateMachine.appliedIndex(), digest };
+        },
+        at: (index) => rows?.digestAt(index) ?? null,
+      },
+      // The gRPC client is loaded lazily, so that it does not delay a node's start.
+      connect: async () => {
+        const { RemoteExchange } = await import("../../api/integrity/remote-exchange.ts");
+        return new RemoteExchange(identity, dependencies);
+      },
+      ownWallMs: () => Date.now(),
+    });
+  }
+
+  status(): MachineStatus {
+    const { rulesVersions, rows, logger } = this.#dependencies;
+    try {
+      this.#rulesVersion = rulesVersions?.used() ?? 0;
+    } catch (err) {
+      // A member whose store is damaged or awaits a snapshot must still be able to say so.
+      logger.debug("the version of the rules cannot be read", { err });
+    }
+    return {
+      ...this.#code,
+      rulesVersion: this.#rulesVersion,
+      timers: rows?.timers() ?? null,
+      knownRulesVersion: rulesVersions?.known ?? 0,
+      clockSkewMs: this.exchange.clockSkewMs,
+      writeDifferences: this.exchange.writeDifferences(),
+    };
+  }
+
+  answer(indexes: readonly LogIndex[]): ExchangeAnswer {
+    return this.exchange.answer(indexes);
+  }
+
+  browse({ prefix, start, limit }: RowPageRequest): RowPage | null {
+    const { rows } = this.#dependencies;
+    if (rows === null) {
+      return null;
+    }
+    const page = rows.browse({ prefix, start, limit });
+    // A page of large rows ends before the limit, so only another read tells whether more follow.
+    const last = page.at(-1);
+    const [next] =
+      last === undefined ? [] : rows.browse({ prefix, start: `${last.key}\0`, limit: 1 });
+    return { rows: page, next: next?.key ?? null };
+  }
+}
