@@ -1168,6 +1168,11 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 86400
+                    command-timeout-seconds:
+                      description: How many seconds your own state machine may take to apply commands before the member names them and exits. The default is 45, and 0 means no limit.
+                      type: integer
+                      minimum: 0
+                      maximum: 86400
                     new-formats-after-seconds:
                       description: How many seconds all members must have supported a new disk format before the cluster switches to it by itself. After the switch, you cannot downgrade to a release without that format. The default is 86400, which is one day.
                       type: integer

@@ -39,6 +39,7 @@ const ENTRIES = [
   ...LIBRARIES.map((name) => `${name}.ts`),
   ...PROGRAMS.map((name) => `cli/${name}.ts`),
   "storage/writer/batch-writer-thread.ts",
+  "process/poison/watchdog-thread.ts",
   "gen/proto.js",
 ];
 

@@ -35,10 +35,12 @@ export {
 export {
   type AddLearnerRequest,
   type AddPeerRequest,
+  type CallOptions,
   DEFAULT_RAFT_NODE_LIMITS,
   DEFAULT_RAFT_NODE_OPTIONS,
   type IncomingSnapshot,
   initialClusterState,
+  type Leadership,
   type MembershipCall,
   NODE_CRASH_POINTS,
   type NodeStatus,
@@ -179,6 +181,7 @@ export {
 } from "./transport/memory-transport.ts";
 export {
   type PeerAddress,
+  type PeerIdentity,
   type PeerMessage,
   SNAPSHOT_CHUNK_BYTES_MAX,
   type SnapshotTransfer,

@@ -1,12 +1,16 @@
 import { RaftError } from "./core/errors.ts";
 import { checkStateKept } from "./core/snapshots/missing-state.ts";
 import { isRemovedMember } from "./core/members/member-book.ts";
+import type { LeadershipListener } from "./core/leadership/leadership-listeners.ts";
 import type { MembershipRequest } from "./core/members/membership.ts";
+import { PeerChanges } from "./core/members/peer-changes.ts";
+import { withDeadline } from "./core/requests/call-options.ts";
 import type { RaftNodeDependencies } from "./core/node-dependencies.ts";
 import { checkIdentity, checkNodeOptions, type RaftNodeOptions } from "./core/node-options.ts";
 import type {
   AddLearnerRequest,
   AddPeerRequest,
+  CallOptions,
   MembershipCall,
   ProposalResult,
   RemovePeerRequest,
@@ -24,6 +28,9 @@ import type { SnapshotTransfer, TransportReceiver } from "./transport/types.ts";
 import { assert } from "./utils/assert.ts";
 import { toError } from "./utils/thrown.ts";
 
+/** The default timeout of `addPeer(nodeId, address)`, which includes sending a snapshot. */
+const ADD_PEER_TIMEOUT_MS = 300_000;
+
 /**
  * One member of a Raft cluster, and the public interface to its consensus, storage and transport
  * code. It owns the transport and starts and closes it. The storage and the state machine belong to
@@ -31,12 +38,13 @@ import { toError } from "./utils/thrown.ts";
  *
  * Requests may be made before and during `run`. Each gets exactly one answer: its result, or a
  * RaftError that tells whether the request may still take effect (OUTCOME_UNKNOWN) or certainly did
- * not.
+ * not. A request whose deadline has already passed fails with PROPOSAL_DROPPED.
  */
 export class RaftNode {
   readonly #options: RaftNodeOptions;
   readonly #dependencies: RaftNodeDependencies;
   readonly #parts: NodeParts;
+  readonly #peerChanges: PeerChanges;
   #running: Promise<void> | null = null;
   #isStopped = false;
   /** True while this node's request to switch the cluster to a new format version is pending. */
@@ -53,6 +61,14 @@ export class RaftNode {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#parts = createNodeParts(options, dependencies);
+    this.#peerChanges = new PeerChanges(options, {
+      transport: dependencies.transport,
+      clock: dependencies.clock,
+      memberBook: () => dependencies.storage.memberBook(),
+      isLeader: () => this.isLeader(),
+      read: (call) => this.read(call),
+      change: (request, call) => this.#changeMembership(request, call),
+    });
   }
 
   /**
@@ -72,15 +88,17 @@ export class RaftNode {
 
   /**
    * Resolves when the command is committed, applied and on disk. The result is the state machine's,
-   * which may also be a refusal. Without a leader it waits for one until the deadline.
+   * which may also be a refusal. Without a leader it waits for one until the deadline, by
+   * default for 10 seconds.
    *
    * @throws RaftError PROPOSAL_DROPPED | NOT_LEADER | STATE_MACHINE (the command is empty or fails
    * the state machine's check) | STOPPED if the command certainly did not take effect,
    * OUTCOME_UNKNOWN if it may.
    */
-  async propose(data: Uint8Array, options: RequestOptions): Promise<ProposalResult> {
+  async propose(data: Uint8Array, call: CallOptions = {}): Promise<ProposalResult> {
     this.#checkServing();
     this.#checkProposal(data);
+    const options = this.#withDeadline(call);
     this.#checkNotRefused(options);
     if (!this.#parts.spaceGate.isOpen(data)) {
       const checkRunning = (): void => {
@@ -108,14 +126,15 @@ export class RaftNode {
 
   /**
    * Performs a linearizable read by ReadIndex: resolves when the state machine has applied
-   * everything that was committed before the call.
+   * everything that was committed before the call. The default timeout is 10 seconds.
    *
    * @throws RaftError NOT_LEADER if no leader was confirmed before the deadline, PROPOSAL_DROPPED
    * (expired: this node is behind with applying; queueFull, cancelled; with `failsFast` also
    * noLeader and cannotServe), STOPPED.
    */
-  async read(options: RequestOptions): Promise<LogIndex> {
+  async read(call: CallOptions = {}): Promise<LogIndex> {
     this.#checkServing();
+    const options = this.#withDeadline(call);
     this.#checkNotRefused(options);
     const readPoint = this.#parts.reads.open({
       deadlineMs: options.deadlineMs,
@@ -137,20 +156,50 @@ export class RaftNode {
   }
 
   /**
+   * Makes the node at `address` a voter: asks it for its identity, adds it as a learner, waits
+   * until it has caught up, and promotes it. Call it on the leader. The default timeout is five
+   * minutes. After a failure the peer may remain a learner, and the call may be repeated.
+   *
+   * @throws RaftError RAFT (invalidMember) if another node answers, and like `addLearner`.
+   */
+  addPeer(nodeId: NodeId, address: string, options?: CallOptions): Promise<LogIndex>;
+  /**
    * AddNode: makes a caught-up learner a voter. If `replacesNodeId` is given, that voter is removed
    * in the same change. Throws like `addLearner`.
    */
-  addPeer(request: AddPeerRequest): Promise<LogIndex> {
-    const { nodeId, replacesNodeId } = request;
-    return this.#changeMembership({ kind: "addPeer", nodeId, replacesNodeId }, request);
+  addPeer(request: AddPeerRequest): Promise<LogIndex>;
+  async addPeer(
+    peer: NodeId | AddPeerRequest,
+    address = "",
+    options: CallOptions = {},
+  ): Promise<LogIndex> {
+    if (typeof peer !== "object") {
+      const call = this.#withDeadline(options, ADD_PEER_TIMEOUT_MS);
+      return await this.#peerChanges.add({ nodeId: peer, address }, call);
+    }
+    const { nodeId, replacesNodeId } = peer;
+    return await this.#changeMembership({ kind: "addPeer", nodeId, replacesNodeId }, peer);
   }
 
   /**
-   * RemoveNode: removes a member. Resolves at once if it was removed before. Throws like
-   * `addLearner`.
+   * RemoveNode: removes a member. Resolves at once if it was removed before. Call it on the leader.
+   * The default timeout is 10 seconds. Throws like `addLearner`.
    */
-  removePeer(request: RemovePeerRequest): Promise<LogIndex> {
-    return this.#changeMembership({ kind: "removePeer", nodeId: request.nodeId }, request);
+  removePeer(nodeId: NodeId, options?: CallOptions): Promise<LogIndex>;
+  /** Removes a member only if the configuration is still the one that the caller planned on. */
+  removePeer(request: RemovePeerRequest): Promise<LogIndex>;
+  async removePeer(peer: NodeId | RemovePeerRequest, options: CallOptions = {}): Promise<LogIndex> {
+    return typeof peer === "object"
+      ? await this.#changeMembership({ kind: "removePeer", nodeId: peer.nodeId }, peer)
+      : await this.#peerChanges.remove(peer, this.#withDeadline(options));
+  }
+
+  /**
+   * Calls `listener` with the current leadership, and then after every change, including the one to
+   * no leader when this node stops. Returns a function that ends the calls.
+   */
+  onLeadershipChange(listener: LeadershipListener): () => void {
+    return this.#parts.leadership.add(listener);
   }
 
   /**
@@ -164,7 +213,7 @@ export class RaftNode {
     const arrival = this.#parts.transfers.open({
       to: request.nodeId,
       configurationIndex: request.configurationIndex ?? null,
-      deadlineMs: request.deadlineMs,
+      deadlineMs: this.#withDeadline(request).deadlineMs,
       signal: request.signal,
     });
     this.#parts.router.wake();
@@ -379,6 +428,7 @@ export class RaftNode {
     this.#parts.loopTasks.stop(cause);
     this.#parts.outgoing.close();
     this.#parts.deadlines.clear();
+    this.#parts.leadership.observe(null, this.#parts.core.term());
   }
 
   #createReceiver(): TransportReceiver {
@@ -422,10 +472,11 @@ export class RaftNode {
 
   async #changeMembership(request: MembershipRequest, call: MembershipCall): Promise<LogIndex> {
     this.#checkRunning();
+    const { deadlineMs } = this.#withDeadline(call);
     const proposal = this.#parts.proposals.open({
       kind: "confChange",
       data: EMPTY_BYTES,
-      deadlineMs: call.deadlineMs,
+      deadlineMs,
       signal: call.signal,
     });
     this.#parts.router.receive({
@@ -438,7 +489,7 @@ export class RaftNode {
     if (request.kind !== "addPeer" || request.replacesNodeId === null) {
       return index;
     }
-    return await this.#leaveJoint(index, call);
+    return await this.#leaveJoint(index, { ...call, deadlineMs });
   }
 
   /**
@@ -513,6 +564,10 @@ export class RaftNode {
       deadlineMs: call.deadlineMs,
       signal: call.signal,
     });
+  }
+
+  #withDeadline(options: CallOptions, timeoutMsDefault?: number): RequestOptions {
+    return withDeadline(options, this.#dependencies.clock.now(), timeoutMsDefault);
   }
 
   #checkRunning(): void {
@@ -592,11 +647,13 @@ export { initialClusterState } from "./core/members/initial-cluster-state.ts";
 export { NODE_CRASH_POINTS } from "./core/crash-points.ts";
 export { checkStateKept } from "./core/snapshots/missing-state.ts";
 export type { IncomingSnapshot } from "./core/snapshots/incoming-snapshots.ts";
+export type { Leadership } from "./core/leadership/leadership-listeners.ts";
 export type { Serving } from "./core/serving-watch.ts";
 export type { NodePosition, NodeStatus } from "./core/node-status.ts";
 export type {
   AddLearnerRequest,
   AddPeerRequest,
+  CallOptions,
   MembershipCall,
   ProposalResult,
   RemovePeerRequest,

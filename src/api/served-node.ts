@@ -1,21 +1,28 @@
-import type { RaftNode } from "../node.ts";
+import type {
+  AddPeerRequest,
+  ProposalResult,
+  RaftNode,
+  RemovePeerRequest,
+  RequestOptions,
+} from "../node.ts";
 
-/** The parts of RaftNode that services use. */
+/** The parts of RaftNode that services use. A service always gives a deadline. */
 export type ServedNode = Pick<
   RaftNode,
-  | "propose"
-  | "read"
   | "status"
   | "position"
   | "appliedState"
   | "addLearner"
-  | "addPeer"
-  | "removePeer"
   | "transferLeadership"
   | "compactLog"
   | "hashState"
   | "reclaimSpace"
->;
+> & {
+  propose(data: Uint8Array, options: RequestOptions): Promise<ProposalResult>;
+  read(options: RequestOptions): Promise<number>;
+  addPeer(request: AddPeerRequest): Promise<number>;
+  removePeer(request: RemovePeerRequest): Promise<number>;
+};
 
 /**
  * Returns the node as the services see it. Their proposals and reads fail at once while the member

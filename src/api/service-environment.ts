@@ -31,6 +31,8 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly version: string;
   /** True for the built-in key-value state machine, and false for a custom state machine. */
   readonly isKv: boolean;
+  /** True for a member that `startMember` runs inside another program. */
+  readonly isEmbedded?: boolean;
   /** The value of `--advertise-peer-address`, or null if that option is not set. */
   readonly advertisePeerAddress: string | null;
   readonly requestTimeoutMs: number;

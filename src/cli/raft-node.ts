@@ -1,9 +1,11 @@
 #!/usr/bin/env -S node --max-semi-space-size=16 --no-memory-reducer
 import { ALL_CRASH_POINTS } from "../process/crash-points.ts";
+import type { StateMachineModule } from "../process/hosting/state-machine-module.ts";
 import { nodeOptionsHelp, parseNodeOptions } from "../process/options.ts";
 import type { FailureReason, ProcessOutcome } from "../process/process-outcome.ts";
 import { readVersion } from "../process/version.ts";
 import { assertNever } from "../utils/assert.ts";
+import { errorText } from "../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "./exit-codes.ts";
 
 const FAILURE_CODES: Readonly<Record<FailureReason, ExitCode>> = {
@@ -19,6 +21,23 @@ function exitCodeOf(outcome: ProcessOutcome): ExitCode {
   return outcome.kind === "failed" ? FAILURE_CODES[outcome.reason] : EXIT_CODE.ok;
 }
 
+/** Tries a module as a start would, but without a volume. `raftctl local up` reads the output. */
+async function check(
+  module: StateMachineModule,
+  options: { readonly creates: boolean },
+): Promise<ExitCode> {
+  const { checkModule } = await import("../process/hosting/module-check.ts");
+  try {
+    const { rulesVersion } = await checkModule(module, options);
+    const version = rulesVersion === null ? "" : `, and has version ${rulesVersion} of its rules`;
+    console.log(`the state machine can be loaded${version}`);
+    return EXIT_CODE.ok;
+  } catch (error) {
+    console.error(`raft-node: ${errorText(error)}`);
+    return EXIT_CODE.configuration;
+  }
+}
+
 async function main(): Promise<ExitCode> {
   const parsed = parseNodeOptions({ args: process.argv.slice(2), environment: process.env });
   switch (parsed.kind) {
@@ -31,6 +50,8 @@ async function main(): Promise<ExitCode> {
     case "listCrashPoints":
       console.log(ALL_CRASH_POINTS.join("\n"));
       return EXIT_CODE.ok;
+    case "check":
+      return await check(parsed.module, parsed);
     case "invalid":
       for (const problem of parsed.problems) {
         console.error(`raft-node: ${problem}`);

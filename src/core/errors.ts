@@ -21,7 +21,7 @@ export type RaftErrorDetail =
         | "memberConflict"
         /**
          * The request is invalid in any configuration, because it names a member without an address
-         * or without a volume id.
+         * or without a volume id, or an address at which another node answers.
          */
         | "invalidMember"
         | "transferRefused";

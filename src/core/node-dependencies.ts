@@ -4,6 +4,7 @@ import type { Transport } from "../transport/types.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
 import type { Logger } from "../utils/logger.ts";
+import type { ApplyWatch } from "./apply-watch.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
 
@@ -30,4 +31,5 @@ export interface RaftNodeDependencies {
    * stops with that error.
    */
   readonly whyUntrusted?: () => Error | null;
+  readonly applyWatch?: ApplyWatch | undefined;
 }

@@ -16,6 +16,8 @@ import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
 import { andThen, type Pending } from "../utils/pending.ts";
 import type { KeyValueWrite } from "../model/key-value.ts";
+import { commandsText } from "../utils/failed-command.ts";
+import type { ApplyWatch } from "./apply-watch.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
 import { RaftError } from "./errors.ts";
@@ -57,6 +59,7 @@ export interface OutputProcessorDependencies {
    */
   readonly marks?: Pick<StateMarks, "next" | "applied">;
   readonly whyUntrusted?: (() => Error | null) | undefined;
+  readonly applyWatch?: ApplyWatch | undefined;
   readonly onLogSynced?: (sync: LogSync) => void;
   readonly clock: Clock;
   readonly metrics: NodeMetrics;
@@ -99,6 +102,8 @@ export class OutputProcessor {
    * startup. A state machine with its own store can be ahead of the node.
    */
   readonly #machineSkipThrough: LogIndex;
+  /** Entries up to this index are applied one at a time, as `ApplyWatch` explains. */
+  readonly #singlyThrough: LogIndex;
   readonly #spare: SpareHeartbeats;
   readonly #lateCommits: LateCommits;
   readonly #countSent: (type: Message["type"]) => void;
@@ -111,6 +116,8 @@ export class OutputProcessor {
     this.#dependencies = dependencies;
     this.#durableTerm = dependencies.storage.initialState().hardState.term;
     this.#machineSkipThrough = dependencies.stateMachine.appliedIndex();
+    this.#singlyThrough =
+      dependencies.applyWatch === undefined ? 0 : dependencies.storage.lastIndex();
     this.#countSent = dependencies.metrics.messagesSentTotal.tallyBy("type");
     this.#observePersist = dependencies.metrics.persistDurationSeconds.observer();
     this.#observeApply = dependencies.metrics.applyDurationSeconds.observer();
@@ -235,7 +242,8 @@ export class OutputProcessor {
     const { clock, marks } = this.#dependencies;
     for (let rest = committed; rest[0] !== undefined; ) {
       const firstIndex = rest[0].index;
-      const offered = firstOf(rest, (marks?.next ?? Infinity) - firstIndex + 1);
+      const lastIndex = firstIndex <= this.#singlyThrough ? firstIndex : (marks?.next ?? Infinity);
+      const offered = firstOf(rest, lastIndex - firstIndex + 1);
       const commands = offered.filter(
         (entry) => isCommand(entry) && entry.index > this.#machineSkipThrough,
       );
@@ -381,7 +389,10 @@ export class OutputProcessor {
     if (first === undefined || last === undefined) {
       return [];
     }
+    const { applyWatch } = this.#dependencies;
+    const range = { first: first.index, last: last.index };
     let results: readonly CommandResult[];
+    applyWatch?.begin(range, first.index <= this.#singlyThrough);
     try {
       results = await this.#dependencies.stateMachine.apply(commands, {
         write: (write) => {
@@ -389,12 +400,15 @@ export class OutputProcessor {
         },
       });
     } catch (cause) {
-      throw new RaftError(
-        `the state machine failed to apply the commands at indexes ${first.index} to ${last.index}: this node must stop`,
+      const error = new RaftError(
+        `the state machine failed to apply ${commandsText(range)}: this node must stop`,
         { code: "STATE_MACHINE", rejection: "failed" },
         { cause },
       );
+      applyWatch?.failed(error);
+      throw error;
     }
+    applyWatch?.end();
     const distrust = this.#dependencies.whyUntrusted?.() ?? null;
     if (distrust !== null) {
       throw distrust;

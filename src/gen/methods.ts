@@ -328,7 +328,9 @@ export const USAGE: {
 export const VOLUMES: {
   readonly name: string;
   readonly Describe: Method<"unary", typeof raft.v1.DescribeVolumeRequest, typeof raft.v1.DescribeVolumeResponse>;
+  readonly Enrol: Method<"unary", typeof raft.v1.EnrolVolumeRequest, typeof raft.v1.EnrolVolumeResponse>;
 } = {
   name: "raft.v1.Volumes",
   Describe: { name: "Describe", path: "/raft.v1.Volumes/Describe", shape: "unary", request: raft.v1.DescribeVolumeRequest, response: raft.v1.DescribeVolumeResponse },
+  Enrol: { name: "Enrol", path: "/raft.v1.Volumes/Enrol", shape: "unary", request: raft.v1.EnrolVolumeRequest, response: raft.v1.EnrolVolumeResponse },
 };

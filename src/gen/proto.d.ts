@@ -17483,6 +17483,9 @@ export namespace raft {
             /** DescribeVolumeResponse configurationIndex. */
             configurationIndex: number;
 
+            /** DescribeVolumeResponse nodeId. */
+            nodeId: number;
+
             /**
              * Encodes the specified DescribeVolumeResponse message. Does not implicitly {@link raft.v1.DescribeVolumeResponse.verify|verify} messages.
              * @param message DescribeVolumeResponse message or plain object to encode
@@ -17522,12 +17525,135 @@ export namespace raft {
                 /** DescribeVolumeResponse configurationIndex */
                 configurationIndex?: (number|null);
 
+                /** DescribeVolumeResponse nodeId */
+                nodeId?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a DescribeVolumeResponse. */
             type $Shape = raft.v1.DescribeVolumeResponse.$Properties;
+        }
+
+        /**
+         * Properties of an EnrolVolumeRequest.
+         * @deprecated Use raft.v1.EnrolVolumeRequest.$Properties instead.
+         */
+        interface IEnrolVolumeRequest extends raft.v1.EnrolVolumeRequest.$Properties {
+        }
+
+        /** Represents an EnrolVolumeRequest. */
+        class EnrolVolumeRequest {
+
+            /**
+             * Constructs a new EnrolVolumeRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.EnrolVolumeRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EnrolVolumeRequest address. */
+            address: string;
+
+            /** EnrolVolumeRequest storeId. */
+            storeId: string;
+
+            /**
+             * Encodes the specified EnrolVolumeRequest message. Does not implicitly {@link raft.v1.EnrolVolumeRequest.verify|verify} messages.
+             * @param message EnrolVolumeRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.EnrolVolumeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EnrolVolumeRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.EnrolVolumeRequest & raft.v1.EnrolVolumeRequest.$Shape} EnrolVolumeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.EnrolVolumeRequest & raft.v1.EnrolVolumeRequest.$Shape;
+        }
+
+        namespace EnrolVolumeRequest {
+
+            /** Properties of an EnrolVolumeRequest. */
+            interface $Properties {
+
+                /** EnrolVolumeRequest address */
+                address?: (string|null);
+
+                /** EnrolVolumeRequest storeId */
+                storeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EnrolVolumeRequest. */
+            type $Shape = raft.v1.EnrolVolumeRequest.$Properties;
+        }
+
+        /**
+         * Properties of an EnrolVolumeResponse.
+         * @deprecated Use raft.v1.EnrolVolumeResponse.$Properties instead.
+         */
+        interface IEnrolVolumeResponse extends raft.v1.EnrolVolumeResponse.$Properties {
+        }
+
+        /** Represents an EnrolVolumeResponse. */
+        class EnrolVolumeResponse {
+
+            /**
+             * Constructs a new EnrolVolumeResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.EnrolVolumeResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EnrolVolumeResponse nodeId. */
+            nodeId: number;
+
+            /**
+             * Encodes the specified EnrolVolumeResponse message. Does not implicitly {@link raft.v1.EnrolVolumeResponse.verify|verify} messages.
+             * @param message EnrolVolumeResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.EnrolVolumeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EnrolVolumeResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.EnrolVolumeResponse & raft.v1.EnrolVolumeResponse.$Shape} EnrolVolumeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.EnrolVolumeResponse & raft.v1.EnrolVolumeResponse.$Shape;
+        }
+
+        namespace EnrolVolumeResponse {
+
+            /** Properties of an EnrolVolumeResponse. */
+            interface $Properties {
+
+                /** EnrolVolumeResponse nodeId */
+                nodeId?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EnrolVolumeResponse. */
+            type $Shape = raft.v1.EnrolVolumeResponse.$Properties;
         }
 
         /**

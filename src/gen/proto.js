@@ -43356,6 +43356,7 @@ export const raft = $root.raft = (() => {
              * @property {Array.<raft.v1.VolumeOwner.$Properties>|null} [members] DescribeVolumeResponse members
              * @property {number|null} [highestNodeId] DescribeVolumeResponse highestNodeId
              * @property {number|null} [configurationIndex] DescribeVolumeResponse configurationIndex
+             * @property {number|null} [nodeId] DescribeVolumeResponse nodeId
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -43429,6 +43430,14 @@ export const raft = $root.raft = (() => {
             DescribeVolumeResponse.prototype.configurationIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * DescribeVolumeResponse nodeId.
+             * @member {number} nodeId
+             * @memberof raft.v1.DescribeVolumeResponse
+             * @instance
+             */
+            DescribeVolumeResponse.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified DescribeVolumeResponse message. Does not implicitly {@link raft.v1.DescribeVolumeResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DescribeVolumeResponse
@@ -43455,6 +43464,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.highestNodeId);
                 if (message.configurationIndex != null && $Object.hasOwnProperty.call(message, "configurationIndex") && (typeof message.configurationIndex === "object" ? message.configurationIndex.low || message.configurationIndex.high : message.configurationIndex !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.configurationIndex);
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && (typeof message.nodeId === "object" ? message.nodeId.low || message.nodeId.high : message.nodeId !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.nodeId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43543,6 +43554,15 @@ export const raft = $root.raft = (() => {
                                 delete message.configurationIndex;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -43561,6 +43581,298 @@ export const raft = $root.raft = (() => {
             };
 
             return DescribeVolumeResponse;
+        })();
+
+        v1.EnrolVolumeRequest = (function() {
+
+            /**
+             * Properties of an EnrolVolumeRequest.
+             * @typedef {Object} raft.v1.EnrolVolumeRequest.$Properties
+             * @property {string|null} [address] EnrolVolumeRequest address
+             * @property {string|null} [storeId] EnrolVolumeRequest storeId
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an EnrolVolumeRequest.
+             * @memberof raft.v1
+             * @interface IEnrolVolumeRequest
+             * @augments raft.v1.EnrolVolumeRequest.$Properties
+             * @deprecated Use raft.v1.EnrolVolumeRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of an EnrolVolumeRequest.
+             * @typedef {raft.v1.EnrolVolumeRequest.$Properties} raft.v1.EnrolVolumeRequest.$Shape
+             */
+
+            /**
+             * Constructs a new EnrolVolumeRequest.
+             * @memberof raft.v1
+             * @classdesc Represents an EnrolVolumeRequest.
+             * @constructor
+             * @param {raft.v1.EnrolVolumeRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const EnrolVolumeRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * EnrolVolumeRequest address.
+             * @member {string} address
+             * @memberof raft.v1.EnrolVolumeRequest
+             * @instance
+             */
+            EnrolVolumeRequest.prototype.address = "";
+
+            /**
+             * EnrolVolumeRequest storeId.
+             * @member {string} storeId
+             * @memberof raft.v1.EnrolVolumeRequest
+             * @instance
+             */
+            EnrolVolumeRequest.prototype.storeId = "";
+
+            /**
+             * Encodes the specified EnrolVolumeRequest message. Does not implicitly {@link raft.v1.EnrolVolumeRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.EnrolVolumeRequest
+             * @static
+             * @param {raft.v1.EnrolVolumeRequest.$Properties} message EnrolVolumeRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            EnrolVolumeRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.address);
+                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.storeId);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an EnrolVolumeRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.EnrolVolumeRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.EnrolVolumeRequest & raft.v1.EnrolVolumeRequest.$Shape} EnrolVolumeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            EnrolVolumeRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.EnrolVolumeRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.address = value;
+                            else
+                                delete message.address;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.storeId = value;
+                            else
+                                delete message.storeId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return EnrolVolumeRequest;
+        })();
+
+        v1.EnrolVolumeResponse = (function() {
+
+            /**
+             * Properties of an EnrolVolumeResponse.
+             * @typedef {Object} raft.v1.EnrolVolumeResponse.$Properties
+             * @property {number|null} [nodeId] EnrolVolumeResponse nodeId
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an EnrolVolumeResponse.
+             * @memberof raft.v1
+             * @interface IEnrolVolumeResponse
+             * @augments raft.v1.EnrolVolumeResponse.$Properties
+             * @deprecated Use raft.v1.EnrolVolumeResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of an EnrolVolumeResponse.
+             * @typedef {raft.v1.EnrolVolumeResponse.$Properties} raft.v1.EnrolVolumeResponse.$Shape
+             */
+
+            /**
+             * Constructs a new EnrolVolumeResponse.
+             * @memberof raft.v1
+             * @classdesc Represents an EnrolVolumeResponse.
+             * @constructor
+             * @param {raft.v1.EnrolVolumeResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const EnrolVolumeResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * EnrolVolumeResponse nodeId.
+             * @member {number} nodeId
+             * @memberof raft.v1.EnrolVolumeResponse
+             * @instance
+             */
+            EnrolVolumeResponse.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified EnrolVolumeResponse message. Does not implicitly {@link raft.v1.EnrolVolumeResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.EnrolVolumeResponse
+             * @static
+             * @param {raft.v1.EnrolVolumeResponse.$Properties} message EnrolVolumeResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            EnrolVolumeResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && (typeof message.nodeId === "object" ? message.nodeId.low || message.nodeId.high : message.nodeId !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.nodeId);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an EnrolVolumeResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.EnrolVolumeResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.EnrolVolumeResponse & raft.v1.EnrolVolumeResponse.$Shape} EnrolVolumeResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            EnrolVolumeResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.EnrolVolumeResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return EnrolVolumeResponse;
         })();
 
         v1.VolumeOwner = (function() {

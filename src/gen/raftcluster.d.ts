@@ -624,6 +624,8 @@ export interface SpecFields {
     readonly "log-retain-bytes"?: number;
     /** How often an idle watch that has asked for progress notifications gets the current revision, in seconds. The default is 10. */
     readonly "watch-progress-seconds"?: number;
+    /** How many seconds your own state machine may take to apply commands before the member names them and exits. The default is 45, and 0 means no limit. */
+    readonly "command-timeout-seconds"?: number;
     /** How many seconds all members must have supported a new disk format before the cluster switches to it by itself. After the switch, you cannot downgrade to a release without that format. The default is 86400, which is one day. */
     readonly "new-formats-after-seconds"?: number;
     /** Whether each batch of log entries is written and synced in the main thread or in a worker thread. */

@@ -2364,6 +2364,11 @@ export const RESOURCE_SCHEMA = {
        "minimum": 1,
        "maximum": 86400
       },
+      "command-timeout-seconds": {
+       "type": "integer",
+       "minimum": 0,
+       "maximum": 86400
+      },
       "new-formats-after-seconds": {
        "type": "integer",
        "minimum": 0,

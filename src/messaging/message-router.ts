@@ -23,6 +23,7 @@ import { BoundedQueue } from "../utils/bounded-queue.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
 import type { Logger } from "../utils/logger.ts";
+import type { LeadershipListeners } from "../core/leadership/leadership-listeners.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
 import { andThen, type Pending } from "../utils/pending.ts";
 import { WakeUp } from "../utils/wake-up.ts";
@@ -55,6 +56,7 @@ export interface MessageRouterDependencies {
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly transfers: LeadershipTransfers;
+  readonly leadership?: Pick<LeadershipListeners, "observe">;
   readonly serving: Pick<ServingWatch, "tick" | "observe" | "received" | "verdict">;
   readonly slowDisk: Pick<SlowDiskHandover, "received">;
   readonly replication: Pick<StalledReplication, "tick">;
@@ -460,8 +462,9 @@ export class MessageRouter {
   }
 
   #observeLeader(): void {
-    const { core, reads, metrics, logger } = this.#dependencies;
+    const { core, reads, metrics, logger, leadership } = this.#dependencies;
     const leader = core.leader();
+    leadership?.observe(leader, core.term());
     if (leader === this.#observedLeader) {
       return;
     }

@@ -4,6 +4,7 @@ import { ClusterSpace } from "../core/space/cluster-space.ts";
 import { FormatAgreement } from "../core/members/format-agreement.ts";
 import { IncomingSnapshots } from "../core/snapshots/incoming-snapshots.ts";
 import { JointExits } from "../core/members/joint-exits.ts";
+import { LeadershipListeners } from "../core/leadership/leadership-listeners.ts";
 import { LeadershipTransfers } from "../core/leadership/leadership-transfers.ts";
 import { LogCompactor } from "../core/log-compactor.ts";
 import type { RaftNodeDependencies } from "../core/node-dependencies.ts";
@@ -53,6 +54,7 @@ export interface NodeParts {
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly transfers: LeadershipTransfers;
+  readonly leadership: LeadershipListeners;
   readonly jointExits: JointExits;
   readonly deadlines: DeadlineTimers;
   readonly peers: PeerDirectory;
@@ -183,6 +185,7 @@ export function createNodeParts(
     onLogSynced: (sync) => slowDisk.synced(sync),
     marks,
     whyUntrusted: dependencies.whyUntrusted,
+    applyWatch: dependencies.applyWatch,
     storage,
     stateMachine,
     transport,
@@ -200,6 +203,7 @@ export function createNodeParts(
     { nodeId, electionTicks: config.electionTicks, tickMs: options.tickMs },
     { core, storage, transport, clock, logger },
   );
+  const leadership = new LeadershipListeners({ nodeId, term: core.term() });
   const router = new MessageRouter(
     {
       nodeId,
@@ -210,6 +214,7 @@ export function createNodeParts(
     {
       ...requests,
       electionGuard,
+      leadership,
       core,
       processor,
       serving,
@@ -239,6 +244,7 @@ export function createNodeParts(
     compactor,
     marks,
     serving,
+    leadership,
     router,
   };
 }

@@ -1,4 +1,6 @@
 import type { RunningNode } from "../api/node-access.ts";
+import { identifyPeer } from "../api/admin/describe-volume.ts";
+import { type ApplyWatch, PASSIVE_APPLY_WATCH } from "../core/apply-watch.ts";
 import { servedNodeOf } from "../api/served-node.ts";
 import { randomInt } from "node:crypto";
 import { createNodeLeases, type NodeLeases } from "../api/lease/node-leases.ts";
@@ -82,6 +84,7 @@ export interface AssignedNodeDependencies {
   /** Whether calls to peers use TLS. */
   readonly security: () => OutgoingSecurity;
   readonly crashPoint: (name: string) => void;
+  readonly applyWatch?: ApplyWatch | undefined;
   /** Called when the cluster membership that this node has applied may have changed. */
   readonly peersChanged: () => void;
   /**
@@ -209,6 +212,7 @@ export class AssignedNode {
         logger: dependencies.logger,
         metrics: dependencies.metrics,
         crashPoint: dependencies.crashPoint,
+        applyWatch: kv === null ? (dependencies.applyWatch ?? PASSIVE_APPLY_WATCH) : undefined,
         // Once a read from the store has failed, the state of a custom (user-written) state machine
         // may be wrong, because its code may have caught the error and treated the row as missing.
         // This gives the Raft node that failure as the reason not to trust the state.
@@ -329,6 +333,8 @@ function createTransport(
     },
     {
       dialer: new Http2Dialer({ authorization, accepts, security }),
+      identify: async (peer, { signal = new AbortController().signal }) =>
+        await identifyPeer(peer, { authorization: authorization(), security: security(), signal }),
       introduction,
       peersChanged,
       isAbandoned,

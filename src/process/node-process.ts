@@ -589,6 +589,7 @@ export class NodeProcess implements ProcessControl {
         crashPoint,
         peersChanged: () => void this.#followMembership(),
         repairs: this.#integrity.repairs,
+        applyWatch: this.#dependencies.applyWatch,
         failed: (error) => this.#readFailed(error),
       },
     );

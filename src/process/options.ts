@@ -82,6 +82,8 @@ export interface NodeProcessOptions {
   readonly limits: NodeProcessLimits;
   readonly requestTimeoutMs: number;
   readonly shutdownGraceMs: number;
+  /** How long one call of a module's `apply` may take, or 0 for no limit. */
+  readonly commandTimeoutSeconds: number;
   readonly logRetainEntries: number;
   readonly logRetainBytes: number;
   /** The limits beyond which the history of the key-value store is compacted automatically. */
@@ -201,6 +203,11 @@ const SPECS = {
     default: "",
     repeatable: true,
     help: "passed to the module's createStateMachine; repeatable",
+  },
+  "command-timeout-seconds": {
+    placeholder: "SECONDS",
+    default: "45",
+    help: "how long a module may take to apply commands before the node names them and exits; 0 for no limit",
   },
   "tick-ms": {
     placeholder: "MS",
@@ -344,11 +351,23 @@ export const NODE_OPTION_NAMES: readonly string[] = Object.keys(SPECS);
 /** Used by scripts/gen-node-reference.mjs for the reference page. */
 export const NODE_OPTION_SPECS: Readonly<Record<string, OptionSpec>> = SPECS;
 
-const FLAGS = ["help", "version", "list-crash-points"] as const;
+const FLAGS = [
+  "help",
+  "version",
+  "list-crash-points",
+  "check-state-machine",
+  "rules-version",
+] as const;
 
 export type ParsedNodeOptions =
   | { readonly kind: "run"; readonly options: NodeProcessOptions }
   | { readonly kind: "help" | "version" | "listCrashPoints" }
+  /** Only the module is tried. With `creates`, its state machine is created too. */
+  | {
+      readonly kind: "check";
+      readonly module: Extract<StateMachineChoice, { readonly kind: "module" }>;
+      readonly creates: boolean;
+    }
   /** The options are invalid. `problems` has one sentence for each wrong option. */
   | { readonly kind: "invalid"; readonly problems: readonly string[] };
 
@@ -366,6 +385,20 @@ export function parseNodeOptions(input: {
   }
   if (reader.flag("list-crash-points")) {
     return { kind: "listCrashPoints" };
+  }
+  const creates = reader.flag("rules-version");
+  if (creates || reader.flag("check-state-machine")) {
+    const module = readStateMachine(reader);
+    const { problems } = reader;
+    return module.kind === "module" && problems.length === 0
+      ? { kind: "check", module, creates }
+      : {
+          kind: "invalid",
+          problems:
+            problems.length > 0
+              ? problems
+              : ["--check-state-machine and --rules-version need --state-machine=MODULE"],
+        };
   }
   const options = readOptions(reader);
   return reader.problems.length > 0
@@ -425,6 +458,7 @@ function readOptions(reader: OptionReader): NodeProcessOptions {
       reader.text("request-timeout-ms", { required: false }) === null
         ? 5000 + 2 * electionTicks * tickMs
         : reader.integer("request-timeout-ms", { min: 10, max: 600_000 }),
+    commandTimeoutSeconds: reader.integer("command-timeout-seconds", { min: 0, max: 86_400 }),
     shutdownGraceMs: reader.integer("shutdown-grace-ms", { min: 0, max: 3_600_000 }),
     logRetainEntries: reader.integer("log-retain-entries", { min: 1, max: 10_000_000 }),
     logRetainBytes: reader.integer("log-retain-bytes", { min: 64 * 1024, max: 64 * 1024 * MIB }),
@@ -556,6 +590,8 @@ export function nodeOptionsHelp(): string {
     "",
     ...rows,
     `  ${"--help, --version, --list-crash-points".padEnd(44)}print and exit`,
+    `  ${"--check-state-machine".padEnd(44)}load the module of --state-machine and exit`,
+    `  ${"--rules-version".padEnd(44)}also create its state machine in memory, and print the version of its rules`,
     "",
     `Every option is also an environment variable: --data-dir is ${environmentName("data-dir")}. The command line takes precedence.`,
     "RAFT_CRASH_AT=POINT or POINT@N kills the process at a named point, for tests.",

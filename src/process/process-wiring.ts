@@ -1,3 +1,4 @@
+import type { ApplyWatch } from "../core/apply-watch.ts";
 import type { Registry } from "prom-client";
 import type { Storage } from "../storage/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
@@ -45,6 +46,8 @@ const REQUESTS_MEMORY_SHARE = 0.1;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface NodeProcessDependencies {
+  /** Names a command that stops a custom state machine. A program that embeds a member has none. */
+  readonly applyWatch?: ApplyWatch | undefined;
   /** An open store. The process owns it from now on and closes it. */
   readonly storage: Storage;
   /**
@@ -155,6 +158,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     ...logins,
     version,
     isKv: options.stateMachine.kind === "kv",
+    isEmbedded: options.stateMachine.kind === "function",
     advertisePeerAddress: options.advertisePeerAddress,
     requestTimeoutMs: options.requestTimeoutMs,
     requestBytesMax: options.limits.requestBytesMax,

@@ -140,7 +140,13 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
     const { reason } = NATIVE_CHECKSUMS;
     logger.warn("checksums are slower, because @node-rs/crc32 cannot be loaded", { reason });
   }
+  const { CommandWatch } = await import("./poison/command-watch.ts");
+  const token = (): string => adminToken.authorization().replace(/^Bearer /, "");
   const node = new NodeProcess(options, {
+    applyWatch:
+      options.stateMachine.kind === "kv"
+        ? undefined
+        : new CommandWatch(options, { storage, token, logger }),
     // The audit log is written whatever the log level is.
     auditLogger:
       options.logLevel === "info" ? logger : createLogger({ level: "info", name: "raft-node" }),

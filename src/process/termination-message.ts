@@ -4,7 +4,7 @@ import { oneLine } from "../utils/one-line.ts";
 import { errorCode } from "../utils/thrown.ts";
 
 /** Kubernetes copies the content of this file to the pod's status. */
-const TERMINATION_FILE = "/dev/termination-log";
+export const TERMINATION_FILE = "/dev/termination-log";
 /** Kubernetes reads at most this many bytes of a termination message. */
 const BYTES_MAX = 4096;
 

@@ -17,6 +17,7 @@ import { ABANDONED_TRAILER, EPOCH_TRAILER, REMOVED_TRAILER } from "./http2-diale
 import { malformed, TransportError } from "./transport-error.ts";
 import type { PeerMetrics, TransportMetrics } from "./transport-metrics.ts";
 import {
+  type IdentifyPeer,
   type Introduction,
   type PeerAddress,
   type PeerContact,
@@ -77,6 +78,7 @@ export interface GrpcTransportOptions {
 
 export interface GrpcTransportDependencies {
   readonly dialer: PeerDialer;
+  readonly identify?: IdentifyPeer;
   /**
    * Called whenever the transport's list of peers has been replaced, for example after a membership
    * change.
@@ -272,6 +274,10 @@ export class GrpcTransport implements Transport {
 
   contactOf(nodeId: NodeId): PeerContact {
     return this.#links.get(nodeId)?.contact ?? "none";
+  }
+
+  get identify(): IdentifyPeer | undefined {
+    return this.#dependencies.identify;
   }
 
   redial(nodeId: NodeId): void {

@@ -5,6 +5,7 @@ import { endChunks } from "./chunks.ts";
 import type {
   MemberVolume,
   PeerAddress,
+  PeerIdentity,
   PeerMessage,
   SnapshotTransfer,
   Transport,
@@ -85,6 +86,12 @@ export class MemoryNetwork {
   formatVersionOf(nodeId: NodeId, askedBy: NodeId): number | null {
     const isCut = this.#cut.has(linkName(nodeId, askedBy));
     return isCut ? null : (this.#members.get(nodeId)?.formatVersion ?? null);
+  }
+
+  /** Returns the started member with this address, or null if `askedBy` cannot reach one. */
+  peerAt(address: string, askedBy: NodeId): PeerAddress | null {
+    const found = [...this.#members.values()].find(({ peer }) => peer.address === address)?.peer;
+    return found === undefined || this.#cut.has(linkName(found.nodeId, askedBy)) ? null : found;
   }
 
   volumeReports(to: NodeId): readonly VolumeReport[] {
@@ -247,6 +254,13 @@ export class MemoryTransport implements Transport {
     this.#network.attach(this);
     this.#receiver = receiver;
     return Promise.resolve();
+  }
+
+  identify(address: string): Promise<PeerIdentity> {
+    const peer = this.#network.peerAt(address, this.peer.nodeId);
+    return peer === null
+      ? Promise.reject(new Error(`no node is reached at ${address}`))
+      : Promise.resolve(peer);
   }
 
   send(message: PeerMessage): void {

@@ -23,6 +23,20 @@ export interface PeerAddress {
   readonly storeId: string;
 }
 
+/** What the node at an address says about itself. */
+export interface PeerIdentity {
+  readonly nodeId: NodeId;
+  readonly storeId: string;
+  /** It is absent if the transport connects only the nodes of one cluster. */
+  readonly clusterId?: string;
+}
+
+/** Asks the node at an address who it is. Rejects soon if it does not answer or has no id yet. */
+export type IdentifyPeer = (
+  address: string,
+  options: { readonly signal?: AbortSignal | undefined },
+) => Promise<PeerIdentity>;
+
 /**
  * How clients reach a member. Each member sends this to its peers, because a client may ask any
  * member for the list of all members.
@@ -180,6 +194,8 @@ export interface Transport {
    * transport lacks this property, callers assume that an attempt takes no time.
    */
   readonly attemptMs?: number;
+  /** Without this method, `addPeer` needs the peer to be added by `addLearner` first. */
+  readonly identify?: IdentifyPeer | undefined;
   /** Closes the connection to a peer and opens a new one at once. */
   redial?(nodeId: NodeId): void;
   /**

@@ -76,6 +76,8 @@ export class FakeApiServer {
     pod: string,
     request: FakeRequest,
   ) => { readonly status: number; readonly body: string } | null = () => null;
+  /** Returns the log of a pod's current or previous process, or null if it has none. */
+  log: (pod: string, isPrevious: boolean) => string | null = () => null;
   /** The `status` of a review, such as a TokenReview, by its plural and `spec`. */
   review: (plural: string, spec: unknown) => Json = () => ({});
   readonly #answers = new FakeApiAnswers({ objects: this.objects });
@@ -254,6 +256,12 @@ export class FakeApiServer {
           throw new FakeRefusal(503, "ServiceUnavailable", `error trying to reach service: ${pod}`);
         }
         response.writeHead(answer.status).end(answer.body);
+        return;
+      }
+      const [, logged] = /\/pods\/([^/]+)\/log$/.exec(request.path) ?? [];
+      if (logged !== undefined) {
+        const log = this.log(logged, request.query.get("previous") === "true");
+        response.writeHead(log === null ? 400 : 200).end(log ?? "container not found");
         return;
       }
       this.#answer(request, response);

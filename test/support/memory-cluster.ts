@@ -65,6 +65,9 @@ export class OpenTransport implements Transport {
   setPeers(peers: readonly PeerAddress[]): void {
     this.#inner.setPeers(peers);
   }
+  get identify(): Transport["identify"] {
+    return this.#inner.identify?.bind(this.#inner);
+  }
   formatVersionOf(nodeId: number): number | null {
     return this.#inner.formatVersionOf?.(nodeId) ?? null;
   }

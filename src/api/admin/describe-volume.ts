@@ -3,8 +3,10 @@ import { memberSecurity } from "../../grpc/member-security.ts";
 import { callUnary, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { MemberBook } from "../../storage/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
+import type { PeerIdentity } from "../../transport/types.ts";
 
 const ANSWER_MS_MAX = 1000;
+const ENROL_MS_MAX = 6000;
 
 /**
  * What a member reports about its data volume: the volume's unique id, and the cluster that the
@@ -13,7 +15,18 @@ const ANSWER_MS_MAX = 1000;
 export interface VolumeDescription {
   readonly storeId: string;
   /** Null while the volume belongs to no cluster. */
-  readonly cluster: { readonly clusterId: string; readonly book: MemberBook } | null;
+  readonly cluster: {
+    readonly clusterId: string;
+    readonly book: MemberBook;
+    readonly nodeId?: number;
+  } | null;
+}
+
+export interface VolumeCall {
+  /** The `authorization` header. */
+  readonly authorization: string;
+  readonly security: OutgoingSecurity;
+  readonly signal: AbortSignal;
 }
 
 /**
@@ -22,31 +35,74 @@ export interface VolumeDescription {
  */
 export async function describeVolume(
   address: string,
-  options: {
-    /** The `authorization` header. */
-    readonly authorization: string;
-    readonly security: OutgoingSecurity;
-    readonly signal: AbortSignal;
-  },
+  options: VolumeCall,
 ): Promise<VolumeDescription> {
-  const security = memberSecurity(options.security);
-  const channel = openChannel(address, { isShared: false, security });
-  try {
-    const answer = await callUnary(channel, {
+  const answer = await withChannel(address, options, (channel, call) =>
+    callUnary(channel, {
+      ...call,
       method: VOLUMES.Describe,
       request: {},
       deadline: Date.now() + ANSWER_MS_MAX,
-      signal: options.signal,
-      metadata: tokenMetadata(options.authorization.replace(/^Bearer /, "")),
-    });
-    const { storeId, clusterId, highestNodeId, configurationIndex } = answer;
-    const members = answer.members.map((member) => ({
-      nodeId: member.nodeId ?? 0,
-      address: member.address ?? "",
-      storeId: member.storeId ?? "",
-    }));
-    const book = { members, highestNodeId, configurationIndex };
-    return { storeId, cluster: clusterId === "" ? null : { clusterId, book } };
+    }),
+  );
+  const { storeId, clusterId, highestNodeId, configurationIndex } = answer;
+  const members = answer.members.map((member) => ({
+    nodeId: member.nodeId ?? 0,
+    address: member.address ?? "",
+    storeId: member.storeId ?? "",
+  }));
+  const book = { members, highestNodeId, configurationIndex };
+  // A member of an earlier release does not send its id, but may be in its own member list.
+  const nodeId = answer.nodeId || members.find((member) => member.storeId === storeId)?.nodeId;
+  const own = nodeId === undefined ? {} : { nodeId };
+  return { storeId, cluster: clusterId === "" ? null : { clusterId, book, ...own } };
+}
+
+/** Asks the node at `address` who it is. Rejects if it does not respond or cannot tell. */
+export async function identifyPeer(address: string, options: VolumeCall): Promise<PeerIdentity> {
+  const { storeId, cluster } = await describeVolume(address, options);
+  if (cluster?.nodeId === undefined) {
+    throw new Error(
+      cluster === null
+        ? "it belongs to no cluster yet"
+        : "it runs an earlier release, so call addLearner with its identity first",
+    );
+  }
+  return { storeId, clusterId: cluster.clusterId, nodeId: cluster.nodeId };
+}
+
+/**
+ * Asks the member at `address` to add the caller as a learner, and returns the caller's node id.
+ * Rejects with a CallError if the member does not respond or does not lead.
+ */
+export async function askToEnrol(
+  address: string,
+  request: { readonly address: string; readonly storeId: string },
+  options: VolumeCall,
+): Promise<number> {
+  const { nodeId } = await withChannel(address, options, (channel, call) =>
+    callUnary(channel, {
+      ...call,
+      method: VOLUMES.Enrol,
+      request,
+      deadline: Date.now() + ENROL_MS_MAX,
+    }),
+  );
+  return nodeId;
+}
+
+async function withChannel<Answer>(
+  address: string,
+  { authorization, security, signal }: VolumeCall,
+  ask: (
+    channel: ReturnType<typeof openChannel>,
+    call: { readonly signal: AbortSignal; readonly metadata: ReturnType<typeof tokenMetadata> },
+  ) => Promise<Answer>,
+): Promise<Answer> {
+  const channel = openChannel(address, { isShared: false, security: memberSecurity(security) });
+  try {
+    const metadata = tokenMetadata(authorization.replace(/^Bearer /, ""));
+    return await ask(channel, { signal, metadata });
   } finally {
     channel.close();
   }

@@ -21,6 +21,12 @@ export interface RequestOptions {
   readonly failsFast?: boolean | undefined;
 }
 
+/** The options of a request that has a default timeout. */
+export interface CallOptions extends Partial<RequestOptions> {
+  /** How long the request may take. If `deadlineMs` is given too, the earlier end counts. */
+  readonly timeoutMs?: number | undefined;
+}
+
 export interface ProposalResult {
   readonly index: LogIndex;
   readonly term: Term;

@@ -1,3 +1,4 @@
+import { commandsIn } from "../../utils/failed-command.ts";
 import { integerAt, textAt } from "../../utils/json.ts";
 import { loggedReason } from "../facts/logged-reason.ts";
 
@@ -8,10 +9,12 @@ export function exitReason(terminated: unknown): string | null {
     return null;
   }
   const reason = textAt(terminated, "reason");
+  const logged = loggedReason(textAt(terminated, "message") ?? "");
+  // A process that is killed logs no reason, but it may have noted which command it was applying.
   const why =
-    reason === "OOMKilled"
+    reason === "OOMKilled" && commandsIn(logged ?? "") === null
       ? "it needed more memory than its limit"
-      : loggedReason(textAt(terminated, "message") ?? "");
+      : logged;
   const exit = `exit code ${exitCode}${reason === null ? "" : ` (${reason})`}`;
   return why === null ? exit : `${exit}: ${why}`;
 }

@@ -562,8 +562,7 @@ export class LocalHost implements Host {
     const running = process?.running ?? false;
     const { exitCode: code = null, problem: reason = "" } = process?.failure ?? {};
     const { template } = state.workload ?? record;
-    const runsOther =
-      record.stateMachine !== undefined && record.stateMachine !== state.stateMachine;
+    const runsOther = this.#pods.runsOldModule(state, record.uid);
     const upToDate = record.template.hash === template.hash && !runsOther;
     return {
       ordinal: record.ordinal,

@@ -5,9 +5,16 @@ import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { dataFolderArgument, nodeArguments } from "../crd/node-arguments.ts";
-import type { LocalState, LocalStore, PodRecord } from "./local-store.ts";
+import type {
+  LocalState,
+  LocalStore,
+  PodFailure,
+  PodRecord,
+  StartedModule,
+} from "./local-store.ts";
 import type { LocalVolumes } from "./local-volumes.ts";
 import { trimLogs } from "./log-file.ts";
+import { moduleToStart, runsOldModule } from "./module-rollout.ts";
 import { PodProcess, endProcess } from "./pod-process.ts";
 import { freePorts } from "./ports.ts";
 import type { PortSet } from "./ports.ts";
@@ -52,6 +59,8 @@ export class LocalPods {
   readonly #volumes: LocalVolumes;
   /** The process of each pod, keyed by the pod's uid. */
   readonly #processes = new Map<string, PodProcess>();
+  /** The module of each pod whose process has been started or adopted, keyed by the pod's uid. */
+  readonly #modules = new Map<string, StartedModule | undefined>();
   /**
    * The uids of the pods (node processes) that are being stopped on purpose. A pod stays here until
    * its entry in the state file is deleted, which happens after its process has ended.
@@ -101,6 +110,11 @@ export class LocalPods {
     return this.#processes.get(uid) ?? null;
   }
 
+  /** Returns true if the pod must restart because the cluster has got another module. */
+  runsOldModule(state: LocalState, uid: string): boolean {
+    return this.#modules.has(uid) && runsOldModule(state, this.#modules.get(uid));
+  }
+
   /**
    * Returns the uids of the pods (node processes of a local cluster) that are being stopped on
    * purpose right now.
@@ -124,6 +138,7 @@ export class LocalPods {
         isRunning(record.process) &&
         volumeUid === record.volumeUid
       ) {
+        this.#modules.set(record.uid, record.module);
         this.#makeProcess(record).adopt(record.process);
         kept.add(record.uid);
       }
@@ -175,18 +190,34 @@ export class LocalPods {
 
   #makeProcess(record: PodRecord): PodProcess {
     const podName = `${this.#options.clusterName}-${record.ordinal}`;
-    const process = new PodProcess(
+    // The failure of an earlier module is not recorded, so that nobody blames the new one for it.
+    let oldFailure: PodFailure | null = null;
+    const process: PodProcess = new PodProcess(
       {
         podName,
         environment: this.#options.nodeEnvironment,
         logFile: join(this.#options.logFolder, `${podName}.log`),
+        dataFolder: this.#volumes.dataFolder(record.ordinal),
       },
       {
         clock: this.#dependencies.clock,
-        command: (start) => this.#command(record, { podName, ...start }),
+        command: async (start) => {
+          const module = await moduleToStart(await this.#store.read());
+          if (module?.hash !== this.#modules.get(record.uid)?.hash) {
+            oldFailure = process.failure;
+          }
+          this.#modules.set(record.uid, module);
+          return await this.#command(record, { podName, stateMachine: module?.path, ...start });
+        },
         event: this.#dependencies.event,
         changed: this.#dependencies.changed,
-        record: (run) => this.#record({ ...record, ...run }),
+        record: ({ failure = null, ...run }) =>
+          this.#record({
+            ...record,
+            ...run,
+            failure: failure === oldFailure ? null : failure,
+            module: this.#modules.get(record.uid),
+          }),
       },
     );
     this.#processes.set(record.uid, process);
@@ -195,10 +226,14 @@ export class LocalPods {
 
   async #command(
     record: PodRecord,
-    start: { readonly podName: string; readonly isFirst: boolean },
+    start: {
+      readonly podName: string;
+      readonly isFirst: boolean;
+      readonly stateMachine: string | undefined;
+    },
   ): Promise<readonly [string, ...string[]]> {
-    const { resource, ...state } = await this.#store.read();
-    const { stateMachine = state.stateMachine } = record;
+    const { resource } = await this.#store.read();
+    const { stateMachine } = start;
     // Until the RaftCluster's status has a cluster id, a node is told to refuse a volume that the
     // other members know under another peer address, because such a volume is a copy from
     // elsewhere.
@@ -315,6 +350,7 @@ export class LocalPods {
         signal,
       );
       this.#processes.delete(uid);
+      this.#modules.delete(uid);
       await this.start(signal);
       this.#dependencies.changed();
     };

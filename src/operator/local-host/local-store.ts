@@ -47,10 +47,19 @@ export interface PodRecord {
    */
   readonly failure?: PodFailure | null;
   /**
-   * The JavaScript module with the user's state machine code that this pod still runs. Only set if
-   * another module was chosen for the cluster since the pod started.
+   * The module with which the pod's process was last started. It is absent with the key-value
+   * store, and in the state files of earlier versions.
    */
-  readonly stateMachine?: string;
+  readonly module?: StartedModule | undefined;
+}
+
+/** A module with the user's state machine code, as it was when a process started. */
+export interface StartedModule {
+  readonly path: string;
+  /** The hash of its code, or null if it could not be read. */
+  readonly hash: string | null;
+  /** The number of the cluster's last rollout at that time, or 0 if it had none. */
+  readonly rollout: number;
 }
 
 /** Describes the last time that a pod's process exited without being asked to. */
@@ -102,27 +111,14 @@ export interface LocalState {
    * load. Absent if they run the built-in key-value store.
    */
   readonly stateMachine?: string;
+  /** The last request of `local up` that all nodes run `stateMachine` with this hash. */
+  readonly rollout?: { readonly number: number; readonly hash: string | null };
   /**
    * The last deleted resource, from which the cluster can be created again on its retained volumes.
    */
   readonly deleted?: RaftCluster;
   /** The RaftUsers of the last manifest. Like the volumes, they outlive a deleted RaftCluster. */
   readonly users?: readonly LocalUser[];
-}
-
-/**
- * Returns the local cluster's state with another module of user-written state machine code. If the
- * cluster is running, its members keep their present module until they are restarted.
- */
-export function withStateMachine(
-  state: LocalState,
-  { stateMachine, isRun }: { readonly stateMachine: string; readonly isRun: boolean },
-): LocalState {
-  const { stateMachine: before } = state;
-  const pods = state.pods.map(({ stateMachine: own = before, ...pod }) =>
-    isRun && own !== undefined && own !== stateMachine ? { ...pod, stateMachine: own } : pod,
-  );
-  return { ...state, stateMachine, pods };
 }
 
 const EMPTY: LocalState = {

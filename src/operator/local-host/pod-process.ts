@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { readCommandNote } from "../../utils/failed-command.ts";
 import { errorText } from "../../utils/thrown.ts";
 import type { EventReason } from "../crd/reasons.ts";
 import { diskProblem } from "./disk-space.ts";
@@ -20,6 +21,8 @@ export interface PodProcessOptions {
   readonly environment: Readonly<Record<string, string>>;
   /** The file to which the process's standard output and standard error are appended. */
   readonly logFile: string;
+  /** The folder in which the process may leave a note about a command that has killed it. */
+  readonly dataFolder?: string;
 }
 
 export interface PodProcessDependencies {
@@ -157,7 +160,7 @@ export class PodProcess {
   }
 
   #spawn([program, ...args]: readonly [string, ...string[]]): void {
-    const { environment, logFile, podName } = this.#options;
+    const { environment, logFile, podName, dataFolder } = this.#options;
     const log = openLog(logFile);
     const from = logEnd(logFile);
     let child: ChildProcess;
@@ -181,7 +184,7 @@ export class PodProcess {
       // started, and its "error" event reports that. If it has a pid, it died at once, and its
       // "exit" event gives the reason.
       child.once("exit", (code, signal) =>
-        this.#died(describeExit({ code, signal, logFile, from })),
+        this.#died(describeExit({ code, signal, logFile, from, dataFolder })),
       );
       return;
     }
@@ -193,7 +196,7 @@ export class PodProcess {
     };
     child.once("exit", (code, signal) => {
       if (this.#state.kind === "running" && this.#state.process.pid === identity.pid) {
-        this.#died(describeExit({ code, signal, logFile, from }));
+        this.#died(describeExit({ code, signal, logFile, from, dataFolder }));
       }
     });
     this.#record(identity);
@@ -323,12 +326,14 @@ function describeExit(exit: {
   readonly logFile: string;
   /** The offset in the log file at which this process's output begins. */
   readonly from: number;
+  readonly dataFolder: string | undefined;
 }): Omit<PodFailure, "times"> {
-  const { code, signal, logFile, from } = exit;
+  const { code, signal, logFile, from, dataFolder } = exit;
+  const note = signal === null || dataFolder === undefined ? null : readCommandNote(dataFolder);
   const problem =
     signal === null
       ? `exited with code ${code}${code === 0 ? ` (see ${logFile})` : reasonIn(logFile, from)}`
-      : `killed by ${signal}`;
+      : `killed by ${signal}${note === null ? "" : `: ${note}`}`;
   return { problem, exitCode: code };
 }
 

@@ -7,6 +7,11 @@ export type FoundingPlan =
   | { readonly kind: "found"; readonly nodeId: number; readonly members: readonly MemberAddress[] }
   /** The cluster exists already. This member joins it, and the leader will send the state. */
   | { readonly kind: "join"; readonly nodeId: number }
+  /**
+   * The cluster exists and does not know this member, which must ask the leader for a node id. The
+   * leader is at one of the `addresses`.
+   */
+  | { readonly kind: "enrol"; readonly addresses: readonly string[]; readonly nextNodeId: number }
   | { readonly kind: "wait" }
   | { readonly kind: "refuse"; readonly reason: string };
 
@@ -60,7 +65,8 @@ function planExisting(
   }
   const own = book.members.find(({ address }) => address === self.address);
   if (own === undefined) {
-    return { kind: "join", nodeId: book.highestNodeId + 1 };
+    const addresses = book.members.map(({ address }) => address);
+    return { kind: "enrol", addresses, nextNodeId: book.highestNodeId + 1 };
   }
   if (own.storeId !== self.storeId) {
     return {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { AdminToken, bearerTokenIn, type TokenSet } from "../../api/admin-token.ts";
 import { describeVolume, type VolumeDescription } from "../../api/admin/describe-volume.ts";
 import type { StateMachineClient } from "../../client/typed-client.ts";
-import { initialClusterState, type RaftNode } from "../../node.ts";
+import { initialClusterState, type Leadership, type RaftNode } from "../../node.ts";
 import type { StateMachineDefinition } from "../../state-machine/definition/types.ts";
 import { decodeJson, encodeJson } from "../../state-machine/rows/json.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
@@ -18,6 +18,7 @@ import type { ListeningAddresses } from "../ports/ports.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { readVersion } from "../version.ts";
 import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
+import { enrol } from "./enrolment.ts";
 import { planFounding } from "./founding-plan.ts";
 import { checkMemberOptions, type MemberOptions } from "./member-options.ts";
 
@@ -74,7 +75,7 @@ export class Member {
     return this.#process.running().stateMachine;
   }
 
-  /** This member's id and address, to be passed to `addLearner` on another member. */
+  /** This member's id and address, to be passed to `addPeer` on the leader. */
   get self(): MemberAddress {
     const { nodeId } = this.node.position();
     return { nodeId, address: this.#address, storeId: this.#storage.identity().storeId };
@@ -133,6 +134,14 @@ export class Member {
     return createEmbeddedClient(options, { access, ended: this.#ended.signal });
   }
 
+  /**
+   * Calls `listener` with the current leadership, and then after every change, including the one to
+   * no leader when this member stops. Returns a function that ends the calls.
+   */
+  onLeadershipChange(listener: (leadership: Leadership) => void): () => void {
+    return this.node.onLeadershipChange(listener);
+  }
+
   /** Hands leadership over, answers pending requests and closes the folder. Idempotent. */
   async close(): Promise<void> {
     await this.#process.stop();
@@ -162,7 +171,8 @@ export class Member {
 /**
  * Starts a member in this process, with storage, transport, health and metrics. At the first start
  * it waits until all peers have started, and they begin a cluster together. Later starts continue
- * from the folder. A member that the cluster does not know yet waits to be added.
+ * from the folder. A member that an existing cluster does not know waits for a leader, which gives
+ * it an id and adds it as a learner.
  *
  * @throws ConfigurationError, StorageError (LOCKED if the folder is in use) or ListenError.
  */
@@ -263,6 +273,15 @@ async function beginCluster(
         );
       case "join":
         return await process.join({ clusterId, storeId, nodeId: plan.nodeId });
+      case "enrol": {
+        const call = { authorization: authorization(), security: process.security(), signal };
+        const nodeId = await enrol(self, plan, { ...call, logger });
+        if (nodeId !== null) {
+          return await process.join({ clusterId, storeId, nodeId });
+        }
+        await sleep(ASK_AGAIN_MS, undefined, { signal });
+        break;
+      }
       case "refuse":
         throw new ConfigurationError(plan.reason);
       case "wait":

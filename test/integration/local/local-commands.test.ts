@@ -146,10 +146,8 @@ describe("a local cluster in the background", () => {
       const rolled = await raftctl.run("local", "up", "it", "--state-machine", second, ...DETACHED);
 
       expect(rolled.stderr).toContain(`restart one after another with ${second}`);
-      await eventually(async () => {
-        const pods = (await raftctl.cluster())?.state.pods ?? [];
-        expect(pods.map(({ stateMachine }) => stateMachine)).toEqual(pods.map(() => undefined));
-      });
+      const pods = (await raftctl.cluster())?.state.pods ?? [];
+      expect(pods.map(({ module }) => module?.path)).toEqual(pods.map(() => second));
       await eventually(async () => {
         expect(await raftctl.run("query", '"hits"')).toMatchObject({ stdout: "5\n" });
       });

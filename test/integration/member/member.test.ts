@@ -118,6 +118,45 @@ describe("members in a program's own process", () => {
     expect(await second.query(null, { timeoutMs: 30_000 })).toBe(5);
   });
 
+  it("get different ids if they join together, and become voters in any order", async () => {
+    const first = await start(0, { peers: [] });
+    await first.propose(5);
+    const peers = addresses.slice(0, 1);
+    const joiners = await Promise.all([1, 2].map((at) => start(at, { peers })));
+    const selves = joiners.map(({ self }) => self).toSorted((a, b) => b.nodeId - a.nodeId);
+    expect(selves.map(({ nodeId }) => nodeId)).toEqual([3, 2]);
+    const voters = (): readonly number[] => first.node.status().confState.voters;
+    expect(voters()).toEqual([1]);
+
+    await expect(first.node.addPeer(2, selves[0]?.address ?? "")).rejects.toThrow(
+      `node 2 has the address ${selves[1]?.address}`,
+    );
+    await Promise.all(selves.map(({ nodeId, address }) => first.node.addPeer(nodeId, address)));
+
+    expect(new Set(voters())).toEqual(new Set([1, 2, 3]));
+    expect(await Promise.all(joiners.map((member) => member.query()))).toEqual([5, 5]);
+  });
+
+  it("do not add a member of another cluster", async () => {
+    const first = await start(0, { peers: [] });
+    const stranger = await start(1, { peers: [], clusterId: "other" });
+
+    await expect(first.node.addPeer(2, stranger.self.address)).rejects.toThrow(
+      "belongs to cluster other, not to raftcluster",
+    );
+    expect(first.node.status().memberBook.members).toHaveLength(1);
+  });
+
+  it("report when they begin and cease to lead", async () => {
+    const member = await start(0, { peers: [] });
+    const seen: boolean[] = [];
+    member.onLeadershipChange(({ isLeader }) => seen.push(isLeader));
+    await member.propose(1);
+    await member.close();
+
+    expect(seen.slice(-2)).toEqual([true, false]);
+  });
+
   it("need a token to reach other machines", async () => {
     await expect(start(0, { peers: ["10.0.0.1:2380"] })).rejects.toThrow(
       /10.0.0.1:2380 is not on this machine: set nodeOptions\["admin-token-file"\]/,

@@ -243,7 +243,7 @@ describe("a known bug does not occur: a persist error is logged, or panics", () 
 
     expect(error).toBeInstanceOf(RaftError);
     expect(error).toMatchObject({ code: "STATE_MACHINE", cause: bug });
-    expect(String(error)).toContain("indexes 3 to 3");
+    expect(String(error)).toContain("the command at index 3:");
     expect(await rejection(proposal)).toMatchObject({ code: "OUTCOME_UNKNOWN" });
   });
 });

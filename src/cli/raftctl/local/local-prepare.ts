@@ -10,8 +10,9 @@ import {
   localVolumes,
   runLock,
 } from "../../../operator/local-host/local-host.ts";
-import { applied, LocalStore, withStateMachine } from "../../../operator/local-host/local-store.ts";
+import { applied, LocalStore } from "../../../operator/local-host/local-store.ts";
 import type { LocalState } from "../../../operator/local-host/local-store.ts";
+import { withModule } from "../../../operator/local-host/module-rollout.ts";
 import type { JsonObject } from "../../../operator/crd/schema.ts";
 import { isRestoreUnfinished } from "../../../process/identity/unfinished-restore.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -20,6 +21,7 @@ import { usage } from "../shell/command-line.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
+import { planModuleChange } from "./local-module.ts";
 import { announceShrinking } from "./local-shrinking.ts";
 import { type ManifestFile, readManifest } from "./manifest-file.ts";
 import { announceRemovals, checkUsers, withUsers } from "./users-apply.ts";
@@ -80,6 +82,7 @@ export async function prepareCluster(
   const store = new LocalStore({ folder });
   const before = await store.read();
   await checkStateMachine({ key, folder, before, stateMachine });
+  const moduleChange = await planModuleChange(context, { root, key }, stateMachine);
   const isNew = before.resource === null;
   if (isNew && (await isRestoreUnfinished(localVolumes(folder).dataFolder(0)))) {
     const again = hintLine(context, `snapshot restore FILE ${key.name}`);
@@ -142,11 +145,10 @@ export async function prepareCluster(
       .catch(rethrow);
     announceRemovals(context, after);
   }
-  if (stateMachine !== null && stateMachine !== before.stateMachine) {
-    const isRun = holder !== null;
-    await store.change((state) => withStateMachine(state, { stateMachine, isRun }), signal);
-    if (isRun) {
-      context.terminal.note(`the members restart one after another with ${stateMachine}`);
+  if (moduleChange !== null) {
+    await store.change((state) => withModule(state, moduleChange.module), signal);
+    if (moduleChange.note !== null) {
+      context.terminal.note(moduleChange.note);
     }
   }
   return { root, key };

@@ -26,6 +26,7 @@ import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { closedAs } from "../../../operator/crd/closed-cluster.ts";
 import { askNodes } from "../status/node-answers.ts";
 import { conditionStatus } from "./local-get.ts";
+import { isModuleInForce } from "./local-module.ts";
 
 const LOOK_EVERY_MS = 200;
 const WRITE_MAX_MS = 2000;
@@ -68,7 +69,12 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
     if (sentence !== null && sentence !== reported) {
       const writable = await writableUrls(cluster, signal);
       const isComplete = writable.length === clientEndpoints(cluster).length;
-      if (sentence === READY && areAllThere(cluster) && isComplete) {
+      if (
+        sentence === READY &&
+        areAllThere(cluster) &&
+        isComplete &&
+        (await isModuleInForce(cluster, signal))
+      ) {
         return cluster;
       }
       if (sentence !== READY && writable.length > 0) {

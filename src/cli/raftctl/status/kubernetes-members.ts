@@ -1,4 +1,5 @@
 import { assertNever } from "../../../utils/assert.ts";
+import { commandsIn } from "../../../utils/failed-command.ts";
 import type { ClusterView, MemberView } from "./cluster-view.ts";
 import { damageSummary, integrityOfGauges } from "./integrity-view.ts";
 import { machineOfGauges } from "./machine-view.ts";
@@ -41,11 +42,13 @@ export function withAnswers(
       if (answer === undefined) {
         return known;
       }
+      // A command that stops the member explains why it is silent or has no leader.
+      const blame = commandsIn(known.problem) === null ? {} : { problem: known.problem };
       switch (answer.kind) {
         case "gauges":
-          return withGauges(known, answer, leader);
+          return { ...withGauges(known, answer, leader), ...blame };
         case "away":
-          return { ...known, term: null, ready: false, problem: answer.problem };
+          return { ...known, term: null, ready: false, problem: answer.problem, ...blame };
         case "forbidden":
           return known;
         default:

@@ -4,6 +4,7 @@ import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { isIoErrorExit } from "../../../operator/facts/failing-disk.ts";
 import { diskProblem } from "../../../operator/local-host/disk-space.ts";
 import type { PodFailure } from "../../../operator/local-host/local-store.ts";
+import { isRollingOutModule, runsOldModule } from "../../../operator/local-host/module-rollout.ts";
 import { lacksInodes } from "../../../utils/exhaustion.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { shortageOf } from "./cluster-view.ts";
@@ -153,8 +154,13 @@ export async function untilStuck(
       }
     }
     const isReplaced = cluster !== null && isBeingReplaced(cluster);
+    // A new module may be what ends a stall, as when a command has crashed every member.
+    const isRolling = cluster !== null && isRollingOutModule(cluster.state);
     const lasting = troubles.find(
-      ({ pod, timesEnded }) => timesEnded === 0 && !(isReplaced && pod !== null),
+      ({ pod, timesEnded, exitCode }) =>
+        timesEnded === 0 &&
+        !(isReplaced && pod !== null) &&
+        !(isRolling && exitCode === EXIT_CODE.failure),
     );
     const nowMs = performance.now();
     if (lasting === undefined) {
@@ -189,14 +195,16 @@ function isReplacedAutomatically(
 /**
  * Returns the cluster without its old pod failures, so that only new ones remain. `earlier` maps
  * each pod's uid to its number of failures at an earlier time, and a failure is old if that number
- * has not changed.
+ * has not changed, or if the pod has not got the new module yet.
  */
 function withoutFailures(
   cluster: LocalCluster,
   earlier: ReadonlyMap<string, number | undefined>,
 ): LocalCluster {
   const pods = cluster.state.pods.map((pod) =>
-    pod.failure?.times === earlier.get(pod.uid) ? { ...pod, failure: null } : pod,
+    pod.failure?.times === earlier.get(pod.uid) || runsOldModule(cluster.state, pod.module)
+      ? { ...pod, failure: null }
+      : pod,
   );
   return { ...cluster, state: { ...cluster.state, pods } };
 }

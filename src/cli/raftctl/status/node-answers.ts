@@ -26,6 +26,7 @@ import {
   isUp,
 } from "../clusters/local-clusters.ts";
 import type { AdminEndpoint, LocalCluster } from "../clusters/local-clusters.ts";
+import { readCommandNote } from "../../../utils/failed-command.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 
 /**
@@ -53,8 +54,13 @@ export async function askNodes(
 
 /** Explains why an admin call failed, because gRPC's own message does not help the user. */
 export async function explainFailure(error: AdminError, endpoint: AdminEndpoint): Promise<string> {
+  const { local } = endpoint;
   return (
-    endpoint.local?.failure?.problem ?? endpoint.whyAway?.() ?? (await problemOf(error, endpoint))
+    local?.failure?.problem ??
+    // A member that is stuck in a command cannot answer, but its watchdog has left a note.
+    (local === undefined ? null : readCommandNote(local.dataFolder)) ??
+    endpoint.whyAway?.() ??
+    (await problemOf(error, endpoint))
   );
 }
 

@@ -88,6 +88,16 @@ export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair"
     run: async (context) => (await import("../member/member-read.ts")).memberRead(context),
   },
   {
+    name: "failed-command",
+    ...OPTIONAL_CLUSTER,
+    options: REQUEST,
+    summary: "print the command that crashes or hangs the members",
+    details:
+      "Use this if your own state machine stops every member at the same log index. The command is read from the members' log output, so no member has to run. The exit code is 1 if no member reports such a command.",
+    examples: { "Save the command for a unit test": "raftctl failed-command demo >command.json" },
+    run: async (context) => (await import("../member/failed-command.ts")).failedCommand(context),
+  },
+  {
     name: "force-delete",
     ...OPTIONAL_CLUSTER,
     options: [...JSON_OUTPUT, "cluster", "namespace", ...KUBECTL_OPTIONS],

@@ -1,0 +1,169 @@
+import { execFile } from "node:child_process";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import type { NodeMachine } from "../../../operator/facts/node-machine.ts";
+import type { StartedModule } from "../../../operator/local-host/local-store.ts";
+import { hashIfReadable, isRollingOutModule } from "../../../operator/local-host/module-rollout.ts";
+import { isRunning } from "../../../operator/local-host/process-identity.ts";
+import { MIB } from "../../../utils/byte-units.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import {
+  adminEndpoints,
+  isUp,
+  type LocalCluster,
+  readCluster,
+} from "../clusters/local-clusters.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type CommandContext, hintLine } from "../shell/context.ts";
+import { nodeEnvironment } from "../shell/node-command.ts";
+import { askNodes } from "../status/node-answers.ts";
+
+const ANSWER_MS_MAX = 3000;
+const CHECK_SECONDS_MAX = 60;
+
+export interface ModuleChange {
+  readonly module: Pick<StartedModule, "path" | "hash">;
+  /** What to tell the user once the change is stored, or null if no member restarts. */
+  readonly note: string | null;
+}
+
+/**
+ * Finds out whether `local up` changes the cluster's module, because `given` is another file or
+ * because the code was rebuilt. Returns null if it does not. This changes nothing yet.
+ *
+ * @throws CliError if the members of an existing cluster could not run the new code.
+ */
+export async function planModuleChange(
+  context: CommandContext,
+  { root, key }: { readonly root: string; readonly key: ClusterKey },
+  given: string | null,
+): Promise<ModuleChange | null> {
+  const cluster = await readCluster(root, key);
+  const before = cluster?.state.stateMachine;
+  const path = given ?? before;
+  if (path === undefined) {
+    return null;
+  }
+  const module = { path, hash: await hashIfReadable(path) };
+  if (cluster === null || before === undefined) {
+    return { module, note: null };
+  }
+  const { pods, rollout } = cluster.state;
+  const running = pods.filter(({ process }) => process !== null && isRunning(process));
+  // An earlier release has not recorded what code it started, so the code is assumed to be the same
+  // unless the user names a module.
+  const isUnknown = running.some((pod) => pod.module === undefined);
+  if (given === null && isUnknown) {
+    return null;
+  }
+  if (isUnknown && cluster.runBy !== null) {
+    throw new CliError(
+      `the members of ${key.name} were started by an earlier release, which cannot roll out ${path}: run ${hintLine(context, `local stop ${key.name}`)} first`,
+      EXIT_CODE.unavailable,
+    );
+  }
+  const differs = running.some(
+    (pod) => pod.module?.path !== path || pod.module.hash !== module.hash,
+  );
+  if (!differs && path === before && rollout?.hash === module.hash) {
+    return null;
+  }
+  await checkModule(context, cluster, path);
+  const what = path === before ? "the module has changed, so " : "";
+  const isRestarting = differs || (cluster.runBy !== null && running.length < pods.length);
+  return {
+    module,
+    note: isRestarting ? `${what}the members restart one after another with ${path}` : null,
+  };
+}
+
+/** Returns true once all members run the last module, and the cluster uses its rules. */
+export async function isModuleInForce(
+  cluster: LocalCluster,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (cluster.state.stateMachine === undefined) {
+    return true;
+  }
+  if (isRollingOutModule(cluster.state)) {
+    return false;
+  }
+  const machines = await machinesOf(cluster, signal);
+  const knownByAll = Math.min(...machines.map(({ knownRulesVersion }) => knownRulesVersion ?? 0));
+  return machines.every(({ rulesVersion }) => (rulesVersion ?? 0) >= knownByAll);
+}
+
+/** Returns what the members that respond say about their state machines. */
+async function machinesOf(
+  cluster: LocalCluster,
+  signal: AbortSignal,
+): Promise<readonly NodeMachine[]> {
+  const endpoints = isUp(cluster) ? await adminEndpoints(cluster) : [];
+  const answers = await askNodes(endpoints, { deadlineMs: ANSWER_MS_MAX, signal });
+  return answers.flatMap(({ status }) =>
+    status?.state === "Assigned" ? (status.machine ?? []) : [],
+  );
+}
+
+/** @throws CliError if the module cannot be loaded, or its rules are older than those in force. */
+async function checkModule(
+  context: CommandContext,
+  cluster: LocalCluster,
+  path: string,
+): Promise<void> {
+  const machines = await machinesOf(cluster, context.signal);
+  const inForce = Math.max(0, ...machines.map(({ rulesVersion }) => rulesVersion ?? 0));
+  const trial = await tryModule(context, path, { needsVersion: inForce > 1 });
+  const problem =
+    trial.kind === "failed"
+      ? trial.problem
+      : trial.version < inForce
+        ? `${path} has version ${trial.version} of the rules, but ${cluster.key.name} already uses version ${inForce}, so its version must be at least ${inForce}`
+        : null;
+  if (problem !== null) {
+    const isOverwritten = isUp(cluster) && path === cluster.state.stateMachine;
+    const risk = isOverwritten
+      ? "; correct the file soon, because a member that dies loads it"
+      : "";
+    throw new CliError(`${problem}\nnothing was changed${risk}`, EXIT_CODE.configuration);
+  }
+}
+
+type Trial =
+  | { readonly kind: "loaded"; readonly version: number }
+  | { readonly kind: "failed"; readonly problem: string };
+
+/** Loads the module in a process of its own, because its code may exit, hang or print. */
+function tryModule(
+  { nodeCommand: [program, ...first], environment, signal }: CommandContext,
+  path: string,
+  { needsVersion }: { readonly needsVersion: boolean },
+): Promise<Trial> {
+  const check = needsVersion ? "--rules-version" : "--check-state-machine";
+  const options = {
+    env: nodeEnvironment(environment),
+    signal,
+    timeout: CHECK_SECONDS_MAX * 1000,
+    killSignal: "SIGKILL",
+    maxBuffer: 16 * MIB,
+  } as const;
+  return new Promise((resolve, reject) => {
+    execFile(program, [...first, check, `--state-machine=${path}`], options, (error, out, err) => {
+      const verdict = /the state machine can be loaded(?:, and has version (\d+))?/.exec(out);
+      if (signal.aborted) {
+        reject(new CliError("interrupted: nothing was changed", EXIT_CODE.interrupted));
+      } else if (error === null && verdict !== null) {
+        resolve({ kind: "loaded", version: Number(verdict[1] ?? 1) });
+      } else {
+        const why =
+          error?.killed === true
+            ? `it has not loaded within ${CHECK_SECONDS_MAX} seconds`
+            : `it ended the process with ${error?.signal ?? `code ${error?.code ?? 0}`}`;
+        const [, said] = /^raft-node: ([^]*)/m.exec(err) ?? [];
+        resolve({
+          kind: "failed",
+          problem: said?.trim() ?? `cannot load the state machine ${path}: ${why}`,
+        });
+      }
+    });
+  });
+}

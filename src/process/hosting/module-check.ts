@@ -1,0 +1,22 @@
+import { MemoryStateStore } from "../../state-machine/memory-state-store.ts";
+import { importStateMachine, type StateMachineModule } from "./state-machine-module.ts";
+
+/**
+ * Tries a module without a volume or a cluster. With `creates`, the state machine is also created
+ * on an empty store in memory, and the result has the version of its rules if it has one.
+ *
+ * @throws ConfigurationError, and whatever the module throws while it creates its state machine.
+ */
+export async function checkModule(
+  module: StateMachineModule,
+  { creates }: { readonly creates: boolean },
+): Promise<{ readonly rulesVersion: number | null }> {
+  const create = await importStateMachine(module);
+  if (!creates) {
+    return { rulesVersion: null };
+  }
+  const machine = await create({ store: new MemoryStateStore() });
+  const rulesVersion = machine.rulesVersions?.known ?? null;
+  await machine.close();
+  return { rulesVersion };
+}

@@ -1,0 +1,73 @@
+/**
+ * The thread that notices a command that never ends. It shares nothing but a few numbers with the
+ * main thread, which may be stuck in an endless loop.
+ */
+import { writeSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { workerData } from "node:worker_threads";
+import { commandsText, FAILED_COMMAND_ADVICE } from "../../utils/failed-command.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { LastNote } from "./last-note.ts";
+import { END_HUNG, type WatchdogData, WatchdogMemory } from "./watchdog-memory.ts";
+
+const WARN_AFTER_SECONDS = 3;
+/** How long the main thread gets to log where it is stuck, before the process is killed. */
+const KILL_AFTER_SECONDS = 20;
+
+const { memory: buffer, dataDir, timeoutSeconds }: WatchdogData = workerData;
+const memory = new WatchdogMemory(buffer);
+const note = new LastNote(dataDir, (error) => log(`no note was left: ${errorText(error)}`));
+let observed: number | null = null;
+// Seconds are counted and not measured, so that a process that was suspended does not look hung.
+let seconds = 0;
+
+setInterval(() => {
+  const running = memory.runningCall();
+  seconds = running !== null && running === observed ? seconds + 1 : 0;
+  observed = running;
+  const applying = `applying ${commandsText(memory.commands())}`;
+  if (seconds === timeoutSeconds) {
+    const sentence = `the state machine hangs: ${applying} took longer than the ${timeoutSeconds} s of --command-timeout-seconds; ${FAILED_COMMAND_ADVICE}`;
+    leaveNote(sentence);
+    endProcess(sentence).catch((error: unknown) => {
+      log(`the main thread cannot be interrupted: ${errorText(error)}`);
+      process.kill(process.pid, "SIGKILL");
+    });
+  } else if (seconds === WARN_AFTER_SECONDS && seconds < timeoutSeconds) {
+    leaveNote(
+      `${applying} takes more than ${seconds} s; if the process has died, it probably ran out of memory`,
+    );
+  }
+}, 1000);
+
+function leaveNote(sentence: string): void {
+  note.write(sentence);
+  memory.markNoted();
+  log(sentence);
+}
+
+/**
+ * Makes the main thread end the process. Only the inspector can interrupt a loop there, and a
+ * signal would not do, because the first process of a container cannot even kill itself.
+ */
+async function endProcess(sentence: string): Promise<void> {
+  const { Session } = await import("node:inspector");
+  const session = new Session();
+  session.connectToMainThread();
+  const call = `globalThis[Symbol.for(${JSON.stringify(END_HUNG)})](${JSON.stringify(sentence)})`;
+  session.post("Runtime.evaluate", { expression: call });
+  session.disconnect();
+  await sleep(KILL_AFTER_SECONDS * 1000);
+  throw new Error("it is blocked outside JavaScript");
+}
+
+/** Writes to the file descriptor, because a thread's `process.stderr` needs the main thread. */
+function log(msg: string): void {
+  const record = { level: "warn", time: new Date().toISOString(), name: "raft-node", msg };
+  try {
+    writeSync(2, `${JSON.stringify(record)}\n`);
+  } catch (error) {
+    // A log that is full or closed must not keep the watchdog from ending the process.
+    process.emitWarning(`the watchdog cannot log: ${errorText(error)}`);
+  }
+}

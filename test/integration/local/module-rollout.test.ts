@@ -1,0 +1,88 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
+import { sized } from "../../support/test-size.ts";
+
+const DETACHED = ["--detach", "--timeout", "3600"] as const;
+const REPLICAS = sized({ short: 1, full: 3 });
+
+/** A cluster whose module gets everything from another file, which `build` writes. */
+async function start(source: string) {
+  const raftctl = await RaftctlProcess.create(`  replicas: ${REPLICAS}\n`);
+  const module = join(raftctl.root, "main.mjs");
+  const build = (text: string) => writeFile(join(raftctl.root, "rules.mjs"), text);
+  await writeFile(module, 'export * from "./rules.mjs";\n');
+  await build(source);
+  const first = ["-f", raftctl.manifest, "--state-machine", module];
+  const started = await raftctl.run("local", "up", ...first, ...DETACHED);
+  expect(started.code, started.stderr).toBe(0);
+  return {
+    raftctl,
+    build,
+    up: () => raftctl.run("local", "up", "it", ...DETACHED),
+    pids: async () => (await raftctl.cluster())?.state.pods.map(({ process }) => process?.pid),
+  };
+}
+
+function rules(version: number): string {
+  return `export const version = ${version}, query = () => ${version};
+    export const apply = (_command, _rows, context) => context.version;`;
+}
+
+describe("local up for a running cluster with a custom state machine", () => {
+  it("rolls out a rebuilt module before it returns, and refuses a broken or older one", async () => {
+    const { raftctl, build, up, pids } = await start(rules(1));
+
+    await build(rules(2));
+    const rolled = await up();
+    expect([rolled.code, rolled.stderr]).toEqual([0, expect.stringContaining("has changed")]);
+    expect((await raftctl.run("query")).stdout).toBe("2\n");
+    expect((await raftctl.run("propose", "0")).stdout).toBe("2\n");
+    const running = await pids();
+
+    for (const [source, reason] of [
+      ["export const apply = (;", "cannot load the state machine"],
+      ["process.exit(0);", "it ended the process with code 0"],
+      [rules(1), "has version 1 of the rules, but it already uses version 2"],
+    ] as const) {
+      await build(source);
+      const refused = await up();
+      expect([refused.code, refused.stderr]).toEqual([78, expect.stringContaining(reason)]);
+    }
+    await build(rules(2));
+    const same = await up();
+    expect([same.code, same.stderr]).toEqual([0, expect.not.stringContaining("restart")]);
+    expect(await pids()).toEqual(running);
+  });
+
+  it("leads from a command that crashes every member to a corrected module", async () => {
+    const module = (poison: string): string => `export const query = (_, rows) => rows.get("last");
+      export function apply(command, rows) {
+        if (command.secret) { ${poison} }
+        rows.put("last", command);
+      }`;
+    const { raftctl, build, up } = await start(module("const deep = () => deep() + 1; deep();"));
+    await raftctl.run("propose", '"good"');
+    expect((await raftctl.run("failed-command")).code).toBe(1);
+
+    await raftctl.run("propose", '{"secret":"hunter2"}', "--timeout", "2");
+
+    const { index } = await eventually(async () => {
+      const found = await raftctl.run("failed-command", "--json");
+      expect(JSON.parse(found.stdout)).toMatchObject({ command: { secret: "hunter2" } });
+      return JSON.parse(found.stdout);
+    });
+    await eventually(async () => {
+      expect((await raftctl.run("status")).stderr).toContain(`the command at index ${index}`);
+    });
+    expect((await raftctl.run("local", "logs")).stdout).not.toContain("hunter2");
+
+    await build(module('throw new Error("no secrets");'));
+    const corrected = await up();
+    expect(corrected.code, corrected.stderr).toBe(0);
+    expect((await raftctl.run("query")).stdout).toBe('"good"\n');
+    expect((await raftctl.run("failed-command")).code).toBe(1);
+  });
+});
