@@ -23,7 +23,7 @@ export function createApplicationParts(
 ): ApplicationParts {
   const { rules, rows } = dependencies;
   const application = new Application(options, dependencies);
-  const wrap = (command: Uint8Array): Uint8Array => application.stampSwitch(command);
+  const wrap = (command: Uint8Array): Uint8Array | null => application.stampSwitch(command);
   const format = { version: FORMAT_VERSION_STAMPS, delayMs: options.newFormatsAfterMs };
   return {
     application,

@@ -15,8 +15,8 @@ export interface RulesSwitchDependencies {
    * the peer is not connected.
    */
   readonly knownBy: (nodeId: NodeId) => number | null;
-  /** Returns the bytes to propose for the command that switches the rules. */
-  readonly wrap?: (command: Uint8Array) => Uint8Array;
+  /** Returns the bytes to propose for the command that switches the rules, or null to wait. */
+  readonly wrap?: (command: Uint8Array) => Uint8Array | null;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -61,8 +61,9 @@ export class RulesSwitch implements Disposable {
   async #switch(call: { readonly deadlineMs: number }): Promise<void> {
     const { node, rules, logger, wrap = (command) => command } = this.#dependencies;
     const version = this.#knownByAll();
-    if (version > rules.used()) {
-      await node.propose(wrap(rules.switchTo(version)), call);
+    const proposal = version > rules.used() ? wrap(rules.switchTo(version)) : null;
+    if (proposal !== null) {
+      await node.propose(proposal, call);
       logger.info("all members use a new version of the state machine's rules", { version });
     }
   }

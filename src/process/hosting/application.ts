@@ -78,12 +78,13 @@ export class Application implements ApplicationPort {
 
   /**
    * Returns the bytes to propose for a switch of the rules. If all members support stamps, it gets
-   * one, so that the new version of a module can rely on them from its first command.
+   * one, so that the new version of a module can rely on them from its first command. Returns null
+   * while this member does not know the time.
    */
-  stampSwitch(command: Uint8Array): Uint8Array {
+  stampSwitch(command: Uint8Array): Uint8Array | null {
     const { knownByAll } = this.#dependencies.node.status().formats;
     return this.rows !== null && knownByAll >= FORMAT_VERSION_STAMPS
-      ? encodeStamped({ timeMs: 0, caller: null }, command)
+      ? this.#stampOwn(command)
       : command;
   }
 
@@ -133,7 +134,19 @@ export class Application implements ApplicationPort {
       member.nodeId === nodeId ? rules.known : (knownBy(member.nodeId) ?? absent),
     );
     const command = rules.switchTo(Math.max(rules.used(), Math.min(rules.known, ...known)));
-    await node.propose(encodeStamped({ timeMs: 0, caller: null }, command), call);
+    const stamped = this.#stampOwn(command);
+    if (stamped !== null) {
+      await node.propose(stamped, call);
+    }
+  }
+
+  /**
+   * The cluster's first stamp needs the true time, because commands without a stamp may still be on
+   * their way from other members, and they get the time of the last stamp.
+   */
+  #stampOwn(command: Uint8Array): Uint8Array | null {
+    const timeMs = this.nowMs();
+    return timeMs === null ? null : encodeStamped({ timeMs, caller: null }, command);
   }
 
   async #allSupportStamps(): Promise<boolean> {
@@ -192,10 +205,11 @@ export class Application implements ApplicationPort {
   /** Resolves without success if another attempt may succeed. */
   async #prepare(caller: string | null): Promise<void> {
     const { clock, wallMs } = this.#dependencies;
+    const deadlineMs = clock.now() + PREPARE_MS_MAX;
     try {
-      await this.begin({ deadlineMs: clock.now() + PREPARE_MS_MAX, caller });
+      await this.begin({ deadlineMs, caller });
     } catch (error) {
-      if (!mayRepeat(error)) {
+      if (!mayRepeat(error, { hasTimedOut: clock.now() >= deadlineMs })) {
         throw error;
       }
     }
@@ -203,14 +217,18 @@ export class Application implements ApplicationPort {
   }
 }
 
-function mayRepeat(error: unknown): boolean {
+/**
+ * A member that is waiting for a snapshot answers NOT_LEADER at once. Repeating that attempt would
+ * never yield to the event loop, so the client gets the error and tries another member.
+ */
+function mayRepeat(error: unknown, { hasTimedOut }: { readonly hasTimedOut: boolean }): boolean {
   if (!(error instanceof RaftError)) {
     return false;
   }
   const { detail } = error;
   return detail.code === "PROPOSAL_DROPPED"
     ? detail.reason === "expired" || detail.reason === "overwritten"
-    : detail.code === "OUTCOME_UNKNOWN" || detail.code === "NOT_LEADER";
+    : detail.code === "OUTCOME_UNKNOWN" || (detail.code === "NOT_LEADER" && hasTimedOut);
 }
 
 function notPrepared(): RaftError {
