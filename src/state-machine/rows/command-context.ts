@@ -1,3 +1,4 @@
+import type { Logger } from "../../utils/logger.ts";
 import { type EntryValues, seededRandom } from "./entry-globals.ts";
 import { ruleError } from "./row-refusal.ts";
 import type { RowTimers, StampedContext } from "./types.ts";
@@ -10,49 +11,80 @@ export interface StampedParts {
   readonly timer: string | null;
 }
 
+/** What stands in for those parts until the cluster's first stamp. */
+export interface MissingParts {
+  /** Is called when a command reads one of the parts, and may throw to refuse the command. */
+  readonly missed: (feature: string) => void;
+}
+
 /**
  * The context of one command. Only `index` and `version` are own properties, because a module may
- * store or return the whole context, and must then get what it gets on an older release.
+ * store or return the whole context, and must then get what it gets on an older release. For
+ * the same reason, `now`, `random` and `timers` are undefined until the first stamp: a module's new
+ * version may destructure them while it still has to apply commands like the old one.
  */
 export class EntryContext implements StampedContext, EntryValues {
   readonly index: number;
   readonly version: number;
-  readonly #parts: StampedParts | null;
+  readonly #parts: StampedParts | MissingParts;
   #random: (() => number) | null = null;
 
-  constructor(index: number, version: number, parts: StampedParts | null) {
+  constructor(index: number, version: number, parts: StampedParts | MissingParts) {
     this.index = index;
     this.version = version;
     this.#parts = parts;
   }
 
   get now(): number {
-    return this.#stamped("now").now;
+    return this.#stamped("now", ({ now }) => now);
   }
 
   get random(): () => number {
-    this.#random ??= seededRandom(this.index, this.#stamped("random").now);
-    return this.#random;
+    return this.#stamped("random", ({ now }) => (this.#random ??= seededRandom(this.index, now)));
   }
 
   get caller(): string | null {
-    return this.#stamped("caller").caller;
+    return "missed" in this.#parts ? null : this.#parts.caller;
   }
 
   get timers(): RowTimers {
-    return this.#stamped("timers").timers;
+    return this.#stamped("timers", ({ timers }) => timers);
   }
 
   get timer(): string | null {
-    return this.#parts?.timer ?? null;
+    return "missed" in this.#parts ? null : this.#parts.timer;
   }
 
-  #stamped(name: string): StampedParts {
-    if (this.#parts === null) {
-      throw needsStamps(`context.${name}`);
+  #stamped<Part>(name: string, read: (parts: StampedParts) => Part): Part {
+    if ("missed" in this.#parts) {
+      this.#parts.missed(`context.${name}`);
+      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- as on an older release
+      return undefined as Part;
     }
-    return this.#parts;
+    return read(this.#parts);
   }
+}
+
+/** Refuses a command if its application cannot work without stamps. Otherwise it warns once. */
+export function missingParts(
+  { isRefused }: { readonly isRefused: boolean },
+  { logger }: { readonly logger: Logger },
+): MissingParts {
+  let isLogged = false;
+  return {
+    missed: (feature) => {
+      if (isRefused) {
+        throw needsStamps(feature);
+      }
+      if (!isLogged) {
+        isLogged = true;
+        const reason = needsStamps(feature).message;
+        logger.warn("the state machine has read a part of its context that is still undefined", {
+          reason,
+        });
+      }
+    },
+  };
 }
 
 export function needsStamps(feature: string): Error {

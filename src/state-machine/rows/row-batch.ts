@@ -6,7 +6,7 @@ import { crc32 } from "../../utils/crc32.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { WriteDigest } from "../row-inspection.ts";
 import type { Command, CommandResult, ProposalRefusal, StateBatch } from "../types.ts";
-import { EntryContext, needsStamps } from "./command-context.ts";
+import { EntryContext, type MissingParts, needsStamps } from "./command-context.ts";
 import { DraftRows } from "./draft-rows.ts";
 import { withEntryGlobals } from "./entry-globals.ts";
 import { encodeJson } from "./json.ts";
@@ -51,6 +51,7 @@ export interface RowBatchDependencies {
   /** The newest version of the rules that this member knows. */
   readonly known: number;
   readonly values: ValueEncoder;
+  readonly missing: MissingParts;
   readonly logger: Logger;
 }
 
@@ -227,7 +228,10 @@ export class RowBatch implements Disposable {
     const { rules, logger } = this.#dependencies;
     const [draft, books] = [this.#draft, this.#books];
     const timerCount = books?.ledger.timerCount ?? 0;
-    const parts = books && { now: books.ledger.timeMs, caller, timer, timers: books.commandTimers };
+    const parts =
+      books === null
+        ? this.#dependencies.missing
+        : { now: books.ledger.timeMs, caller, timer, timers: books.commandTimers };
     const context = new EntryContext(index, this.#version, parts);
     const call = (): Buffer => {
       const answer = rules.apply(command, this.#rows, context);

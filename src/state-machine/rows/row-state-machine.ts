@@ -17,6 +17,7 @@ import type {
   StateStage,
   StateStore,
 } from "../types.ts";
+import { type MissingParts, missingParts } from "./command-context.ts";
 import { DraftRows } from "./draft-rows.ts";
 import { decodeJson, encodeJson } from "./json.ts";
 import { type Ledger, readLedger } from "./ledger.ts";
@@ -75,6 +76,7 @@ class RowStateMachine implements StateMachine {
   readonly #store: StateStore;
   readonly #logger: Logger;
   readonly #values: ValueEncoder;
+  readonly #missing: MissingParts;
   readonly #schedule = new TimerSchedule();
   readonly #digests = new RecentDigests();
   readonly #live = new LiveQueries();
@@ -106,6 +108,8 @@ class RowStateMachine implements StateMachine {
     });
     this.#load();
     this.rowInspection = this.#inspection();
+    const isRefused = this.rowInspection.needsStamps;
+    this.#missing = missingParts({ isRefused }, { logger: this.#logger });
     this.rulesVersions = {
       known: version,
       used: () => this.#read(readVersion),
@@ -141,7 +145,13 @@ class RowStateMachine implements StateMachine {
     const results: CommandResult[] = [];
     using rows = new RowBatch(
       { view: this.#store.view(), ledger: this.#ledger },
-      { rules: this.#rules, known: this.#known, values: this.#values, logger: this.#logger },
+      {
+        rules: this.#rules,
+        known: this.#known,
+        values: this.#values,
+        missing: this.#missing,
+        logger: this.#logger,
+      },
     );
     for (const command of commands) {
       results.push(rows.apply(command));

@@ -83,7 +83,26 @@ describe("time and randomness in apply", () => {
 
     expect(await driver.apply(1)).toEqual([[{ index: 1, version: 1 }, true]]);
     expect(allRows(driver)).toEqual([]);
-    expect(await driverOf((_command, _rows, { now }) => now).apply(1)).toEqual([
+  });
+
+  it("can be destructured by a new version while the old one is in force", async () => {
+    const apply: RowRules["apply"] = (_command, _rows, { version, now, random, timers, caller }) =>
+      version === 1 ? [typeof now, typeof random, typeof timers, caller] : now;
+    const driver = driverOf(apply, { version: 2 });
+    const missing = ["undefined", "undefined", "undefined", null];
+
+    expect(await driver.apply(1, 2)).toEqual([missing, missing]);
+    expect(driver.logged.map(({ reason }) => reason)).toEqual([
+      expect.stringContaining("context.now needs format version 17"),
+    ]);
+  });
+
+  it("are required by an application that cannot work without stamps", async () => {
+    const driver = driverOf((_command, _rows, { now }) => now, {
+      idempotencyKeyOf: () => undefined,
+    });
+
+    expect(await driver.apply(1)).toEqual([
       expect.stringContaining("FAILED_PRECONDITION: context.now needs format version 17"),
     ]);
   });
