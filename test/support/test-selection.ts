@@ -22,6 +22,7 @@ export const SLOW: readonly string[] = [
   "test/simulation/archive/archive.test.ts",
   "test/simulation/archive/timelines.test.ts",
   "test/simulation/damage/damage.test.ts",
+  "test/simulation/definition/definition.test.ts",
   "test/simulation/mirror/scenes.test.ts",
   "test/simulation/replacement/replacement.test.ts",
   "test/simulation/restore-in-place.test.ts",

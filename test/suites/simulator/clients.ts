@@ -1,4 +1,6 @@
 import { ClientLoop } from "./client-loop.ts";
+import { ActionClient } from "./definition/action-client.ts";
+import { LiveReader } from "./definition/live-reader.ts";
 import { GroupClient } from "./group-client.ts";
 import type { History } from "./history.ts";
 import { KvRequests } from "./kv-requests.ts";
@@ -21,7 +23,7 @@ interface ClientDependencies {
 
 /**
  * All that ask something in a run; where the seed says so, one that compacts, one with leases, and
- * one with users.
+ * one with users. A state machine from `defineStateMachine` has typed clients too.
  */
 export function createClients(
   options: { readonly skipped: readonly number[] },
@@ -47,16 +49,17 @@ export function clientCount(options: SimOptions): number {
   return options.clients.count + otherClients(options).length;
 }
 
-function otherClients({ compacts, leases, users }: SimOptions) {
+function otherClients({ compacts, leases, users, stateMachine }: SimOptions) {
   return [
     ...(compacts ? [RevisionReader] : []),
     ...(leases ? [LeaseClient] : []),
     ...(users ? [UserClient] : []),
+    ...(stateMachine === "definition" ? [ActionClient, ActionClient, LiveReader, LiveReader] : []),
   ];
 }
 
 function createGroupClient(number: number, dependencies: ClientDependencies): GroupClient {
-  return dependencies.simulation.options.stateMachine === "rows"
+  return dependencies.simulation.options.stateMachine !== "kv"
     ? new GroupClient(
         { number, atOnceMax: SESSION_REQUESTS_MAX },
         { ...dependencies, requests: new RowRequests({ number }, dependencies) },

@@ -5,6 +5,7 @@ import { assertNever } from "../../../src/utils/assert.ts";
 import type { Random } from "../../support/random.ts";
 import { Ambushes, OCCASIONS } from "./ambush.ts";
 import type { DamageDriver } from "./damage/damage-driver.ts";
+import { continueRollout } from "./definition/rollout.ts";
 import type { History } from "./history.ts";
 import type { MembershipDriver } from "./membership.ts";
 import type { Life, SimProcess } from "./node.ts";
@@ -125,7 +126,7 @@ export class Nemesis {
       case "compact":
         return this.#compact(random);
       case "upgrade":
-        return this.#upgrade(random);
+        return this.#simulation.definition === null ? this.#upgrade(random) : this.#roll(random);
       case "leaveBehind":
         return this.#leaveLeaderBehind(random);
       case "ambush":
@@ -138,6 +139,8 @@ export class Nemesis {
         return this.#restorer.setBackOne(random, (process) => this.#restartLater(process, random));
       case "flipBit":
         return this.#damage?.flip(random) ?? null;
+      case "clockJump":
+        return this.#jumpClock(random);
       default:
         return assertNever(kind);
     }
@@ -414,6 +417,22 @@ export class Nemesis {
     this.#simulation.coverage.add("upgrades");
     this.#restartLater(process, random);
     return `node ${process.nodeId} to version ${process.version}`;
+  }
+
+  #roll(random: Random): string | null {
+    const processes = continueRollout(this.#simulation, random);
+    for (const process of processes) {
+      process.crash("to come back as version 2");
+      this.#simulation.coverage.add("upgrades");
+      this.#restartLater(process, random);
+    }
+    const places = processes.map(({ place }) => place).join(", ");
+    return places === "" ? null : `places ${places} to version 2`;
+  }
+
+  #jumpClock(random: Random): string | null {
+    const process = this.#pickRunning(random);
+    return process && (this.#simulation.definition?.clocks.jump(process, random) ?? null);
   }
 
   /**

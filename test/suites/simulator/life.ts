@@ -6,9 +6,12 @@ import {
 } from "../../../src/node.ts";
 import { DivergedError, type LogIndex, type NodeId } from "../../../src/raft/index.ts";
 import { Lessor, type LessorDependencies } from "../../../src/api/lease/lessor.ts";
+import { createApplicationParts } from "../../../src/process/chores/application-parts.ts";
 import { KvCompactor } from "../../../src/process/chores/kv-compactor.ts";
 import { KvSweeper } from "../../../src/process/chores/kv-sweeper.ts";
 import { RulesSwitch } from "../../../src/process/chores/rules-switch.ts";
+import type { Application } from "../../../src/process/hosting/application.ts";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
 import { type HistoryBounds, isBounded } from "../../../src/state-machine/kv/history-window.ts";
 import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
 import { hideSessionRows } from "../../../src/state-machine/sessions/session-rows.ts";
@@ -30,6 +33,9 @@ import { SimTransport } from "./transport.ts";
 import type { Simulation } from "./simulation.ts";
 import { type Scheduler, SimClock } from "./world.ts";
 
+/** The downgrade window is far shorter than in the product, because a run lasts seconds. */
+const NEW_FORMATS_AFTER_MS = 2000;
+
 /** A task of a process; null after it was cancelled. */
 export interface Task {
   run: (() => void) | null;
@@ -50,6 +56,8 @@ export interface AssignedParts {
   readonly kv: KvStateMachine | null;
   /** Null if the rules of the state machine never change. */
   readonly rules: RulesVersions | null;
+  /** What stamps the commands. It is null unless the run has a definition. */
+  readonly application: Application | null;
   /** Null in a run without leases. */
   readonly lessor: Lessor | null;
   readonly transport: SimTransport;
@@ -305,7 +313,7 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
   }
 
   #createParts(identity: Extract<StoreIdentity, { readonly kind: "assigned" }>): AssignedParts {
-    const { world, options, network, metrics, application } = this.#simulation;
+    const { world, options, network, metrics } = this.#simulation;
     const { nodeId, clusterId } = identity;
     const store = {
       view: () => {
@@ -315,7 +323,9 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
         return this.storage.stateView();
       },
     };
-    const inner = application.createStateMachine(this, { store: hideSessionRows(store) });
+    const inner = this.#simulation.application.createStateMachine(this, {
+      store: hideSessionRows(store),
+    });
     const machine = new SessionStateMachine({ limits: options.sessionLimits }, { store, inner });
     const transport = new SimTransport(
       {
@@ -346,7 +356,25 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
           : () => this.sleep(turns.exponential(turnMeanUs)),
     });
     const rules = inner.rulesVersions ?? null;
-    const shared = { nodeId, clusterId, node, machine, rules, transport };
+    const shared = { nodeId, clusterId, node, machine, rules, transport, application: null };
+    const { definition } = this.#simulation;
+    if (definition !== null) {
+      const { application, chores } = createApplicationParts(
+        { keepsOwnStore: false, newFormatsAfterMs: NEW_FORMATS_AFTER_MS },
+        {
+          node,
+          rules,
+          rows: inner.rowInspection ?? null,
+          formatUsed: () => this.storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min,
+          knownBy: (peer) => transport.rulesVersionOf(peer),
+          wallMs: definition.clocks.of(this),
+          clock: this.clock,
+          logger,
+        },
+      );
+      this.#housekeeping = chores;
+      return { ...shared, application, kv: null, lessor: null };
+    }
     if (!(inner instanceof KvStateMachine)) {
       this.#housekeeping = this.#createRulesSwitch(rules, { node, transport, logger });
       return { ...shared, kv: null, lessor: null };

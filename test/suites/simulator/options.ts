@@ -34,6 +34,7 @@ export const FAULT_KINDS = [
   "setBackOne",
   "flipBit",
   "hungDisk",
+  "clockJump",
 ] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
@@ -96,8 +97,10 @@ export interface SimOptions {
   /** What differs in version 2 of the software. */
   readonly raftUpgraded: RaftNodeOptions["raft"];
   readonly limits: Partial<RaftNodeOptions["limits"]>;
-  /** The default one, or a row-based one. */
-  readonly stateMachine: "kv" | "rows";
+  /** The default one, a row-based one without stamps, or one from `defineStateMachine`. */
+  readonly stateMachine: "kv" | "rows" | "definition";
+  /** The format version with which the cluster begins, if it is not the first. */
+  readonly formatVersion?: number;
   readonly sessionLimits: SessionLimits;
   /** Of the state machine's cache. */
   readonly cacheBytesMax: number;
@@ -236,10 +239,10 @@ export function drawOptions(seed: number): SimOptions {
 }
 
 /**
- * Raft assumes that a disk keeps what was written to it. These faults break that assumption, so a
- * run with them has checks of its own.
+ * These faults need checks of their own. Raft assumes that a disk keeps what was written to it, and
+ * only a custom state machine reads the wall clock.
  */
-const ONLY_BY_PROFILE = { setBack: 0, setBackOne: 0, flipBit: 0 } as const;
+const ONLY_BY_PROFILE = { setBack: 0, setBackOne: 0, flipBit: 0, clockJump: 0 } as const;
 
 /**
  * A seed leaves some kinds out and has much of others: what always comes together hides what only

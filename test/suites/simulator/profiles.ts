@@ -1,5 +1,6 @@
 import { assertNever } from "../../../src/utils/assert.ts";
 import { SESSION_LIMITS } from "../../../src/state-machine/sessions/session-table.ts";
+import { FORMAT_VERSION_STAMPS } from "../../../src/model/format-versions.ts";
 import { LARGE_VALUE_BYTES } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
 import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./options.ts";
@@ -14,6 +15,8 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  * - `in-place`: the operator restores a backup in place. No seed draws it.
  * - `rows`: a row-based state machine, whose clients have sessions and whose rules change. No seed
  *   draws it.
+ * - `definition`: a state machine from `defineStateMachine`, with timers, idempotency keys and live
+ *   queries, while members come and go and their wall clocks jump. No seed draws it.
  * - `damage`: large values are damaged and repaired, and the members compare their states. No seed
  *   draws it.
  * - `replacements`: the operator replaces members, on request and when they stay unreachable. No
@@ -31,6 +34,7 @@ export const PROFILES = [
   "restored",
   "in-place",
   "rows",
+  "definition",
   "damage",
   "replacements",
   "storage",
@@ -99,6 +103,8 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       };
     case "rows":
       return runRows(options, random);
+    case "definition":
+      return runDefinition(options, random);
     case "damage":
       return damageValues(options, random);
     default:
@@ -233,6 +239,43 @@ function runRows(options: SimOptions, random: Random): SimOptions {
       upgrade: random.pick([2, 10]),
       setBackOne: voters === 1 ? 0 : random.pick([0, 8]),
     },
+  };
+}
+
+/** Everything that the seed draws may happen, to a state machine from `defineStateMachine`. */
+function runDefinition(options: SimOptions, random: Random): SimOptions {
+  // The leader looks for due timers every 50 ms, so the ticks are of the same order.
+  const tickMs = 50;
+  const tickUs = tickMs * 1000;
+  const scale = tickMs / options.tickMs;
+  const { network, disk, clients } = options;
+  return {
+    ...options,
+    voters: random.pick([1, 3, 3, 3, 5]),
+    operator: false,
+    stateMachine: "definition",
+    // The other clusters have to switch to this format, as after an upgrade.
+    ...(random.chance(80) ? { formatVersion: FORMAT_VERSION_STAMPS } : {}),
+    compacts: false,
+    leases: false,
+    users: false,
+    tickMs,
+    network: { ...network, delayMeanUs: Math.min(network.delayMeanUs * scale, tickUs * 0.2) },
+    disk: { ...disk, syncMeanUs: Math.min(disk.syncMeanUs * scale, tickUs * 0.1) },
+    turnMeanUs: options.turnMeanUs * scale,
+    clients: {
+      ...clients,
+      count: 1,
+      thinkMeanUs: tickUs * random.pick([0.2, 0.5, 1]),
+      timeoutMs: clients.timeoutMs * scale,
+    },
+    faultWeights: {
+      ...options.faultWeights,
+      upgrade: random.pick([2, 20]),
+      clockJump: random.pick([5, 25]),
+    },
+    faultMeanUs: tickUs * random.pick([3, 8]),
+    membershipMeanUs: tickUs * random.pick([6, 12, 40]),
   };
 }
 

@@ -194,6 +194,14 @@ class Run {
     for (const [check, findLack] of goals) {
       this.#await(check, this.#liveness.convergedWithinUs, findLack);
     }
+    const { definition } = this.#simulation;
+    if (definition !== null) {
+      const withinUs = this.#liveness.convergedWithinUs;
+      this.#await("timer-fires", withinUs, () => definition.findUnfired());
+      this.#await("live-query-current", withinUs, () => definition.findOutdatedQuery());
+      this.#await("converged", withinUs, findUnconverged);
+      definition.end();
+    }
   }
 
   #lookBack(): void {

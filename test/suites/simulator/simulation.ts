@@ -11,6 +11,8 @@ import { createLogChecks, type LogChecks } from "./checks/log-checks.ts";
 import { Coverage } from "./coverage.ts";
 import { createDamageApplication } from "./damage/damage-application.ts";
 import { DamageWatch } from "./damage/damage-watch.ts";
+import { createAlarmApplication } from "./definition/alarm-application.ts";
+import { DefinitionWatch } from "./definition/definition-watch.ts";
 import { type SimStorage, SimVolume } from "./disk.ts";
 import { LeaseWatch } from "./lease-client.ts";
 import { SimNetwork } from "./network.ts";
@@ -38,6 +40,8 @@ export class Simulation {
   readonly leases: LeaseWatch = new LeaseWatch({ simulation: this });
   readonly watch: ChangeWatch = new ChangeWatch({ simulation: this });
   readonly damage: DamageWatch;
+  /** This is null unless the state machine is from `defineStateMachine`. */
+  readonly definition: DefinitionWatch | null;
   readonly application: Application;
   readonly effects: Effects = new Effects({ simulation: this });
   readonly processes: readonly SimProcess[];
@@ -76,6 +80,9 @@ export class Simulation {
     this.#logChecks = createLogChecks({ ...metadata, memberBook }, this);
     this.checks.addAll(this.#logChecks.all);
     this.checks.add(new RoleWatch({ trace: this.world.trace }));
+    this.definition =
+      options.stateMachine === "definition" ? new DefinitionWatch({ simulation: this }) : null;
+    this.checks.addAll(this.definition === null ? [] : [this.definition]);
   }
 
   get ledger(): Ledger {
@@ -259,13 +266,20 @@ export class Simulation {
     const members = this.processes
       .slice(0, this.options.operator && !this.options.operatorAdopts ? 1 : this.options.voters)
       .map((process) => process.peerAddress(process.place + 1));
-    return initialClusterState(...members);
+    const initial = initialClusterState(...members);
+    const { formatVersion } = this.options;
+    return formatVersion === undefined
+      ? initial
+      : { ...initial, memberBook: { ...initial.memberBook, formatVersion } };
   }
 }
 
 function createApplication(options: SimOptions): Application {
   if (options.stateMachine === "rows") {
     return createRowApplication(options);
+  }
+  if (options.stateMachine === "definition") {
+    return createAlarmApplication(options);
   }
   return options.damage === null ? createKvApplication(options) : createDamageApplication(options);
 }

@@ -48,9 +48,12 @@ export class MutantError extends Error {
   override readonly name = "MutantError";
 }
 
-const MUTANT_FILES: readonly string[] = ["mutants.yaml", "damage.yaml", "mirror.yaml"].map((name) =>
-  join(import.meta.dirname, name),
-);
+const MUTANT_FILES: readonly string[] = [
+  "mutants.yaml",
+  "damage.yaml",
+  "mirror.yaml",
+  "definition.yaml",
+].map((name) => join(import.meta.dirname, name));
 
 /** @throws MutantError naming the mutant and the field. */
 export function readMutants(path?: string): readonly Mutant[] {

@@ -130,7 +130,7 @@ export class SimClientEnvironment implements ClientEnvironment {
     { method, request, signal, onResponse }: MemberStream<Request, Response>,
     connect: () => Life | null,
   ): Promise<void> {
-    const { world } = this.#simulation;
+    const { world, network } = this.#simulation;
     const travel = (): Promise<void> =>
       new Promise((resolve) => void world.schedule(this.#delayUs(), resolve));
     await travel();
@@ -140,18 +140,26 @@ export class SimClientEnvironment implements ClientEnvironment {
       throw callError({ code: RPC_CODE.UNAVAILABLE, message: "connect ECONNREFUSED" });
     }
     const bytes = method.request.encode(request).finish();
+    this.#note(life, { name: method.name, bytes });
+    const ended = createDeferred<void>();
+    const fail = (code: RpcCode, message: string): void =>
+      ended.reject(callError({ code, message }));
+    const closing = new AbortController();
+    using _closing = { [Symbol.dispose]: () => closing.abort() };
+    const call = { bytes, signal: closing.signal };
     const receive = async (): Promise<void> => {
-      for await (const message of serveLiveQuery(life, { bytes, signal }, this.#simulation)) {
+      for await (const message of serveLiveQuery(life, call, this.#simulation)) {
         await travel();
-        if (life.isDead || signal.aborted) {
+        if (closing.signal.aborted) {
+          return;
+        }
+        if (!network.isCalm && this.#random.chance(ANSWERS_LOST_PERCENT)) {
+          fail(RPC_CODE.UNAVAILABLE, "Connection dropped");
           return;
         }
         onResponse(method.response.decode(message));
       }
     };
-    const ended = createDeferred<void>();
-    const fail = (code: RpcCode, message: string): void =>
-      ended.reject(callError({ code, message }));
     using _dying = life.onDeath(() => fail(RPC_CODE.UNAVAILABLE, "Connection dropped"));
     using _cancelling = onAbort(signal, () => fail(RPC_CODE.CANCELLED, "Cancelled on client"));
     life.schedule(0, () => {

@@ -11,6 +11,8 @@ import type { Simulation } from "../simulation.ts";
 
 /** Of every member, as its address says it. */
 export const CLIENT_PORT = ":2379";
+/** A process has one service, which all its live queries share. */
+const SERVICES = new WeakMap<Life, RpcService>();
 
 /**
  * A member's responses to one live query, by the real service.
@@ -30,8 +32,17 @@ export async function* serveLiveQuery(
   try {
     yield* method.call(requests(), fakeContext({ deadlineMs: Infinity, signal: call.signal }));
   } catch (error) {
-    throw toRaftStatus(error);
+    throw call.signal.aborted ? toRaftStatus(error) : statusOf(error, life, simulation);
   }
+}
+
+function statusOf(error: unknown, life: Life, { world }: Simulation): RpcError {
+  const status = toRaftStatus(error);
+  if (status.code === RPC_CODE.INTERNAL) {
+    const sentence = `node ${life.nodeId} failed at a request: ${String(status.cause)}`;
+    world.violate("client-understands", sentence);
+  }
+  return status;
 }
 
 function serviceOf(life: Life, simulation: Simulation): RpcService {
@@ -39,10 +50,14 @@ function serviceOf(life: Life, simulation: Simulation): RpcService {
   if (parts === null) {
     throw new RpcError(RPC_CODE.UNAVAILABLE, "this node has no identity yet");
   }
-  return createClientService(
-    { requestTimeoutMs: simulation.options.clients.timeoutMs, streamProposalsMax: 1 },
-    { access: accessTo(life, parts, simulation), clock: life.clock, queryBudget: null },
-  );
+  const service =
+    SERVICES.get(life) ??
+    createClientService(
+      { requestTimeoutMs: simulation.options.clients.timeoutMs, streamProposalsMax: 1 },
+      { access: accessTo(life, parts, simulation), clock: life.clock, queryBudget: null },
+    );
+  SERVICES.set(life, service);
+  return service;
 }
 
 /**
@@ -61,18 +76,13 @@ export async function serveClient(
   try {
     return await callUnary(service, call.name, call.bytes, fakeContext({ deadlineMs }));
   } catch (error) {
-    const status = toRaftStatus(error);
-    if (status.code === RPC_CODE.INTERNAL) {
-      const sentence = `node ${life.nodeId} failed at a request: ${String(status.cause)}`;
-      simulation.world.violate("client-understands", sentence);
-    }
-    throw status;
+    throw statusOf(error, life, simulation);
   }
 }
 
 function accessTo(
   life: Life,
-  { node, machine }: AssignedParts,
+  { node, machine, application }: AssignedParts,
   { checks }: Simulation,
 ): ReturnType<typeof fakeAccess> {
   const propose: RaftNode["propose"] = async (data, limits) => {
@@ -82,13 +92,16 @@ function accessTo(
     }
     return answer;
   };
-  const { members } = node.status().memberBook;
-  const introductions = new Map(
-    members.map(({ nodeId }) => [nodeId, { name: "", clientAddress: CLIENT_PORT }]),
-  );
+  const introductions = (): Map<number, { name: string; clientAddress: string }> =>
+    new Map(
+      node
+        .status()
+        .memberBook.members.map(({ nodeId }) => [nodeId, { name: "", clientAddress: CLIENT_PORT }]),
+    );
   return fakeAccess({
     node: { propose, read: async (limits) => await node.read(limits), status: () => node.status() },
     stateMachine: machine,
-    transport: { introductions: () => introductions },
+    application,
+    transport: { introductions },
   });
 }

@@ -1,4 +1,8 @@
-import type { ReadableRows, RowRules, Rows } from "../../../../src/state-machine/rows/types.ts";
+import type {
+  CommandContext,
+  ReadableRows,
+  Rows,
+} from "../../../../src/state-machine/rows/types.ts";
 import { assertNever } from "../../../../src/utils/assert.ts";
 import type { GroupInput, GroupOutput, GroupState } from "../kv-model.ts";
 
@@ -24,6 +28,12 @@ export interface Effect {
   readonly version: number;
 }
 
+export interface GroupRules {
+  readonly version: number;
+  apply(command: GroupCommand | null, rows: Rows, context: CommandContext): GroupResult | null;
+  query(group: number, rows: ReadableRows): GroupState;
+}
+
 export function effectKey(id: number): string {
   return `effect/${id}`;
 }
@@ -37,7 +47,7 @@ export function effectKey(id: number): string {
 export function createGroupRules(options: {
   readonly version: number;
   readonly keysPerGroup: number;
-}): RowRules {
+}): GroupRules {
   const { version, keysPerGroup } = options;
   return {
     version,

@@ -13,6 +13,29 @@ import type { GroupCommand, GroupResult, GroupWrite } from "./group-rules.ts";
 /** Too much for a session to keep. */
 const LONG_RESULT_BYTES = 9000;
 
+/** Returns the product's client, with some of the addresses and with limits of its own. */
+export function createMemberClient(
+  options: { readonly number: number },
+  dependencies: { readonly simulation: Simulation; readonly random: Random },
+): MemberClient {
+  const { simulation, random } = dependencies;
+  const { voters, spares, clients, membershipMeanUs } = simulation.options;
+  // If members come and go, any of the places may be the last that has one.
+  const places = Number.isFinite(membershipMeanUs)
+    ? random.take(simulation.processes.slice(0, voters + spares), voters + spares)
+    : random.some(simulation.processes.slice(0, voters));
+  return new MemberClient(
+    {
+      endpoints: places.map(clientAddressOf),
+      security: null,
+      timeoutMs: clients.timeoutMs * random.pick([1, 10, 100]),
+      inFlightMax: random.pick([1, 256]),
+      pendingBytesMax: Infinity,
+    },
+    new SimClientEnvironment({ client: options.number }, dependencies),
+  );
+}
+
 /** Requests of one program to a row-based state machine, by the product's own client. */
 export class RowRequests implements GroupRequests {
   readonly #simulation: Simulation;
@@ -33,17 +56,7 @@ export class RowRequests implements GroupRequests {
     this.#simulation = simulation;
     this.#history = dependencies.history;
     this.#random = random;
-    const { voters, clients } = simulation.options;
-    this.#client = new MemberClient(
-      {
-        endpoints: random.some(simulation.processes.slice(0, voters)).map(clientAddressOf),
-        security: null,
-        timeoutMs: clients.timeoutMs * random.pick([1, 10, 100]),
-        inFlightMax: random.pick([1, 256]),
-        pendingBytesMax: Infinity,
-      },
-      new SimClientEnvironment({ client: options.number }, dependencies),
-    );
+    this.#client = createMemberClient(options, dependencies);
     this.#session = this.#client.session();
   }
 
@@ -70,13 +83,14 @@ export class RowRequests implements GroupRequests {
   }
 
   async #write(write: GroupWrite): Promise<Outcome<GroupOutput | null>> {
-    const { effects } = this.#simulation;
+    const { effects, definition } = this.#simulation;
     const id = effects.begin();
     const fillingBytes = this.#random.chance(5) ? LONG_RESULT_BYTES : 0;
     const command: GroupCommand = { id, write, fillingBytes };
     const proposer = this.#random.chance(80) ? this.#session : this.#client;
     try {
-      const answer = await proposer.propose(JSON.stringify(command));
+      const call = definition === null ? command : { command: "group", input: command };
+      const answer = await proposer.propose(JSON.stringify(call));
       effects.end(id, "done");
       const { output } = JSON.parse(answer.toString()) as GroupResult;
       return { kind: "answered", value: output };

@@ -37,6 +37,9 @@ describe("the list of mutants", () => {
         "sessions",
         "damage",
         "mirror",
+        "timers",
+        "idempotency",
+        "live-queries",
       ]),
     );
   });
