@@ -1,5 +1,6 @@
 import type {
   ExchangeAnswer,
+  ExchangePeers,
   MachinePort,
   MachineStatus,
   RowPage,
@@ -42,7 +43,11 @@ export async function createObserver(
     return null;
   }
   const code = { codeHash: await codeHashOf(choice), isEmbedded: choice.kind === "function" };
-  return new MachineObserver({ identity, code }, dependencies);
+  // The key-value store does not need the gRPC client. Here it is loaded before the node runs,
+  // because the first command waits for the exchange and must not spend its timeout on that.
+  const { RemoteExchange } = await import("../../api/integrity/remote-exchange.ts");
+  const peers = new RemoteExchange(identity, dependencies);
+  return new MachineObserver({ identity, code }, { ...dependencies, peers });
 }
 
 /** Shows a custom state machine to administrators, to the metrics and to the other members. */
@@ -55,7 +60,7 @@ export class MachineObserver implements MachinePort {
 
   constructor(
     { identity, code }: { readonly identity: Identity; readonly code: Code },
-    dependencies: ObserverDependencies,
+    dependencies: ObserverDependencies & { readonly peers: ExchangePeers },
   ) {
     const { storage, stateMachine, rows } = dependencies;
     this.#code = code;
@@ -73,11 +78,6 @@ export class MachineObserver implements MachinePort {
           return digest === undefined ? null : { index: stateMachine.appliedIndex(), digest };
         },
         at: (index) => rows?.digestAt(index) ?? null,
-      },
-      // The gRPC client is loaded lazily, so that it does not delay a node's start.
-      connect: async () => {
-        const { RemoteExchange } = await import("../../api/integrity/remote-exchange.ts");
-        return new RemoteExchange(identity, dependencies);
       },
       ownWallMs: () => Date.now(),
     });

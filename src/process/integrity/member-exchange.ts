@@ -29,7 +29,7 @@ export interface MemberExchangeDependencies {
   /** Returns the ids of the voters, and of all members including learners. */
   readonly members: () => { readonly voters: readonly NodeId[]; readonly all: readonly NodeId[] };
   readonly digests: OwnDigests;
-  readonly connect: () => Promise<ExchangePeers>;
+  readonly peers: ExchangePeers;
   readonly ownWallMs: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -56,7 +56,6 @@ export class MemberExchange {
   #early: Disposable | null = null;
   /** Resolves when a command that waits for the agreed time should look again. */
   #progress = createDeferred<void>();
-  #connections: Promise<ExchangePeers> | null = null;
   #isClosed = false;
 
   constructor(options: { readonly nodeId: NodeId }, dependencies: MemberExchangeDependencies) {
@@ -76,7 +75,7 @@ export class MemberExchange {
           running?.[Symbol.dispose]();
         }
         this.#progress.resolve();
-        this.#withConnections((connections) => connections[Symbol.dispose]());
+        this.#dependencies.peers[Symbol.dispose]();
       },
     };
   }
@@ -158,7 +157,7 @@ export class MemberExchange {
       if (!all.includes(nodeId)) {
         this.#peers.delete(nodeId);
         this.#time.forget(nodeId);
-        this.#withConnections((connections) => connections.forget(nodeId));
+        this.#dependencies.peers.forget(nodeId);
       }
     }
     this.#updateTime();
@@ -190,13 +189,12 @@ export class MemberExchange {
 
   /** Calls a member once, and again at once for each step of a search for the first difference. */
   async #exchange(nodeId: NodeId, peer: Peer): Promise<void> {
-    const { connect, clock } = this.#dependencies;
-    const connections = await (this.#connections ??= connect());
+    const { peers, clock } = this.#dependencies;
     const { writes } = peer;
     do {
       const questions = writes.questions();
       const sentMs = clock.now();
-      const answer = await connections.ask(nodeId, questions);
+      const answer = await peers.ask(nodeId, questions);
       if (answer === null || this.#isClosed) {
         return;
       }
@@ -228,13 +226,5 @@ export class MemberExchange {
       logger.info("this member's writes equal those of the other member again", { peer: nodeId });
     }
     peer.loggedIndex = difference?.index ?? null;
-  }
-
-  #withConnections(use: (connections: ExchangePeers) => void): void {
-    this.#connections
-      ?.then(use)
-      .catch((err: unknown) =>
-        this.#dependencies.logger.warn("a connection to a member was not closed", { err }),
-      );
   }
 }

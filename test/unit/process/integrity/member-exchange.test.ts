@@ -84,6 +84,7 @@ class World {
         : 10 * index + (index >= member.oddFrom ? nodeId : 0);
     const ask = async (to: number, indexes: readonly number[]): Promise<ExchangeAnswer | null> => {
       this.calls += 1;
+      await Promise.resolve();
       const other = this.member(to);
       if (other.state === "down" || member.state !== "up" || this.isCut(nodeId, to)) {
         throw new Error("no connection");
@@ -95,7 +96,7 @@ class World {
       {
         members: () => ({ voters: this.voters, all: [...this.members.keys()] }),
         digests: { at, latest: () => ({ index: member.applied, digest: at(member.applied)! }) },
-        connect: async () => ({ ask, forget: () => undefined, [Symbol.dispose]: () => undefined }),
+        peers: { ask, forget: () => undefined, [Symbol.dispose]: () => undefined },
         ownWallMs: () => EPOCH_MS + this.clock.now() + member.skewMs,
         clock: this.clock,
         logger: SILENT_LOGGER,
