@@ -1736,8 +1736,9 @@ spec:
             summary: A timer has failed and was dropped
             description: >-
               A timer of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} has thrown an
-              error within the last hour, so its work was not done. The log of each member has the
-              timer's name and the error.
+              error within the last hour, so its work was not done. `kubectl logs --selector
+              raft.crabmq.io/cluster={{ $labels.raftcluster }} --tail=-1 --namespace
+              {{ $labels.namespace }}` shows the timer's name and the error.
             runbook_url: docs/reference/alerts.md#rafttimersfailed
         - alert: RaftScrubOverdue
           expr: raft_scrub_overdue_seconds > 6*60*60
