@@ -98,9 +98,9 @@ mutants:
     edits:
       - file: src/core/output-processor.ts
         before: |-
-          (marks?.next ?? Infinity) - firstIndex + 1
+          (marks?.next ?? Infinity);
         after: |-
-          rest.length
+          Infinity;
       - file: src/core/state-marks.ts
         before: |-
           mark.reached(appliedIndex);
