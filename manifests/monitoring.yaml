@@ -1458,9 +1458,9 @@ spec:
           annotations:
             summary: A cluster is degraded
             description: >-
-              RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} has an unhealthy member:
+              RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} is degraded:
               {{ $labels.reason }}. The condition Degraded in `kubectl describe raft
-              {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` names it and the cause.
+              {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` names the cause.
               Delete no volume unless the others are a healthy majority.
             runbook_url: docs/reference/alerts.md#raftclusterdegraded
         - alert: RaftClusterScaleBlocked

@@ -25,6 +25,10 @@ export const ARCHIVE_REASONS: ReasonTexts<ArchiveReason | ArchiveObstacle | Susp
     "The pod cannot add to its buffer, so it has stopped reading changes. If the cluster compacts them meanwhile, the archive gets [a gap](../operating/point-in-time-recovery.md#outages-and-gaps).",
     "Correct the cause in the message, which is usually an unreachable bucket.",
   ],
+  NotSupported: [
+    "The cluster runs a custom state machine, which has no continuous backup. Scheduled backups are still made, and are kept for `spec.backup.continuous.days`.",
+    "Remove `spec.backup.continuous`, and set `spec.backup.keep` or `spec.backup.keepDays`.",
+  ],
   EncryptionKeyMissing: [
     "The Secret in `spec.backup.encryption.secretName` is missing or has no usable key.",
     "Restore or correct [the Secret](../operating/backup-encryption.md).",

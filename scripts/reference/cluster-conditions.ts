@@ -126,6 +126,10 @@ const VolumesFull: ReasonText = [
   "A member's volume is nearly full, which makes the cluster refuse writes.",
   "[Free some space, or expand the volumes](../operating/full-volumes.md#free-some-space).",
 ];
+const AuthNotEnforced: ReasonText = [
+  "A cluster with a custom state machine serves every client although `spec.auth.mode` is `Require`. Either its image is too old to authenticate, or it was open before an upgrade and waits for your confirmation. The message names the addresses of recent anonymous clients.",
+  "[Give the clients credentials, and confirm the switch](../extending/operating.md#a-cluster-that-was-open-in-spite-of-require).",
+];
 const DEGRADED_AND_STALLED = {
   IdentityMismatch,
   VolumeLost,
@@ -235,6 +239,7 @@ export const CLUSTER_CONDITIONS: {
     refersTo: ["Stalled"],
     reasons: {
       True: {
+        AuthNotEnforced,
         MembersUnhealthy: [
           "A voter is unreachable, is not ready or does not [keep up with the leader](../operating/scaling-and-drains.md#when-a-member-counts-as-healthy), and this is not an orderly restart. The message names the cause. The cluster is not `Stalled`, because members usually come back.",
           "[Look at the member](../operating/troubleshooting.md#a-member-is-down-or-behind) that the message names.",
@@ -478,6 +483,7 @@ export const CLUSTER_CONDITIONS: {
           "The mode is `Allow`, and a client has called without credentials. The message has the address and time of such a call, and is updated at most every five minutes.",
           "Give that client credentials. Set `spec.auth.mode: Require` once the time has stopped advancing.",
         ],
+        AuthNotEnforced,
         AuthModeRefused: [
           "The leader has refused `spec.auth.mode` or `spec.auth.defaultLimits`. For example, it refuses the mode `Off` while tenants exist.",
           "Remove the cause that the message quotes, or revert your change.",
@@ -492,6 +498,19 @@ export const CLUSTER_CONDITIONS: {
           "Read in the message what it waits for, such as a leader or a newer image.",
         ],
         Starting,
+      },
+    },
+  },
+  SpecSupported: {
+    whenTrue: "The spec has no field that only the key-value store supports.",
+    notes: "A cluster has this condition only if it runs a custom state machine.",
+    reasons: {
+      True: { AllFieldsSupported: ["Every field of the spec works with a custom state machine."] },
+      False: {
+        KeyValueOnly: [
+          "The fields in the message have no effect, because they [need the key-value store](../extending/operating.md#what-works). The cluster keeps running, and the operator keeps managing it.",
+          "Remove these fields.",
+        ],
       },
     },
   },

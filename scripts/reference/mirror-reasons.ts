@@ -45,8 +45,8 @@ export const MIRROR_OBSTACLES: ReasonTexts<MirrorObstacle> = {
     "Give the `RaftMirror` another name.",
   ],
   NotSupported: [
-    "The mirror's pod runs the target cluster's image, which is too old.",
-    "Set `spec.image` of the cluster to the operator's image.",
+    "The mirror's pod runs the target cluster's image, which is too old. Or the target runs a custom state machine, which cannot be mirrored.",
+    "Set `spec.image` of a key-value store to the operator's image. Move a custom state machine with a backup instead.",
   ],
   Starting: ["The mirror's pod is starting.", "If this lasts, run the command in the message."],
   PodNotRunning: [

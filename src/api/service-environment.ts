@@ -4,6 +4,7 @@ import type { Clock } from "../utils/clock.ts";
 import type { AdminTokens } from "./admin-token.ts";
 import type { AnonymousCalls } from "./auth/auth-status.ts";
 import type { Callers } from "./auth/callers.ts";
+import type { MemberAuth } from "./auth/member-auth.ts";
 import type { Tokens } from "./auth/tokens.ts";
 import type { EtcdRelease } from "./etcd-version.ts";
 import type { IntegrityPort } from "./integrity/integrity-port.ts";
@@ -27,6 +28,8 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly adminToken: AdminTokens;
   readonly tokens: Pick<Tokens, "issue">;
   readonly callers: Pick<Callers, "identify">;
+  /** Authenticates the clients of a custom state machine. The key-value store has none. */
+  readonly memberAuth?: MemberAuth | undefined;
   /** The version of this program. */
   readonly version: string;
   /** True for the built-in key-value state machine, and false for a custom state machine. */

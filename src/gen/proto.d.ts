@@ -9852,6 +9852,9 @@ export namespace raft {
             /** StatusResponse machine. */
             machine?: (raft.v1.MachineStatus.$Properties|null);
 
+            /** StatusResponse memberAuth. */
+            memberAuth?: (raft.v1.MemberAuthStatus.$Properties|null);
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -9998,6 +10001,9 @@ export namespace raft {
 
                 /** StatusResponse machine */
                 machine?: (raft.v1.MachineStatus.$Properties|null);
+
+                /** StatusResponse memberAuth */
+                memberAuth?: (raft.v1.MemberAuthStatus.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10165,6 +10171,75 @@ export namespace raft {
 
             /** Shape of an AuthStatus. */
             type $Shape = raft.v1.AuthStatus.$Properties;
+        }
+
+        /**
+         * Properties of a MemberAuthStatus.
+         * @deprecated Use raft.v1.MemberAuthStatus.$Properties instead.
+         */
+        interface IMemberAuthStatus extends raft.v1.MemberAuthStatus.$Properties {
+        }
+
+        /** Represents a MemberAuthStatus. */
+        class MemberAuthStatus {
+
+            /**
+             * Constructs a new MemberAuthStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.MemberAuthStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MemberAuthStatus mode. */
+            mode: raft.v1.AuthMode;
+
+            /** MemberAuthStatus lastAnonymousCall. */
+            lastAnonymousCall?: (raft.v1.AnonymousCall.$Properties|null);
+
+            /** MemberAuthStatus anonymousHosts. */
+            anonymousHosts: string[];
+
+            /**
+             * Encodes the specified MemberAuthStatus message. Does not implicitly {@link raft.v1.MemberAuthStatus.verify|verify} messages.
+             * @param message MemberAuthStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.MemberAuthStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemberAuthStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.MemberAuthStatus & raft.v1.MemberAuthStatus.$Shape} MemberAuthStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MemberAuthStatus & raft.v1.MemberAuthStatus.$Shape;
+        }
+
+        namespace MemberAuthStatus {
+
+            /** Properties of a MemberAuthStatus. */
+            interface $Properties {
+
+                /** MemberAuthStatus mode */
+                mode?: (raft.v1.AuthMode|null);
+
+                /** MemberAuthStatus lastAnonymousCall */
+                lastAnonymousCall?: (raft.v1.AnonymousCall.$Properties|null);
+
+                /** MemberAuthStatus anonymousHosts */
+                anonymousHosts?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MemberAuthStatus. */
+            type $Shape = raft.v1.MemberAuthStatus.$Properties;
         }
 
         /**
@@ -11497,6 +11572,9 @@ export namespace raft {
             /** SetAuthModeRequest command. */
             command: string;
 
+            /** SetAuthModeRequest forMember. */
+            forMember: boolean;
+
             /**
              * Encodes the specified SetAuthModeRequest message. Does not implicitly {@link raft.v1.SetAuthModeRequest.verify|verify} messages.
              * @param message SetAuthModeRequest message or plain object to encode
@@ -11526,6 +11604,9 @@ export namespace raft {
 
                 /** SetAuthModeRequest command */
                 command?: (string|null);
+
+                /** SetAuthModeRequest forMember */
+                forMember?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -23741,6 +23741,7 @@ export const raft = $root.raft = (() => {
              * @property {boolean|null} [canRaiseRevision] StatusResponse canRaiseRevision
              * @property {boolean|null} [holdsClients] StatusResponse holdsClients
              * @property {raft.v1.MachineStatus.$Properties|null} [machine] StatusResponse machine
+             * @property {raft.v1.MemberAuthStatus.$Properties|null} [memberAuth] StatusResponse memberAuth
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24103,6 +24104,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.machine = null;
 
             /**
+             * StatusResponse memberAuth.
+             * @member {raft.v1.MemberAuthStatus.$Properties|null|undefined} memberAuth
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.memberAuth = null;
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -24202,6 +24211,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 40, wireType 0 =*/320).bool(message.holdsClients);
                 if (message.machine != null && $Object.hasOwnProperty.call(message, "machine"))
                     $root.raft.v1.MachineStatus.encode(message.machine, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
+                if (message.memberAuth != null && $Object.hasOwnProperty.call(message, "memberAuth"))
+                    $root.raft.v1.MemberAuthStatus.encode(message.memberAuth, writer.uint32(/* id 46, wireType 2 =*/370).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24587,6 +24598,12 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.machine = $root.raft.v1.MachineStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.machine);
+                            continue;
+                        }
+                    case 46: {
+                            if (wireType !== 2)
+                                break;
+                            message.memberAuth = $root.raft.v1.MemberAuthStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.memberAuth);
                             continue;
                         }
                     }
@@ -24989,6 +25006,180 @@ export const raft = $root.raft = (() => {
             };
 
             return AuthStatus;
+        })();
+
+        v1.MemberAuthStatus = (function() {
+
+            /**
+             * Properties of a MemberAuthStatus.
+             * @typedef {Object} raft.v1.MemberAuthStatus.$Properties
+             * @property {raft.v1.AuthMode|null} [mode] MemberAuthStatus mode
+             * @property {raft.v1.AnonymousCall.$Properties|null} [lastAnonymousCall] MemberAuthStatus lastAnonymousCall
+             * @property {Array.<string>|null} [anonymousHosts] MemberAuthStatus anonymousHosts
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a MemberAuthStatus.
+             * @memberof raft.v1
+             * @interface IMemberAuthStatus
+             * @augments raft.v1.MemberAuthStatus.$Properties
+             * @deprecated Use raft.v1.MemberAuthStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of a MemberAuthStatus.
+             * @typedef {raft.v1.MemberAuthStatus.$Properties} raft.v1.MemberAuthStatus.$Shape
+             */
+
+            /**
+             * Constructs a new MemberAuthStatus.
+             * @memberof raft.v1
+             * @classdesc Represents a MemberAuthStatus.
+             * @constructor
+             * @param {raft.v1.MemberAuthStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const MemberAuthStatus = function (properties) {
+                this.anonymousHosts = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * MemberAuthStatus mode.
+             * @member {raft.v1.AuthMode} mode
+             * @memberof raft.v1.MemberAuthStatus
+             * @instance
+             */
+            MemberAuthStatus.prototype.mode = 0;
+
+            /**
+             * MemberAuthStatus lastAnonymousCall.
+             * @member {raft.v1.AnonymousCall.$Properties|null|undefined} lastAnonymousCall
+             * @memberof raft.v1.MemberAuthStatus
+             * @instance
+             */
+            MemberAuthStatus.prototype.lastAnonymousCall = null;
+
+            /**
+             * MemberAuthStatus anonymousHosts.
+             * @member {Array.<string>} anonymousHosts
+             * @memberof raft.v1.MemberAuthStatus
+             * @instance
+             */
+            MemberAuthStatus.prototype.anonymousHosts = $util.emptyArray;
+
+            /**
+             * Encodes the specified MemberAuthStatus message. Does not implicitly {@link raft.v1.MemberAuthStatus.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.MemberAuthStatus
+             * @static
+             * @param {raft.v1.MemberAuthStatus.$Properties} message MemberAuthStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MemberAuthStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode") && message.mode !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).int32(message.mode);
+                if (message.lastAnonymousCall != null && $Object.hasOwnProperty.call(message, "lastAnonymousCall"))
+                    $root.raft.v1.AnonymousCall.encode(message.lastAnonymousCall, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.anonymousHosts != null && message.anonymousHosts.length)
+                    for (let i = 0; i < message.anonymousHosts.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.anonymousHosts[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a MemberAuthStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.MemberAuthStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.MemberAuthStatus & raft.v1.MemberAuthStatus.$Shape} MemberAuthStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MemberAuthStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.MemberAuthStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.mode = value;
+                            else
+                                delete message.mode;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.lastAnonymousCall = $root.raft.v1.AnonymousCall.decode(reader, reader.size(), $undefined, _depth + 1, message.lastAnonymousCall);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.anonymousHosts && message.anonymousHosts.length))
+                                message.anonymousHosts = [];
+                            message.anonymousHosts.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MemberAuthStatus;
         })();
 
         v1.UnlimitedUsers = (function() {
@@ -28197,6 +28388,7 @@ export const raft = $root.raft = (() => {
              * @typedef {Object} raft.v1.SetAuthModeRequest.$Properties
              * @property {raft.v1.AuthMode|null} [mode] SetAuthModeRequest mode
              * @property {string|null} [command] SetAuthModeRequest command
+             * @property {boolean|null} [forMember] SetAuthModeRequest forMember
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -28245,6 +28437,14 @@ export const raft = $root.raft = (() => {
             SetAuthModeRequest.prototype.command = "";
 
             /**
+             * SetAuthModeRequest forMember.
+             * @member {boolean} forMember
+             * @memberof raft.v1.SetAuthModeRequest
+             * @instance
+             */
+            SetAuthModeRequest.prototype.forMember = false;
+
+            /**
              * Encodes the specified SetAuthModeRequest message. Does not implicitly {@link raft.v1.SetAuthModeRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.SetAuthModeRequest
@@ -28264,6 +28464,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).int32(message.mode);
                 if (message.command != null && $Object.hasOwnProperty.call(message, "command") && message.command !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.command);
+                if (message.forMember != null && $Object.hasOwnProperty.call(message, "forMember") && message.forMember !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.forMember);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28324,6 +28526,15 @@ export const raft = $root.raft = (() => {
                                 message.command = value;
                             else
                                 delete message.command;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.forMember = value;
+                            else
+                                delete message.forMember;
                             continue;
                         }
                     }

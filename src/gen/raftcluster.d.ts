@@ -751,7 +751,7 @@ export interface SpecFields {
       };
     }[];
   };
-  /** Authentication for the etcd API, and the certificates of its users. If unset, clients can turn authentication on with `AuthEnable`, as in etcd. */
+  /** Authentication of clients, and the certificates of users. A custom state machine supports only `mode` and `certificates`. If unset, clients of the key-value store can turn authentication on with `AuthEnable`, as in etcd. */
   readonly auth?: {
     /** Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. */
     readonly mode?: "Off" | "Allow" | "Require";

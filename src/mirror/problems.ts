@@ -4,7 +4,8 @@ export const MIRROR_PROBLEMS = {
     "No endpoint of the source responds, or the TLS handshake fails. Check the endpoints, the certificates and the network policies.",
   SourceRefused:
     "The source rejects the mirror's credentials or requests. Give the mirror the credentials of a root user, and check the name of the source's tenant.",
-  SourceUnsupported: "The source's watches may lose events. Upgrade it to etcd 3.5.18 or newer.",
+  SourceUnsupported:
+    "The source's watches may lose events. Upgrade it to etcd 3.5.18 or newer. A custom state machine cannot be a source.",
   SourceEmpty: "The source has no key with the prefix. Correct the prefix.",
   SourceHasTenants:
     "One tenant would get the data of all tenants of the source. Name the tenant to move in `spec.source.tenant` or with `--from-tenant`.",

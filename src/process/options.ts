@@ -16,6 +16,7 @@ import {
   type HistoryBounds,
   isBounded,
 } from "../state-machine/kv/history-window.ts";
+import { AUTH_MODES, type AuthMode } from "../state-machine/kv/commands/auth-change.ts";
 import type { CreateStateMachine, StateMachineCore } from "../state-machine/types.ts";
 import type { LogLevel } from "../utils/logger.ts";
 import { CONNECTIONS_MAX_DEFAULT } from "../utils/connection-limit.ts";
@@ -68,6 +69,10 @@ export interface NodeProcessOptions {
   /** The folder with the node's TLS certificate, or null if it has none. */
   readonly tlsDir: string | null;
   readonly stateMachine: StateMachineChoice;
+  /** The mode for the clients of a custom state machine. If it is null, the operator sets it. */
+  readonly authMode: AuthMode | null;
+  /** The options that were given but have no effect, because only the key-value store has them. */
+  readonly ignored: readonly string[];
   readonly tickMs: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
@@ -208,6 +213,11 @@ const SPECS = {
     placeholder: "SECONDS",
     default: "45",
     help: "how long a module may take to apply commands before the node names them and exits; 0 for no limit",
+  },
+  "auth-mode": {
+    placeholder: "Off|Allow|Require",
+    default: "",
+    help: "custom state machines only: whether clients need a certificate or the admin token; default: the mode that the operator has set, else Off",
   },
   "tick-ms": {
     placeholder: "MS",
@@ -375,6 +385,8 @@ export type ParsedNodeOptions =
 export function parseNodeOptions(input: {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** True if the caller supplies a state machine in place of the option. */
+  readonly isEmbedded?: boolean;
 }): ParsedNodeOptions {
   const reader = new OptionReader({ specs: SPECS, flags: FLAGS }, input);
   if (reader.flag("help")) {
@@ -400,13 +412,13 @@ export function parseNodeOptions(input: {
               : ["--check-state-machine and --rules-version need --state-machine=MODULE"],
         };
   }
-  const options = readOptions(reader);
+  const options = readOptions(reader, input.isEmbedded === true);
   return reader.problems.length > 0
     ? { kind: "invalid", problems: reader.problems }
     : { kind: "run", options };
 }
 
-function readOptions(reader: OptionReader): NodeProcessOptions {
+function readOptions(reader: OptionReader, isEmbedded: boolean): NodeProcessOptions {
   const tickMs = reader.integer("tick-ms", { min: 10, max: 10_000 });
   const electionTicks = reader.integer("election-ticks", { min: 2, max: 1000 });
   const heartbeatTicks = reader.integer("heartbeat-ticks", { min: 1, max: 999 });
@@ -426,6 +438,8 @@ function readOptions(reader: OptionReader): NodeProcessOptions {
   const dataDir = reader.text("data-dir", { required: true });
   const adminTokenFile = reader.text("admin-token-file", { required: true });
   const tlsDir = reader.text("tls-dir", { required: false });
+  const stateMachine = readStateMachine(reader);
+  const isCustom = isEmbedded || stateMachine.kind !== "kv";
   return {
     dataDir: resolve(dataDir ?? "."),
     listen: readListen(reader),
@@ -435,7 +449,9 @@ function readOptions(reader: OptionReader): NodeProcessOptions {
     volumeMayMove: reader.choice("moved-volume", ["start", "refuse"]) === "start",
     adminTokenFile: resolve(adminTokenFile ?? "."),
     tlsDir: tlsDir === null ? null : resolve(tlsDir),
-    stateMachine: readStateMachine(reader),
+    stateMachine,
+    authMode: readAuthMode(reader, isCustom),
+    ignored: isCustom ? keyValueOptionsIn(reader) : [],
     tickMs,
     electionTicks,
     heartbeatTicks,
@@ -530,6 +546,33 @@ function readStateMachine(reader: OptionReader): StateMachineChoice {
     reader.problems.push("--state-machine-option is for a module: --state-machine=kv takes none");
   }
   return { kind: "kv" };
+}
+
+function readAuthMode(reader: OptionReader, isCustom: boolean): AuthMode | null {
+  const text = reader.text("auth-mode", { required: false });
+  const mode = AUTH_MODES.find((one) => one === text) ?? null;
+  if (text !== null && mode === null) {
+    reader.problems.push(
+      `--auth-mode must be Off, Allow or Require, found ${JSON.stringify(text)}`,
+    );
+  } else if (mode !== null && !isCustom) {
+    reader.problems.push(
+      "--auth-mode is for a custom state machine: with --state-machine=kv, use spec.auth.mode or etcdctl auth enable",
+    );
+  }
+  return mode;
+}
+
+function keyValueOptionsIn(reader: OptionReader): readonly string[] {
+  const names = [
+    "compaction-max-age-seconds",
+    "compaction-max-revisions",
+    "watch-progress-seconds",
+    "audit-write-prefixes",
+  ] as const;
+  return names.filter(
+    (name) => (reader.text(name, { required: false }) ?? "") !== SPECS[name].default,
+  );
 }
 
 function readHistory(reader: OptionReader): HistoryBounds {

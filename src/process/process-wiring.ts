@@ -7,7 +7,7 @@ import type { Logger } from "../utils/logger.ts";
 import type { AdminTokens } from "../api/admin-token.ts";
 import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import type { AnonymousCalls } from "../api/auth/auth-status.ts";
-import { createLogins, revocationsOf } from "../api/auth/callers.ts";
+import { createLogins, memberRevocations, revocationsOf } from "../api/auth/callers.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
@@ -35,7 +35,7 @@ import { reportFairness } from "./fairness-metrics.ts";
 import { createRangeBudgets } from "./memory/range-budgets.ts";
 import { ownNames } from "./ports/own-names.ts";
 import type { Readiness } from "./readiness.ts";
-import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
+import { createMemberAuth, createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
 /**
  * The share of the memory limit for clients' requests that are not answered yet. Clients' streaming
@@ -125,6 +125,10 @@ export function createIntegrity(
 export function createPorts(options: NodeProcessOptions, parts: PortParts): Ports {
   const { clock, logger, version, adminToken, memory, registry, storage, tls } = parts;
   const { assigned, running, control, integrity, anonymousCalls, hasDiverged } = parts;
+  if (options.ignored.length > 0) {
+    const fields = { options: options.ignored };
+    logger.warn("these options have no effect, because they are for the key-value store", fields);
+  }
   const shares = shareRangeBytes({
     rangeBytes: memory.rangeBytes,
     requestBytesMax: options.limits.requestBytesMax,
@@ -147,7 +151,9 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const meters = reportedMeters({ registry, fairness, machine });
   const activity = new Activity({ clock, meters, hubs: watchHubs });
   const { retiredTokens, ...logins } = createLogins(parts);
+  const memberAuth = createMemberAuth(options, parts);
   const host: ServiceEnvironment = {
+    memberAuth,
     running: () => running().served,
     transport: () => running().transport,
     control,
@@ -220,7 +226,10 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
         return state !== undefined && isShared(state);
       },
     },
-    revocations: revocationsOf(() => assigned()?.kv?.auth.state ?? null),
+    revocations:
+      memberAuth === undefined
+        ? revocationsOf(() => assigned()?.kv?.auth.state ?? null)
+        : memberRevocations(memberAuth.setting),
     retiredTokens,
     tls,
     clientRequestsBytesMax: Math.min(

@@ -1275,7 +1275,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       items: *policyPeer
                 auth:
-                  description: Authentication for the etcd API, and the certificates of its users. If unset, clients can turn authentication on with `AuthEnable`, as in etcd.
+                  description: Authentication of clients, and the certificates of users. A custom state machine supports only `mode` and `certificates`. If unset, clients of the key-value store can turn authentication on with `AuthEnable`, as in etcd.
                   type: object
                   properties:
                     mode:

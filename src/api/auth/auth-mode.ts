@@ -10,7 +10,8 @@ import {
 } from "../../state-machine/kv/commands/auth-change.ts";
 import type { ManagedChange } from "../../state-machine/kv/commands/managed-change.ts";
 import { CLUSTER } from "../../model/caller.ts";
-import type { AuthStatus } from "./auth-status.ts";
+import type { AnonymousCall, AuthStatus } from "./auth-status.ts";
+import type { MemberAuth, MemberAuthStatus } from "./member-auth.ts";
 import { checkAdvisedCommand } from "../limits/advised-command.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
@@ -29,10 +30,25 @@ const MODES: Readonly<Record<AuthMode, raft.v1.AuthMode>> = {
  * Creates the `SetAuthMode` method of `raft.v1.Admin`, which sets whether clients must
  * authenticate.
  */
-export function setAuthModeMethod({ access }: { readonly access: NodeAccess }): RpcMethod {
+export function setAuthModeMethod({
+  access,
+  memberAuth,
+}: {
+  readonly access: NodeAccess;
+  readonly memberAuth?: MemberAuth | undefined;
+}): RpcMethod {
   const headers = new ResponseHeaders();
   return unaryMethod(ADMIN.SetAuthMode, async (request, { deadlineMs, peer }) => {
     const wanted = toChange(request);
+    if (request.forMember) {
+      if (memberAuth === undefined) {
+        const message =
+          "for_member must be false for the key-value store, whose members share one mode";
+        throw new RpcError(RPC_CODE.INVALID_ARGUMENT, message);
+      }
+      await memberAuth.setting.set(wanted.type === "setMode" ? wanted.mode : null);
+      return {};
+    }
     const { node, machine } = runningKv(access);
     await node.read({ deadlineMs });
     const { state } = machine.auth;
@@ -58,16 +74,21 @@ export function toAuthStatus(status: AuthStatus): raft.v1.AuthStatus.$Shape {
     managed: isManaged,
     defaultLimits,
     ...(unlimitedUsers === undefined ? {} : { unlimitedUsers }),
-    ...(last === null
-      ? {}
-      : {
-          lastAnonymousCall: {
-            atSeconds: Math.floor(last.atMs / 1000),
-            method: last.method,
-            address: last.address,
-          },
-        }),
+    ...(last === null ? {} : { lastAnonymousCall: toAnonymousCall(last) }),
   };
+}
+
+export function toMemberAuthStatus(status: MemberAuthStatus): raft.v1.MemberAuthStatus.$Shape {
+  const { mode, lastAnonymousCall: last, anonymousHosts } = status;
+  return {
+    mode: mode === null ? v1.AuthMode.AUTH_MODE_UNSPECIFIED : MODES[mode],
+    lastAnonymousCall: last && toAnonymousCall(last),
+    anonymousHosts: [...anonymousHosts],
+  };
+}
+
+function toAnonymousCall({ atMs, method, address }: AnonymousCall): raft.v1.AnonymousCall.$Shape {
+  return { atSeconds: Math.floor(atMs / 1000), method, address };
 }
 
 /**

@@ -23,6 +23,7 @@ import { type AdminToken, type AdminTokens, bearer, bearerTokenIn } from "../adm
 import type { NodeAccess } from "../node-access.ts";
 import { rejectionError } from "../status.ts";
 import type { AnonymousCalls } from "./auth-status.ts";
+import type { ModeSetting } from "./member-auth.ts";
 import type { MethodRule } from "./method-rules.ts";
 import { isRotatedOut } from "./password-hashes.ts";
 import { Tokens } from "./tokens.ts";
@@ -92,6 +93,15 @@ export function revocationsOf(current: () => AuthState | null): Revocations {
       }
       return auth !== null && auth.mode !== "Off" && byIdentity(identity, auth) === REVOKED;
     },
+  };
+}
+
+/** A custom state machine has no users to revoke, so only invalid certificates count. */
+export function memberRevocations(setting: ModeSetting): Revocations {
+  return {
+    ...revocationsOf(() => null),
+    users: () => setting.mode,
+    isRevoked: ({ kind }) => kind === "invalid" && setting.mode === "Require",
   };
 }
 

@@ -22,7 +22,7 @@ const API_PATH = /^\/v3(?:beta)?\/(.*)$/;
 export interface GatewayDependencies {
   readonly host: HealthAccess &
     TokenHolder &
-    Pick<ServiceEnvironment, "etcdRelease" | "fairness" | "meters">;
+    Pick<ServiceEnvironment, "etcdRelease" | "fairness" | "meters" | "memberAuth">;
   readonly registry: Registry;
   readonly audit: Pick<AuditLog, "recordRepeatable">;
   /** Whether a host name is one of this cluster's. */
@@ -134,17 +134,20 @@ async function answerPage(
 function whyNotServeMetrics(
   exchange: Pick<HttpExchange, "header" | "peerName">,
   identity: Identity | null,
-  holder: TokenHolder,
+  holder: GatewayDependencies["host"],
 ): RpcError | null {
-  const auth = holder.running().kv?.auth.state;
-  if (auth === undefined || auth.mode === "Off") {
-    return null;
-  }
   const call = {
     header: (name: string) => exchange.header(name),
     identity,
     peer: exchange.peerName,
   };
+  if (holder.memberAuth !== undefined) {
+    return holder.memberAuth.admit(call, "/metrics", "metrics").refusal;
+  }
+  const auth = holder.running().kv?.auth.state;
+  if (auth === undefined || auth.mode === "Off") {
+    return null;
+  }
   const caller = holder.callers.identify(call, auth);
   if (caller.kind === "anonymous") {
     holder.anonymousCalls.note("/metrics", exchange.peerName);

@@ -1,6 +1,7 @@
 import type { AdminToken } from "../admin-token.ts";
 import type { ServiceEnvironment } from "../service-environment.ts";
 import { createTracer, type Tracing } from "../tracing/call-tracer.ts";
+import { admitCaller } from "./admit-caller.ts";
 import { actAsCluster, authenticate, requireToken } from "./authenticate.ts";
 import type { CallStep } from "./call-step.ts";
 import { refuseClosed } from "./refuse-closed.ts";
@@ -21,7 +22,9 @@ export function createPipelines(
   environment: ServiceEnvironment,
   { tracing, token }: { readonly tracing: Tracing; readonly token: Pick<AdminToken, "accepts"> },
 ): Pipelines {
-  const { meters } = environment;
+  const { meters, memberAuth } = environment;
+  const checkCaller =
+    memberAuth === undefined ? authenticate(environment) : admitCaller(memberAuth);
   const trace = (port: "client" | "admin"): CallStep => ({
     tracerOf: (method) => createTracer(method, port, tracing),
   });
@@ -31,7 +34,7 @@ export function createPipelines(
       // Begin the trace, from which the slow-request log and the audit log are written.
       trace("client"),
       // Set `context.caller`, and refuse a caller that may not use the method at all.
-      authenticate(environment),
+      checkCaller,
       // Refuse the call while a migration or a restore has closed the cluster or the tenant.
       refuseClosed(environment),
       // Set `context.party`, and count the connection and the request's memory against it.
@@ -44,7 +47,7 @@ export function createPipelines(
       requireLeader(environment),
     ],
     // gRPC's own health and reflection services, on the client port.
-    health: [authenticate(environment)],
+    health: [checkCaller],
     admin,
     // The client services through which the admin port reads the data of a withdrawn member.
     withdrawn: [...admin, actAsCluster()],

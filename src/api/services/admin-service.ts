@@ -2,7 +2,8 @@ import { isIP } from "node:net";
 import { ADMIN } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import type { NodeStatus } from "../../node.ts";
-import { setAuthModeMethod, toAuthStatus } from "../auth/auth-mode.ts";
+import { setAuthModeMethod, toAuthStatus, toMemberAuthStatus } from "../auth/auth-mode.ts";
+import type { MemberAuth } from "../auth/member-auth.ts";
 import { checkBound } from "../limits/bounded-field.ts";
 import { checkAdvisedCommand } from "../limits/advised-command.ts";
 import { compactLogMethod } from "../admin/compact-log.ts";
@@ -88,6 +89,7 @@ export const registration: ServiceRegistration = {
         integrity: environment.integrity,
         customMachine: environment.customMachine,
         adminToken: environment.adminToken,
+        memberAuth: environment.memberAuth,
       },
     ),
 };
@@ -104,6 +106,7 @@ export function createAdminService(
     readonly customMachine?: () => Pick<MachinePort, "status"> | null;
     /** If this is omitted, the status has no information about rotations. */
     readonly adminToken?: Pick<AdminTokens, "tokens">;
+    readonly memberAuth?: MemberAuth | undefined;
   },
 ): RpcService {
   const { control, integrity, adminToken } = dependencies;
@@ -175,6 +178,9 @@ export function createAdminService(
             machine: { ...machine, writeDifferences: [...machine.writeDifferences] },
           }),
           ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
+          memberAuth: dependencies.memberAuth
+            ? toMemberAuthStatus(dependencies.memberAuth.status())
+            : null,
           credentials: adminToken ? toCredentialsStatus(adminToken.tokens(), status) : null,
         };
       }),

@@ -170,6 +170,10 @@ export class UserMeters {
     if (caller === null || (caller.kind === "anonymous" && this.#follow()?.mode !== "Require")) {
       return null;
     }
+    // A custom state machine has no users, and its named callers must not count as guests.
+    if (caller.kind === "user" && this.#follow() === null) {
+      return null;
+    }
     return caller.kind === "cluster" ? CLUSTER_PARTY : (this.of(caller)?.party ?? GUESTS);
   }
 

@@ -8,6 +8,7 @@ import {
 } from "../crd/api-types.ts";
 import { isArchiveStopped, suspensionStage } from "../crd/archive-suspension.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
+import { hasCustomMachine } from "../crd/custom-machine.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { EventSubject } from "../kube-runtime/event-recorder.ts";
 import { JOBS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
@@ -22,6 +23,7 @@ import {
   archiveEvents,
   deleteArchive,
   keepArchive,
+  whyNotSupported,
   whyStopped,
 } from "./keep-archive.ts";
 import { judgeLastUploads } from "./last-uploads.ts";
@@ -150,6 +152,12 @@ export class ArchiveReconciler implements Reconciler {
       }
       await deleteArchive(cluster, this.#dependencies.client, signal);
       return {};
+    }
+    if (hasCustomMachine(cluster) && !cluster.spec.paused) {
+      if (before.folder !== undefined) {
+        await deleteArchive(cluster, this.#dependencies.client, signal);
+      }
+      return whyNotSupported(cluster);
     }
     // If the backup folder is new, only record it in `status.archive` now, and create the
     // continuous backup's Deployment in a later reconcile. That status is the operator's only sign

@@ -1,4 +1,5 @@
 import type { ClusterEvent, RaftCluster } from "../crd/api-types.ts";
+import { onlyForKeys } from "../crd/custom-machine.ts";
 import { HostError } from "../crd/host-error.ts";
 import { ARCHIVE_LABEL, archiveName } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
@@ -75,6 +76,11 @@ export function whyStopped(cluster: RaftCluster): Pick<ArchiveReport, "reason" |
   return closedAs(cluster) === "target"
     ? obstacle("ClusterClosed", BACKUPS_WAIT)
     : obstacle("Suspended", "the cluster or its backups are suspended: no change is archived");
+}
+
+export function whyNotSupported(cluster: RaftCluster): Pick<ArchiveReport, "reason" | "message"> {
+  const why = onlyForKeys(cluster, "the continuous backup");
+  return obstacle("NotSupported", `${why}: remove spec.backup.continuous`);
 }
 
 /** Accepts only declared reasons, each of which the manual has to explain. */

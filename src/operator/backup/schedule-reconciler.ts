@@ -9,6 +9,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import { apiVersionOf } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
+import { hasCustomMachine } from "../crd/custom-machine.ts";
 import { closedAs } from "../crd/closed-cluster.ts";
 import { toRaftBackup } from "./raft-backup.ts";
 import { planSchedule } from "./schedule.ts";
@@ -66,7 +67,10 @@ export class ScheduleReconciler implements Reconciler {
       nowMs,
     });
     if (dueMs !== null) {
-      await this.#create(key, { schedule, dueMs }, signal);
+      // Without a pod for the continuous backup, nothing else would delete the old snapshots.
+      const days = hasCustomMachine(cluster) ? schedule.continuous?.days : undefined;
+      const kept = days === undefined ? schedule : { ...schedule, keepDays: days };
+      await this.#create(key, { schedule: kept, dueMs }, signal);
     }
     for (const { metadata } of outdated) {
       const ref = { kind: RAFT_BACKUPS, namespace: key.namespace, name: metadata.name };

@@ -24,6 +24,7 @@ export const DEGRADED_REASONS = [
   "MemberCrashLooping",
   "VolumesFull",
   "MembersUnhealthy",
+  "AuthNotEnforced",
 ] as const;
 export type DegradedReason = (typeof DEGRADED_REASONS)[number];
 
@@ -120,7 +121,7 @@ export interface ClusterReasons {
   Reconciling: { True: "Suspending"; False: "Reconciled" | "Suspended" };
   Stalled: {
     True:
-      | Exclude<DegradedReason, "MembersUnhealthy">
+      | Exclude<DegradedReason, "AuthNotEnforced" | "MembersUnhealthy">
       | LastingBlockReason
       | "PodRefused"
       | "VolumesNotGrowing";
@@ -142,11 +143,13 @@ export interface ClusterReasons {
       | "AnonymousAllowed"
       | "AnonymousClients"
       | "AuthModeRefused"
+      | "AuthNotEnforced"
       | "CertificateProblem"
       | "ClusterClosed"
       | "Starting"
       | "Changing";
   };
+  SpecSupported: { True: "AllFieldsSupported"; False: "KeyValueOnly" };
   UsersDeclared: { True: "AllUsersDeclared"; False: "UsersWithoutRaftUser" };
   CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
   StorageLimited: { True: "AllUsersLimited"; False: "UsersWithoutStorageLimit" };
@@ -191,6 +194,7 @@ export type BackupReason =
 
 /** The values of `status.archive.reason` that the operator finds in place of the archive's pod. */
 export type ArchiveObstacle =
+  | "NotSupported"
   | "Starting"
   | "Refused"
   | "PodNotRunning"

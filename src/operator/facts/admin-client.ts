@@ -15,7 +15,13 @@ import type { AuthMode } from "../crd/api-types.ts";
 import type { ClosedAs } from "../crd/closed-cluster.ts";
 import type { HistoryBounds } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
-import { decodeAuth, encodeAuthMode, type NodeAuth } from "./node-auth.ts";
+import {
+  decodeAuth,
+  encodeAuthMode,
+  memberAuthFrom,
+  type NodeAuth,
+  type NodeMemberAuth,
+} from "./node-auth.ts";
 import { decodeIntegrity, type NodeIntegrity } from "./node-integrity.ts";
 import { machineFrom, type NodeMachine } from "./node-machine.ts";
 import { credentialsFrom, type NodeCredentials } from "./node-credentials.ts";
@@ -53,6 +59,7 @@ export type NodeStatus =
       readonly state: "Unassigned";
       /** Set if the volume was restored in place, and the node can begin a cluster with it. */
       readonly holdsClients?: true;
+      readonly memberAuth?: NodeMemberAuth;
       readonly storeId: string;
       readonly version: string;
       readonly tls?: NodeTls;
@@ -148,6 +155,8 @@ export type NodeStatus =
        * older releases and custom state machines.
        */
       readonly auth?: NodeAuth;
+      /** It takes the place of `auth` with a custom state machine, except in older releases. */
+      readonly memberAuth?: NodeMemberAuth;
       /** Why a mirror has closed the whole cluster. It is absent if the cluster is open. */
       readonly closedAs?: ClosedAs;
     };
@@ -295,6 +304,8 @@ export interface SetAuthModeCall {
    * node suggests it in the error when a client tries to change the mode directly.
    */
   readonly command: string;
+  /** Sets or, with null, removes the mode of one node that runs a custom state machine. */
+  readonly forMember?: true;
 }
 
 /**
@@ -522,10 +533,10 @@ export class AdminClient implements AdminApi {
 
   async setAuthMode(
     target: AdminTarget,
-    { mode, command }: SetAuthModeCall,
+    { mode, ...request }: SetAuthModeCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, ADMIN.SetAuthMode, { mode: encodeAuthMode(mode), command }, options);
+    await call(target, ADMIN.SetAuthMode, { ...request, mode: encodeAuthMode(mode) }, options);
   }
 
   async setDefaultLimits(
@@ -658,6 +669,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
   if (answer.storeId === "") {
     throw invalid(address, "store_id", "empty");
   }
+  const memberAuth = memberAuthFrom(answer, (mode) => invalid(address, "member_auth", `${mode}`));
   if (answer.clusterId === "") {
     if (answer.state !== v1.NodeState.UNASSIGNED) {
       throw invalid(address, "cluster_id", `empty in state ${answer.state}`);
@@ -666,6 +678,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     return {
       state: "Unassigned",
       storeId,
+      ...memberAuth,
       ...(answer.holdsClients ? { holdsClients: true } : {}),
       version,
       ...tlsFrom(answer, address),
@@ -723,6 +736,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     ...(closedAs === "target" || closedAs === "fenced" ? { closedAs } : {}),
     ...(auth === null ? {} : { auth }),
     ...machineFrom(answer),
+    ...memberAuth,
     ...(answer.integrity ? { integrity: decodeIntegrity(answer.integrity) } : {}),
     ...(divergence === null || divergence === undefined
       ? {}

@@ -29,6 +29,15 @@ export interface NodeAuth {
   readonly unlimitedUsers?: { readonly count: number; readonly names: readonly string[] };
 }
 
+/** The authentication state of a node with a custom state machine, which has its own mode. */
+export interface NodeMemberAuth {
+  /** It is null if the node was never given a mode, in which case it serves every client. */
+  readonly mode: AuthMode | null;
+  readonly lastAnonymousCall: AnonymousCall | null;
+  /** The IP addresses that have called without valid credentials within the last hour. */
+  readonly anonymousHosts: readonly string[];
+}
+
 /** A call from an unauthenticated client, which the node has received since its process started. */
 export interface AnonymousCall {
   readonly atMs: number;
@@ -76,13 +85,34 @@ export function decodeAuth(
     ...(unlimited === null
       ? {}
       : { unlimitedUsers: { count: unlimited.count ?? 0, names: unlimited.names ?? [] } }),
-    lastAnonymousCall:
-      last === null || last === undefined
-        ? null
-        : {
-            atMs: (last.atSeconds ?? 0) * 1000,
-            method: last.method ?? "",
-            address: last.address ?? "",
-          },
+    lastAnonymousCall: last ? decodeCall(last) : null,
   };
+}
+
+/** Decodes the field that only a node with a custom state machine has. */
+export function memberAuthFrom(
+  { memberAuth }: Pick<raft.v1.StatusResponse, "memberAuth">,
+  unknown: (mode: number) => Error,
+): { readonly memberAuth?: NodeMemberAuth } {
+  if (memberAuth === null || memberAuth === undefined) {
+    return {};
+  }
+  const number = memberAuth.mode ?? Message.AUTH_MODE_UNSPECIFIED;
+  const mode = (["Off", "Allow", "Require"] as const).find((name) => MODES[name] === number);
+  if (mode === undefined && number !== Message.AUTH_MODE_UNSPECIFIED) {
+    throw unknown(number);
+  }
+  const last = memberAuth.lastAnonymousCall;
+  return {
+    memberAuth: {
+      mode: mode ?? null,
+      lastAnonymousCall: last ? decodeCall(last) : null,
+      anonymousHosts: memberAuth.anonymousHosts ?? [],
+    },
+  };
+}
+
+function decodeCall(call: raft.v1.AnonymousCall.$Properties): AnonymousCall {
+  const { atSeconds, method, address } = call;
+  return { atMs: (atSeconds ?? 0) * 1000, method: method ?? "", address: address ?? "" };
 }

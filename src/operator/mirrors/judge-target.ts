@@ -1,4 +1,5 @@
 import { FINALIZER, isSuspended, type RaftCluster } from "../crd/api-types.ts";
+import { hasCustomMachine, onlyForKeys } from "../crd/custom-machine.ts";
 import type { MirrorObstacle } from "../crd/reasons.ts";
 import type { MirrorTarget } from "./mirror-deployment.ts";
 import type { MirrorReport } from "./mirror-report.ts";
@@ -23,6 +24,9 @@ export function judgeTarget(
       "ClusterNotFound",
       `${name} does not exist in this namespace, or is being deleted: create it, or delete this RaftMirror`,
     );
+  }
+  if (hasCustomMachine(cluster)) {
+    return blocked("NotSupported", `${onlyForKeys(cluster, "mirrors")}: delete this RaftMirror`);
   }
   const rival = rivalOf(mirror, mirrors);
   if (rival !== undefined) {

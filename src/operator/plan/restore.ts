@@ -16,6 +16,7 @@ import { presentAccess } from "../facts/restore-host.ts";
 import { assignedPods, DISCOVERED_ORDINALS_MAX } from "../members/identity.ts";
 import type { PlanFacts } from "../members/membership-view.ts";
 import { restoreOrdinal } from "../members/restore-places.ts";
+import { hasCustomMachine } from "../crd/custom-machine.ts";
 import { authRecord } from "../verdicts/auth-mode.ts";
 import { closedNow } from "../verdicts/closed.ts";
 import {
@@ -250,7 +251,7 @@ function beginArchiving(facts: RestoreFacts): RestoreDecision {
   const { spec } = facts.observation.cluster;
   const targetRevision = facts.assessment.leader?.node.revision;
   const isArchived = spec.backup?.continuous !== undefined && !spec.backup.suspend;
-  if (!isArchived || targetRevision === undefined) {
+  if (!isArchived || targetRevision === undefined || hasCustomMachine(facts.observation.cluster)) {
     return abandonOld(facts, null);
   }
   const message = `waiting until the archive has revision ${targetRevision} of the old cluster`;

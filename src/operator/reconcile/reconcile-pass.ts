@@ -25,7 +25,7 @@ import { withLatestBackup } from "./latest-backup.ts";
 import { withRestore } from "./restore-steps.ts";
 import { nextReconcileMs } from "./next-reconcile.ts";
 import type { ClusterReconcilerDependencies, ClusterReconcilerOptions } from "./options.ts";
-import { changeAuth, nextAuthChange } from "./change-auth.ts";
+import { changeAuth, hasNodeWithoutItsMode, nextAuthChange } from "./change-auth.ts";
 import { outcomeOfError, type StepOutcome } from "./step-outcome.ts";
 
 export interface ReconcileResult {
@@ -268,8 +268,8 @@ export class ReconcilePass {
 
   /**
    * Sends the authentication mode and the users' default limits to the cluster if they differ from
-   * the spec. No other action waits for this, and a refusal is only reported. Returns null after a
-   * change, because the reconcile then has to observe the cluster again.
+   * the spec. A refusal is reported, and only holds up a node that would start to serve without its
+   * mode. Returns null after a change, because the reconcile then has to observe the cluster again.
    */
   async #keepAuthMode(observation: ClusterObservation): Promise<ClusterObservation | null> {
     const step = nextAuthChange(observation);
@@ -283,6 +283,9 @@ export class ReconcilePass {
       if (this.#authRefusal === null) {
         return null;
       }
+    }
+    if (hasNodeWithoutItsMode(step, observation)) {
+      this.#skipped.add("bootstrap").add("join");
     }
     return { ...observation, authRefusal: this.#authRefusal };
   }

@@ -1,6 +1,7 @@
 import { readCertificates } from "../../tls/pem.ts";
 import { someNames } from "../../utils/some-names.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
+import { hasCustomMachine, onlyForKeys } from "../crd/custom-machine.ts";
 import { keyText } from "../crd/names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { matchesLabels } from "../kube-runtime/selectors.ts";
@@ -91,6 +92,10 @@ export function reach(facts: UserFacts): ReachResult {
       "ClusterPaused",
       `${name} is paused: its users are not changed until spec.paused is false`,
     );
+  }
+  if (hasCustomMachine(cluster.observation.cluster)) {
+    const why = onlyForKeys(cluster.observation.cluster, "RaftUsers and tenants");
+    return blocked("NotSupported", `${why}: use spec.auth.certificates of the cluster instead`);
   }
   if (leader.kind === "unsupported") {
     const message = `the release of ${name} does not support RaftUser, or its state machine has no users: use a newer image`;

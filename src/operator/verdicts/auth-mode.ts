@@ -7,6 +7,14 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import type { AnonymousCall, NodeAuth } from "../facts/node-auth.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
 import { closedNow } from "./closed.ts";
+import {
+  findIgnorant,
+  planMemberAuth,
+  silentMembers,
+  weakestMode,
+  whyOpen,
+} from "./member-auth.ts";
+import { runsCustomMachine } from "./spec-supported.ts";
 import { no, yes, type VerdictOf } from "./verdict.ts";
 
 /**
@@ -24,8 +32,14 @@ export type AuthModeStep =
    */
   | { readonly kind: "set"; readonly mode: AuthMode | null; readonly leader: AssignedPod };
 
-/** Decides what has to be done so that the cluster enforces the authentication mode of the spec. */
+/**
+ * Decides what has to be done so that a key-value store enforces the authentication mode of the
+ * spec. `planMemberAuth` does that for a custom state machine.
+ */
 export function planAuthMode(observation: ClusterObservation): AuthModeStep {
+  if (runsCustomMachine(observation)) {
+    return { kind: "done" };
+  }
   const { spec, metadata } = observation.cluster;
   const mode = spec.auth?.mode ?? null;
   const members = assignedPods(observation);
@@ -83,37 +97,31 @@ function reportOf(members: readonly AssignedPod[]): NodeAuth | undefined {
   return (leaderOf(members) ?? members.find(({ node }) => node.auth !== undefined))?.node.auth;
 }
 
-/** Finds a member that would refuse users' certificates because it has not loaded their CA yet. */
-function findIgnorant(
-  { certificates }: ClusterObservation,
-  members: readonly AssignedPod[],
-): AssignedPod | undefined {
-  const authorities = [...(certificates?.clientFingerprints ?? [])];
-  return members.find(({ node }) =>
-    authorities.some((one) => node.tls?.clientAuthorities.includes(one) === false),
-  );
-}
-
 /**
  * Computes `status.auth`. Returns undefined if `spec.auth` is unset or the mode is not known yet.
  */
 export function authRecord(observation: ClusterObservation): AuthStatus | undefined {
   const { spec, status } = observation.cluster;
   const members = assignedPods(observation);
-  const mode = reportOf(members)?.mode ?? status?.auth?.mode;
-  if (spec.auth === undefined || mode === undefined) {
+  const isCustom = runsCustomMachine(observation);
+  const mode = isCustom
+    ? weakestMode(observation)
+    : (reportOf(members)?.mode ?? status?.auth?.mode);
+  // New members of a custom state machine get the recorded mode if the spec no longer has one.
+  const isNeeded = spec.auth !== undefined || (isCustom && mode !== "Off");
+  if (!isNeeded || mode === undefined) {
     return undefined;
   }
   const lastAnonymousCall = lastCall(
     status?.auth,
-    members.flatMap(({ node }) => node.auth ?? []),
+    members.flatMap(({ node }) => node.auth ?? node.memberAuth ?? []),
   );
   return { mode, ...(lastAnonymousCall === undefined ? {} : { lastAnonymousCall }) };
 }
 
 function lastCall(
   before: AuthStatus | undefined,
-  members: readonly NodeAuth[],
+  members: readonly Pick<NodeAuth, "lastAnonymousCall">[],
 ): AuthStatus["lastAnonymousCall"] {
   const known = before?.lastAnonymousCall;
   const last = members.reduce<AnonymousCall | null>(
@@ -141,14 +149,28 @@ export function authenticatedVerdict(
   }
   const wanted =
     auth.mode === undefined ? "the removal of spec.auth.mode" : `spec.auth.mode ${auth.mode}`;
+  const open = whyOpen(observation);
+  if (open !== null) {
+    return no("AuthNotEnforced", open);
+  }
   const step = planAuthMode(observation);
+  const own = planMemberAuth(observation);
   if (authRefusal !== undefined) {
-    const what = step.kind === "set" ? wanted : "spec.auth.defaultLimits";
+    const what = step.kind === "set" || own !== null ? wanted : "spec.auth.defaultLimits";
     return refusedVerdict(observation, `${what} is not in force: ${authRefusal}`);
   }
   if (step.kind !== "done") {
     const why =
       step.kind === "wait" ? step.why : "the members are changing their authentication mode";
+    return no("Changing", `${wanted} is not in force yet: ${why}`);
+  }
+  const inForceNow = authRecord(observation)?.mode;
+  if (own !== null && inForceNow !== undefined && inForceNow !== (auth.mode ?? own.mode)) {
+    const silent = silentMembers(observation).join(", ");
+    const why = cluster.spec.paused
+      ? "spec.paused is true"
+      : (own.obstacle?.why ??
+        (silent === "" ? "the members are changing their mode" : `no response from ${silent}`));
     return no("Changing", `${wanted} is not in force yet: ${why}`);
   }
   const report = reportOf(assignedPods(observation));

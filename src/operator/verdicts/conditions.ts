@@ -12,6 +12,7 @@ import { encryptedVerdict } from "./encrypted-verdict.ts";
 import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems.ts";
 import { progressingVerdict, readyVerdict } from "./ready.ts";
 import { certificatesLoadedVerdict } from "./certificates-loaded.ts";
+import { specSupportedVerdict } from "./spec-supported.ts";
 import { storageLimitedVerdict } from "./storage-limited.ts";
 import { zonesBalancedVerdict } from "./zones-balanced.ts";
 import { suspendedVerdicts } from "./suspended.ts";
@@ -38,6 +39,7 @@ type OptionalType =
   | "DataIntact"
   | "Encrypted"
   | "Authenticated"
+  | "SpecSupported"
   | "UsersDeclared"
   | "CertificatesLoaded"
   | "StorageLimited"
@@ -69,6 +71,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     DataIntact: dataIntactVerdict(facts),
     Encrypted: status?.tls === undefined ? null : encryptedVerdict(observation),
     Authenticated: authenticatedVerdict(observation),
+    SpecSupported: specSupportedVerdict(observation),
     UsersDeclared: usersDeclaredVerdict(observation),
     CertificatesLoaded: certificatesLoadedVerdict(observation),
     StorageLimited: storageLimitedVerdict(observation),
@@ -115,6 +118,7 @@ export function reportConditions(
     ["DataIntact", verdicts.DataIntact],
     ["Encrypted", verdicts.Encrypted],
     ["Authenticated", verdicts.Authenticated],
+    ["SpecSupported", verdicts.SpecSupported],
     ["UsersDeclared", verdicts.UsersDeclared],
     ["CertificatesLoaded", verdicts.CertificatesLoaded],
     ["StorageLimited", verdicts.StorageLimited],

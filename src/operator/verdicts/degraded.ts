@@ -9,6 +9,7 @@ import {
   noGoodCopySentence,
   permanentDamageSentence,
 } from "./data-intact.ts";
+import { whyOpen } from "./member-auth.ts";
 import { isRestarting } from "./restarting.ts";
 import { nameWithSilence } from "./silence.ts";
 
@@ -59,6 +60,11 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
   MemberCrashLooping: findCrashLoops,
   VolumesFull: findFullVolumes,
   MembersUnhealthy: findUnhealthy,
+  // The cluster is not Stalled, because deployment tools would roll back the upgrade that helps.
+  AuthNotEnforced: ({ observation }) => {
+    const message = whyOpen(observation);
+    return message === null ? null : { message, needsPerson: false };
+  },
 };
 
 /** Returns all problems of the cluster's members, with the most serious first. */

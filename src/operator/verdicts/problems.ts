@@ -73,7 +73,11 @@ export function stalledVerdict({
     return stalledDeletionVerdict(facts);
   }
   const problem = findProblems(facts).find(({ needsPerson }) => needsPerson);
-  if (problem !== undefined && problem.reason !== "MembersUnhealthy") {
+  if (
+    problem !== undefined &&
+    problem.reason !== "MembersUnhealthy" &&
+    problem.reason !== "AuthNotEnforced"
+  ) {
     return yes(problem.reason, problem.message);
   }
   // A pod that is stuck terminating is reported in the status condition Stalled, with the command

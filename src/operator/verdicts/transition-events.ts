@@ -19,6 +19,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Closed",
   "Encrypted",
   "Authenticated",
+  "SpecSupported",
   "StorageLimited",
   "UsersDeclared",
   "DeletionProtected",
@@ -55,7 +56,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
  * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

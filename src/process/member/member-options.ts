@@ -85,12 +85,18 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
       "advertise-peer-address": address,
     }).map(([name, value]) => `--${name}=${value}`),
     environment: {},
+    isEmbedded: true,
   });
   if (parsed.kind === "invalid") {
     problems.push(...parsed.problems);
   }
   if (parsed.kind === "run" && !hasToken) {
-    const { listen } = parsed.options;
+    const { listen, authMode } = parsed.options;
+    if (authMode === "Allow" || authMode === "Require") {
+      problems.push(
+        `nodeOptions["auth-mode"] is ${authMode}, but the default admin token is public: set nodeOptions["admin-token-file"] on every member`,
+      );
+    }
     for (const port of ["peer", "admin"] as const) {
       // Members without a token file use a fixed, public token, so these ports must be on loopback.
       if (!LOOPBACK.test(listen[port].host) && formatHostPort(listen[port]) !== address) {

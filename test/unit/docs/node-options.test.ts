@@ -12,6 +12,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   "advertise-client-address": "clientService.advertisedAddress",
   "state-machine": "image",
   "state-machine-option": "image",
+  "auth-mode": "auth.mode",
   "tick-ms": "raft.tickMs",
   "election-ticks": "raft.electionTicks",
   "heartbeat-ticks": "raft.heartbeatTicks",

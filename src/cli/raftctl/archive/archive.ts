@@ -23,7 +23,8 @@ import { registerLogMetrics } from "../../../utils/log-metrics.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { checkedForWriting, WrongKeysError } from "../../../backup/archive/encryption-check.ts";
 import { statusOf } from "../../../backup/archive/archive-status.ts";
-import { clientTarget } from "../connect/client-target.ts";
+import { type ClientTarget, clientTarget } from "../connect/client-target.ts";
+import { whileKeyValueStore } from "../connect/needs-keys.ts";
 import { notesOf } from "../connect/failure-texts.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
@@ -40,6 +41,7 @@ import { MIB } from "../../../utils/byte-units.ts";
 
 const HOUR_MS = 3_600_000;
 const FILE_BYTES = 8 * MIB;
+const NEEDS_KEYS = "only the key-value store has a continuous backup, so use snapshot save instead";
 
 /**
  * The clock of the archiver (the continuous backup process). Its timers keep the process alive,
@@ -70,7 +72,8 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const folder = await checkedForWriting(found, context.signal).catch((error: unknown) => {
     throw failureOf(error, path);
   });
-  const source = await findSource(context, folder);
+  const first = await clientTarget(context);
+  const source = sourceOf(context, { first, folder });
   const given = command.values.get("buffer-dir");
   const root = given ?? (await mkdtemp(join(tmpdir(), "raftctl-archive-")));
   let buffer: FileBuffer | null = null;
@@ -102,7 +105,10 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
     });
     const served = pages === null ? "" : `; see http://${pages.address}/status`;
     terminal.note(`archiving to ${path} until Ctrl-C${served}`);
-    const shortfall = await archiver.run(context.signal);
+    const shortfall = await whileKeyValueStore(
+      { options: first.options, signal: context.signal, advice: NEEDS_KEYS },
+      (signal) => archiver.run(signal),
+    );
     if (shortfall !== null) {
       throw new CliError(shortfall, EXIT_CODE.unavailable);
     }
@@ -124,9 +130,10 @@ function failureOf(error: unknown, path: string): unknown {
   return asCliError(error instanceof WrongKeysError ? error.cause : error, path);
 }
 
-/** @throws CliError for a wrong option, or if it is not clear which cluster is meant. */
-async function findSource(context: CommandContext, folder: ArchiveFolder): Promise<ClusterSource> {
-  const first = await clientTarget(context);
+function sourceOf(
+  context: CommandContext,
+  { first, folder }: { readonly first: ClientTarget; readonly folder: ArchiveFolder },
+): ClusterSource {
   const options = async (isFirst: boolean, signal: AbortSignal): Promise<KvClientOptions> => {
     // The port-forwards to a cluster in Kubernetes stay open, so they are not created again.
     const isKnown = isFirst || isInKubernetes(context);

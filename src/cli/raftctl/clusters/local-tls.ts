@@ -3,6 +3,7 @@ import {
   certificateFolder,
   readNodeCredentials,
 } from "../../../operator/local-host/local-certificates.ts";
+import { hasCustomMachine } from "../../../operator/crd/custom-machine.ts";
 import type { LocalState } from "../../../operator/local-host/local-store.ts";
 import { secureContextOf } from "../../../tls/secure-socket.ts";
 
@@ -16,6 +17,11 @@ export interface LocalTls {
   readonly folder: string;
   /** Whether clients must have a certificate. */
   readonly needsCertificate: boolean;
+}
+
+/** Returns true for a custom state machine that refuses anonymous clients. */
+export function needsCredentials(resource: LocalState["resource"]): boolean {
+  return resource?.status?.auth?.mode === "Require" && hasCustomMachine(resource);
 }
 
 /**
@@ -39,6 +45,6 @@ export async function readLocalTls(
     client: policy.client === "Off" ? null : security,
     admin: policy.peers === "Off" ? null : security,
     folder: certificateFolder(folder),
-    needsCertificate: policy.clientCertificates === "Require",
+    needsCertificate: policy.clientCertificates === "Require" || needsCredentials(resource),
   };
 }

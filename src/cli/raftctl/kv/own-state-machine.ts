@@ -79,9 +79,13 @@ async function ask(
       EXIT_CODE.failure,
     );
   }
+  if (options.login !== undefined) {
+    throw usage("a custom state machine has no passwords: use --cert and --key instead of --login or ETCDCTL_USER");
+  }
   using client = new MemberClient({
     endpoints: options.endpoints,
     security: options.security ?? null,
+    token: options.token,
     timeoutMs: Math.max(1, Math.ceil(endMs - performance.now())),
     inFlightMax: 1,
     pendingBytesMax: Infinity,

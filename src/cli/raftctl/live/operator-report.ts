@@ -25,6 +25,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   DataIntact: "True",
   Encrypted: null,
   Authenticated: null,
+  SpecSupported: "True",
   UsersDeclared: "True",
   DeletionProtected: "True",
   CredentialsRotated: "True",
@@ -38,6 +39,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
 const CONCERNS: ReadonlySet<string> = new Set([
   "CertificateProblem",
   "AuthModeRefused",
+  "AuthNotEnforced",
   "AnonymousClients",
   "InvalidSchedule",
   "BackupsNotSupported",

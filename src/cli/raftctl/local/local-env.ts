@@ -1,3 +1,5 @@
+import { join } from "node:path";
+import { TOKEN_FILE } from "../../../operator/local-host/local-host.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -9,6 +11,8 @@ import {
   findCluster,
   isUp,
 } from "../clusters/local-clusters.ts";
+import { needsCredentials } from "../clusters/local-tls.ts";
+import { quoteWord } from "../shell/invocation.ts";
 import { LOCAL_USER_VARIABLE } from "../connect/login.ts";
 import { userEnvironment } from "./users-env.ts";
 
@@ -35,10 +39,14 @@ export async function localEnv(context: CommandContext): Promise<ExitCode> {
   const unset = context.environment[LOCAL_USER_VARIABLE]
     ? `unset ${LOCAL_USER_VARIABLE} ETCDCTL_USER ETCDCTL_PASSWORD ETCDCTL_CERT ETCDCTL_KEY; `
     : "";
+  // Without TLS, the admin token is the only credential that a custom state machine accepts.
+  const needsToken = needsCredentials(cluster.resource) && !cluster.tls?.client;
+  const tokenFile = needsToken ? join(cluster.folder, TOKEN_FILE) : undefined;
+  const token = tokenFile === undefined ? "" : ` RAFTCLUSTER_TOKEN_FILE=${quoteWord(tokenFile)}`;
   terminal.out(
     command.flags.has("json")
-      ? JSON.stringify({ endpoints, ...clientFiles(cluster) })
-      : unset + exportLine(cluster),
+      ? JSON.stringify({ endpoints, ...clientFiles(cluster), tokenFile })
+      : unset + exportLine(cluster) + token,
   );
   return EXIT_CODE.ok;
 }

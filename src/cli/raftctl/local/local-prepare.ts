@@ -2,6 +2,7 @@ import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { API_GROUP, API_VERSION, KIND } from "../../../operator/crd/api-types.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import { whyUnsupported } from "../../../operator/crd/custom-machine.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { mergeFile } from "../../../operator/local-host/apply-file.ts";
 import {
@@ -195,6 +196,10 @@ async function checkFields(
   }
   if ((spec.auth?.certificates ?? []).length > 0 && spec.tls === undefined && !hasTls) {
     terminal.note("a local cluster ignores spec.auth.certificates unless spec.tls is set, too");
+  }
+  const unsupported = runsKeys ? null : whyUnsupported(spec);
+  if (unsupported !== null) {
+    terminal.note(unsupported);
   }
   for (const note of notes) {
     terminal.note(note);

@@ -8,6 +8,7 @@ import {
   type ChannelSecurity,
   isCallError,
   openChannel,
+  tokenMetadata,
 } from "../../../grpc/unary-client.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { isSuspended } from "../../../operator/crd/api-types.ts";
@@ -204,11 +205,16 @@ async function writeNothing(endpoint: string, access: Access): Promise<boolean> 
  * State machines that manage their own storage do not support sessions. Their UNIMPLEMENTED error
  * counts as ready too, because it shows that the member responds.
  */
-async function openSession(endpoint: string, { security, signal }: Access): Promise<boolean> {
+async function openSession(
+  endpoint: string,
+  { security, token, signal }: Access,
+): Promise<boolean> {
   const channel = openChannel(endpoint, { isShared: true, security });
   const deadline = Date.now() + WRITE_MAX_MS;
   try {
-    await callUnary(channel, { method: CLIENT.OpenSession, request: {}, deadline, signal });
+    const metadata = token === undefined ? {} : { metadata: tokenMetadata(token) };
+    const call = { method: CLIENT.OpenSession, request: {}, deadline, signal, ...metadata };
+    await callUnary(channel, call);
     return true;
   } catch (error) {
     signal.throwIfAborted();

@@ -192,6 +192,10 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
   if (closed !== null) {
     terminal.note(`${cluster.key.name} is ${CLOSED_TEXTS[closed]}`);
   }
+  const open = cluster.resource.status?.conditions?.find((one) => one.reason === "AuthNotEnforced");
+  if (open !== undefined) {
+    terminal.note(open.message);
+  }
   const count = cluster.state.pods.length;
   const members = count === 1 ? "1 member accepts" : `${count} members accept`;
   // The "ready" line and the line with the endpoints are printed in one write. Otherwise a reader

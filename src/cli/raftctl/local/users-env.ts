@@ -1,5 +1,7 @@
 import { join } from "node:path";
-import { keyText } from "../../../operator/crd/names.ts";
+import { existsSync } from "node:fs";
+import { secretsFolder } from "../../../operator/local-host/local-certificates.ts";
+import { keyText, userSecretName } from "../../../operator/crd/names.ts";
 import type { LocalUser } from "../../../operator/local-host/local-store.ts";
 import { readinessOf } from "../../../operator/local-host/user-loop.ts";
 import { CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE } from "../../../tls/certificate-folder.ts";
@@ -20,10 +22,49 @@ import { notReadySentence } from "./users-ready.ts";
  * @throws CliError if the cluster has no such user, or the user has no credentials yet.
  */
 export async function userEnvironment(
-  { command, terminal }: CommandContext,
+  context: CommandContext,
   cluster: LocalCluster,
   name: string,
 ): Promise<string> {
+  const isListed = cluster.resource.spec.auth?.certificates?.includes(name) === true;
+  const hasUser = cluster.state.users?.some(({ metadata }) => metadata.name === name) === true;
+  const access =
+    isListed && !hasUser ? listedAccess(cluster, name) : await userAccess(context, cluster, name);
+  const endpoints = clientUrls(cluster);
+  return context.command.flags.has("json")
+    ? JSON.stringify({ endpoints, ...access.options })
+    : exportLines(endpoints, access);
+}
+
+interface Access {
+  readonly name: string;
+  readonly folder: string;
+  /** The values of etcdctl's options, by their names. */
+  readonly options: Readonly<
+    Record<"cacert" | "cert" | "key" | "user" | "password", string | undefined>
+  >;
+}
+
+/** Returns the files of a name in `spec.auth.certificates`. @throws CliError */
+function listedAccess(cluster: LocalCluster, name: string): Access {
+  const folder = join(secretsFolder(cluster.folder), userSecretName(cluster.key.name, name));
+  const cert = join(folder, CERTIFICATE_FILE);
+  if (!existsSync(cert)) {
+    const why = cluster.resource.status?.tls === undefined ? ": it needs spec.tls" : " yet";
+    throw new CliError(
+      `the certificate of ${name} is not in ${folder}${why}`,
+      EXIT_CODE.unavailable,
+    );
+  }
+  const files = { cacert: join(folder, TRUSTED_FILE), cert, key: join(folder, KEY_FILE) };
+  return { name, folder, options: { ...files, user: undefined, password: undefined } };
+}
+
+async function userAccess(
+  { terminal }: CommandContext,
+  cluster: LocalCluster,
+  name: string,
+): Promise<Access> {
   const user = chooseUser(cluster, name);
   const folder = credentialsFolder(cluster.folder, user);
   const files = await readUserFiles(cluster.folder, user);
@@ -42,7 +83,6 @@ export async function userEnvironment(
   }
   const pathOf = (file: string): string | undefined =>
     files[file] === undefined ? undefined : join(folder, file);
-  const endpoints = clientUrls(cluster);
   const options = {
     cacert: pathOf(TRUSTED_FILE),
     cert: pathOf(CERTIFICATE_FILE),
@@ -50,15 +90,13 @@ export async function userEnvironment(
     user: files["username"],
     password: files["password"],
   };
-  if (command.flags.has("json")) {
-    return JSON.stringify({ endpoints, ...options });
-  }
+  return { name: keyText(user.metadata), folder, options };
+}
+
+function exportLines(endpoints: readonly string[], { name, folder, options }: Access): string {
   // Variables that are left from another user would let a client log in as that user.
   const unset: string[] = [];
-  const exported = [
-    `${LOCAL_USER_VARIABLE}=${keyText(user.metadata)}`,
-    `ETCDCTL_ENDPOINTS=${endpoints.join(",")}`,
-  ];
+  const exported = [`${LOCAL_USER_VARIABLE}=${name}`, `ETCDCTL_ENDPOINTS=${endpoints.join(",")}`];
   for (const [option, value] of Object.entries(options)) {
     const variable = `ETCDCTL_${option.toUpperCase()}`;
     if (value === undefined) {

@@ -9,6 +9,7 @@ import { Mirror, type MirrorOptions } from "../../../mirror/mirror.ts";
 import { MIB } from "../../../utils/byte-units.ts";
 import { registerLogMetrics } from "../../../utils/log-metrics.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { whileKeyValueStore } from "../connect/needs-keys.ts";
 import { type Command, integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
@@ -75,7 +76,10 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
   const served = pages === null ? "" : `; see http://${pages.address}/status`;
   terminal.note(`mirroring ${endpoints.join(", ")} until Ctrl-C${served}`);
   using _printing = clock.every(LOOK_MS, changePrinter(context, running));
-  await running.run(context.signal);
+  const advice = "only a key-value store can be the target of a mirror";
+  await whileKeyValueStore({ options: target.first, signal: context.signal, advice }, (signal) =>
+    running.run(signal),
+  );
   return EXIT_CODE.ok;
 }
 

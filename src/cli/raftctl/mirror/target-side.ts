@@ -1,3 +1,4 @@
+import type { KvClientOptions } from "../../../etcd-client/kv-client.ts";
 import type { MirrorClock } from "../../../mirror/ports.ts";
 import { MirrorProblem, Overtaken } from "../../../mirror/problems.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
@@ -27,12 +28,14 @@ export function tenantOption({ values }: Command, option: "tenant" | "from-tenan
 }
 
 /** @throws CliError if it is not clear which cluster is meant. */
-export async function targetSide(context: CommandContext): Promise<Side> {
+export async function targetSide(
+  context: CommandContext,
+): Promise<Side & { readonly first: KvClientOptions }> {
   const tenant = tenantOption(context.command, "tenant");
   const first = await clientTarget(context);
   // The port-forwards to a cluster in Kubernetes stay open, so they are not created again.
   const find = async () => (isInKubernetes(context) ? first : await clientTarget(context)).options;
-  return sideOf({ name: "Target", tenant, options: find });
+  return { ...sideOf({ name: "Target", tenant, options: find }), first: first.options };
 }
 
 /** Completes a side, so that a failed lookup of its options is a problem that a mirror retries. */

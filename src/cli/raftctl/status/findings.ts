@@ -66,8 +66,10 @@ export function findings(
 export function warningsOf(resource: RaftCluster | null): readonly string[] {
   return (resource?.status?.conditions ?? [])
     .filter(
-      ({ type, status }) =>
-        ["ZonesBalanced", "StorageLimited"].includes(type) && status === "False",
+      ({ type, status, reason }) =>
+        (["ZonesBalanced", "StorageLimited", "SpecSupported"].includes(type) ||
+          reason === "AuthNotEnforced") &&
+        status === "False",
     )
     .map(({ message }) => `warning: ${message}`);
 }

@@ -56,7 +56,10 @@ export const LOCAL_COMMANDS: readonly CommandRow[] = forTask("Run a cluster on t
     name: "local env",
     ...OPTIONAL_CLUSTER,
     options: ["user", ...JSON_OUTPUT, ...LOCAL],
-    explains: { user: "the RaftUser whose credentials are printed", namespace },
+    explains: {
+      user: "the RaftUser, or the name in spec.auth.certificates, whose credentials are printed",
+      namespace,
+    },
     summary: "print the environment variables for etcdctl",
     examples: {
       "Let etcdctl in this shell use the cluster": 'eval "$(raftctl local env)"',

@@ -156,6 +156,24 @@ describe("a continuous backup", () => {
     expect(await world.metrics()).toContain("last_gap_timestamp_seconds{");
   });
 
+  it("is refused for a custom state machine, whose snapshots are still deleted in time", async () => {
+    const { world, server, look, reasons } = await start(CONTINUOUS);
+    await look();
+    const conditions = [{ type: "SpecSupported", status: "False", reason: "KeyValueOnly" }];
+    server.change("raftclusters", "demo", { status: { conditions } }, "status");
+    expect(await look()).toEqual({
+      reason: "NotSupported",
+      message: expect.stringContaining("runs a custom state machine"),
+    });
+    expect(server.get("deployments", "demo-archive")).toBeFalsy();
+    expect(reasons().at(-1)).toBe("ArchiveDelayed");
+    await world.schedule();
+    world.nowMs += 86_400_000;
+    await world.schedule();
+    const [scheduled = ""] = world.backupNames;
+    expect(server.get("raftbackups", scheduled)?.["spec"]).toMatchObject({ keepDays: 3 });
+  });
+
   it("says why its pod does not run", async () => {
     const { look, runPod } = await start(CONTINUOUS);
     await look();

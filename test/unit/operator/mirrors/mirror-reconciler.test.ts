@@ -224,6 +224,9 @@ describe("the status of a RaftMirror", () => {
     server.change("raftclusters", "demo", { spec: { suspend: true } });
     expect(await look()).toMatchObject({ ready: "False/ClusterSuspended" });
     expect(template()).toBeUndefined();
+    const conditions = [{ type: "SpecSupported", status: "True", reason: "AllFieldsSupported" }];
+    server.change("raftclusters", "demo", { status: { conditions } }, "status");
+    expect(await look()).toMatchObject({ ready: "False/NotSupported" });
   });
 
   it.each([

@@ -11,6 +11,8 @@ interface Case {
   /** Has a cluster of three, or one that never was, come to it. */
   readonly arrange: () => Promise<FakeWorld>;
   readonly stalled: "True" | "False";
+  /** True if the cluster is Ready all the same, so that nothing is in progress. */
+  readonly isReady?: true;
 }
 
 /** Healthy until this was done to it. */
@@ -75,6 +77,14 @@ const CASES: Readonly<Record<DegradedReason, Case>> = {
     }),
     stalled: "False",
   },
+  AuthNotEnforced: {
+    arrange: clusterOfThree((world) => {
+      world.amendStatus = (status) => ({ ...status, lastTerm: 1, revision: 0 });
+      world.setField({ auth: { mode: "Require" } });
+    }),
+    stalled: "False",
+    isReady: true,
+  },
 };
 
 async function startCrashLoop(): Promise<FakeWorld> {
@@ -97,7 +107,7 @@ async function lookOnce(world: FakeWorld): Promise<number | null> {
 
 describe("what is Degraded", () => {
   it.each(DEGRADED_REASONS)("by %s says in all conditions who ends it", async (reason) => {
-    const { arrange, stalled } = CASES[reason];
+    const { arrange, stalled, isReady } = CASES[reason];
     const world = await arrange();
 
     await look(world).catch((error: unknown) => expect(error).toBe(world.failEnsure));
@@ -110,7 +120,7 @@ describe("what is Degraded", () => {
       expect(world.condition("Reconciling")).toMatch(/^False/);
     } else {
       expect(world.condition("Stalled")).toBe("False/NotStalled");
-      expect(world.condition("Reconciling")).toMatch(/^True/);
+      expect(world.condition("Reconciling")).toMatch(isReady ? /^False/ : /^True/);
     }
   });
 });

@@ -1,0 +1,82 @@
+import { readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { connect } from "../../../src/client/connect.ts";
+import { clientEndpoints } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { localVolumes } from "../../../src/operator/local-host/local-host.ts";
+import { LocalStore } from "../../../src/operator/local-host/local-store.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
+
+const WHO = `export const apply = (_command, _rows, { caller }) => caller;
+export const query = (_request, _rows, { caller }) => caller;`;
+
+async function create(spec: string) {
+  const raftctl = await RaftctlProcess.create(`  replicas: 1\n${spec}`);
+  const module = join(raftctl.root, "who.mjs");
+  await writeFile(module, WHO);
+  const run = async (...args: readonly string[]) => {
+    const result = await raftctl.run(...args);
+    expect(result.code, result.stderr).toBe(0);
+    return result;
+  };
+  const up = () =>
+    run(
+      "local",
+      "up",
+      "-f",
+      raftctl.manifest,
+      "--detach",
+      "--timeout",
+      "600",
+      `--state-machine=${module}`,
+    );
+  const anonymous = async (): Promise<string> => {
+    using client = connect(clientEndpoints((await raftctl.cluster())!), { timeoutMs: 60_000 });
+    return String(await client.propose("1"));
+  };
+  return { raftctl, run, up, anonymous };
+}
+
+it("a new cluster requires credentials, which raftctl has and prints", async () => {
+  const { raftctl, run, up, anonymous } = await create(
+    "  tls: {client: {mode: Allow}}\n  auth: {mode: Require, certificates: [broker]}\n  compaction: {maxRevisions: 1000}\n",
+  );
+  expect((await up()).stderr).toContain("no effect on a custom state machine: spec.compaction");
+  await expect(anonymous()).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
+  expect((await run("propose", "1")).stdout).toContain('"root"');
+  const { stdout } = await eventually(() => run("local", "env", "--user", "broker", "--json"));
+  const { cert, key } = JSON.parse(stdout) as { cert: string; key: string };
+  expect((await run("query", "1", "--cert", cert, "--key", key)).stdout).toContain('"broker"');
+  expect((await run("status")).stdout).toContain("spec.compaction.maxRevisions");
+
+  const archive = await raftctl.run("archive", `${join(raftctl.root, "archive")}/`);
+  expect([archive.code, archive.stderr]).toEqual([78, expect.stringContaining("snapshot save")]);
+});
+
+it("a cluster whose volume has no mode stays open until the switch is confirmed", async () => {
+  const { raftctl, run, up, anonymous } = await create("  auth: {mode: Require}\n");
+  await up();
+  const { tokenFile } = JSON.parse((await run("local", "env", "--json")).stdout) as {
+    tokenFile: string;
+  };
+  expect(await readFile(tokenFile, "utf8")).not.toBe("");
+  await run("local", "stop");
+  // An older release leaves neither the file nor `status.auth` behind.
+  const { folder } = (await raftctl.cluster())!;
+  await rm(join(localVolumes(folder).dataFolder(0), "auth-mode"));
+  await new LocalStore({ folder }).change((state) => {
+    const { auth: _auth, conditions: _conditions, ...status } = state.resource!.status!;
+    return { ...state, resource: { ...state.resource!, status } };
+  }, new AbortController().signal);
+
+  expect((await up()).stderr).toContain("every client is served although");
+  expect(await anonymous()).toBe("null");
+  await eventually(async () => expect((await run("status")).stdout).toContain("from 127.0.0.1"));
+
+  const manifest = await readFile(raftctl.manifest, "utf8");
+  const annotation = '  annotations: {raft.crabmq.io/enforce-auth: "true"}\n';
+  await writeFile(raftctl.manifest, manifest.replace("spec:\n", `${annotation}spec:\n`));
+  await up();
+  await eventually(() => expect(anonymous()).rejects.toMatchObject({ code: "UNAUTHENTICATED" }));
+});
