@@ -1,3 +1,4 @@
+import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { isCallError } from "../grpc/unary-client.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { errorText } from "../utils/thrown.ts";
@@ -136,6 +137,15 @@ export class Members {
       found = await Promise.any(leading).catch(() => Promise.any(answers));
       return found;
     } catch (error) {
+      // A member that refuses the credentials is used all the same, so that the request fails with
+      // that refusal at once, instead of with a timeout.
+      const refusing = connections.find(
+        (_one, at) => error instanceof AggregateError && isUnauthenticated(error.errors[at]),
+      );
+      if (refusing !== undefined) {
+        found = { connection: refusing, list: null };
+        return found;
+      }
       throw new NoMemberError(`cannot connect to ${addresses.join(", ")}: ${reasonOf(error)}`, {
         cause: error,
       });
@@ -241,6 +251,10 @@ export class Members {
       connection?.[Symbol.dispose]();
     }
   }
+}
+
+function isUnauthenticated(error: unknown): boolean {
+  return isCallError(error) && error.code === RPC_CODE.UNAUTHENTICATED;
 }
 
 /**

@@ -80,7 +80,9 @@ async function ask(
     );
   }
   if (options.login !== undefined) {
-    throw usage("a custom state machine has no passwords: use --cert and --key instead of --login or ETCDCTL_USER");
+    throw usage(
+      "a custom state machine has no passwords: use --cert and --key instead of --login or ETCDCTL_USER",
+    );
   }
   using client = new MemberClient({
     endpoints: options.endpoints,
