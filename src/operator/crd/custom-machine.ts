@@ -4,6 +4,10 @@ import type { RaftCluster, RaftClusterSpec } from "./api-types.ts";
 /** With the value "true", the owner confirms that an open cluster may refuse anonymous clients. */
 export const ENFORCE_AUTH_ANNOTATION = "raft.crabmq.io/enforce-auth";
 
+export function isAuthConfirmed({ metadata }: RaftCluster): boolean {
+  return metadata.annotations?.[ENFORCE_AUTH_ANNOTATION] === "true";
+}
+
 /** The fields of the spec that only the key-value store honours. None of them has a default. */
 export const KEY_VALUE_FIELDS: readonly string[] = [
   "compaction.maxAgeSeconds",

@@ -5,7 +5,7 @@
  */
 import { someNames } from "../../utils/some-names.ts";
 import type { AuthMode } from "../crd/api-types.ts";
-import { ENFORCE_AUTH_ANNOTATION } from "../crd/custom-machine.ts";
+import { ENFORCE_AUTH_ANNOTATION, isAuthConfirmed } from "../crd/custom-machine.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { type AssignedPod, assignedPods } from "../members/identity.ts";
@@ -70,7 +70,7 @@ function findObstacle(
   }
   const wasOpen =
     members.length > 0 || conditionOf(cluster, "Authenticated")?.reason === "AuthNotEnforced";
-  const isConfirmed = cluster.metadata.annotations?.[ENFORCE_AUTH_ANNOTATION] === "true";
+  const isConfirmed = isAuthConfirmed(cluster);
   if (asked === "Require" && current === null && wasOpen && !isConfirmed) {
     const why = `it had no effect before the upgrade, and enforcing it may lock out clients. Give them credentials, and then ${howToConfirm(observation)}`;
     return { why, isLasting: true };

@@ -46,9 +46,10 @@ it("a new cluster requires credentials, which raftctl has and prints", async () 
   await expect(anonymous()).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
   expect((await run("propose", "1")).stdout).toContain('"root"');
   const { stdout } = await eventually(() => run("local", "env", "--user", "broker", "--json"));
-  const { cert, key } = JSON.parse(stdout) as { cert: string; key: string };
-  expect((await run("query", "1", "--cert", cert, "--key", key)).stdout).toContain('"broker"');
-  expect((await run("status")).stdout).toContain("spec.compaction.maxRevisions");
+  const files = JSON.parse(stdout) as Record<string, string>;
+  const tls = ["cacert", "cert", "key"].map((name) => `--${name}=${files[name]}`);
+  expect((await run("query", "1", ...tls)).stdout).toContain('"broker"');
+  expect((await run("status")).stderr).toContain("spec.compaction.maxRevisions");
 
   const archive = await raftctl.run("archive", `${join(raftctl.root, "archive")}/`);
   expect([archive.code, archive.stderr]).toEqual([78, expect.stringContaining("snapshot save")]);
@@ -72,7 +73,7 @@ it("a cluster whose volume has no mode stays open until the switch is confirmed"
 
   expect((await up()).stderr).toContain("every client is served although");
   expect(await anonymous()).toBe("null");
-  await eventually(async () => expect((await run("status")).stdout).toContain("from 127.0.0.1"));
+  await eventually(async () => expect((await run("status")).stderr).toContain("from 127.0.0.1"));
 
   const manifest = await readFile(raftctl.manifest, "utf8");
   const annotation = '  annotations: {raft.crabmq.io/enforce-auth: "true"}\n';

@@ -20,6 +20,7 @@ import {
   rootFolder,
 } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
+import { isAuthConfirmed } from "../../../operator/crd/custom-machine.ts";
 import { CLOSED_TEXTS, closedAs } from "../../../operator/crd/closed-cluster.ts";
 import { prepareCluster } from "./local-prepare.ts";
 import { isAsleep, type ReadyRequest, untilReady } from "./local-ready.ts";
@@ -193,7 +194,8 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
     terminal.note(`${cluster.key.name} is ${CLOSED_TEXTS[closed]}`);
   }
   const open = cluster.resource.status?.conditions?.find((one) => one.reason === "AuthNotEnforced");
-  if (open !== undefined) {
+  // The status may not show yet that this very command has confirmed the switch.
+  if (open !== undefined && !isAuthConfirmed(cluster.resource)) {
     terminal.note(open.message);
   }
   const count = cluster.state.pods.length;
