@@ -1950,6 +1950,9 @@ spec:
                         authMode:
                           description: The authentication mode on the new volume. One of Off, Allow and Require.
                           type: string
+                        stateMachine:
+                          description: The custom state machine of the backup. If this is set, the two revisions are log indexes.
+                          type: string
                         disabledUsers:
                           description: The managed users in the backup that have no RaftUser. They cannot log in.
                           type: array

@@ -282,6 +282,32 @@ export class RaftNode {
   }
 
   /**
+   * Opens the state machine's snapshot between two batches, and returns it with the last index that
+   * it may include. The caller must read all chunks or call the iterator's `return`.
+   *
+   * @throws RaftError STOPPED | PROPOSAL_DROPPED (queueFull); the errors of `createSnapshot`.
+   */
+  async openSnapshot(
+    options: Parameters<RaftNodeDependencies["stateMachine"]["createSnapshot"]>[0],
+  ): Promise<{ readonly index: LogIndex; readonly chunks: AsyncIterable<Uint8Array> }> {
+    this.#checkServing();
+    const { storage, stateMachine } = this.#dependencies;
+    const opened = await this.#runLoopTask(() => {
+      // After a crash, a state machine with its own store may be ahead of the node.
+      const index = Math.max(storage.appliedIndex(), stateMachine.appliedIndex());
+      try {
+        return { index, chunks: stateMachine.createSnapshot(options) };
+      } catch (error) {
+        return toError(error);
+      }
+    });
+    if (opened instanceof Error) {
+      throw opened;
+    }
+    return opened;
+  }
+
+  /**
    * Waits until exactly the entries up to `index` are applied, and opens the state machine's data
    * at that index as an iterator of chunks for hashing. The caller must read all chunks or call the
    * iterator's `return`. If later entries are already applied, the result is a `PassedIndex`. The

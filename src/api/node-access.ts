@@ -4,6 +4,7 @@ import type { RowInspection } from "../state-machine/row-inspection.ts";
 import type { StateMachine } from "../state-machine/types.ts";
 import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { NodeLeases } from "./lease/node-leases.ts";
+import type { BackupSource } from "./maintenance/backup-source.ts";
 import type { ServedNode } from "./served-node.ts";
 
 /** The methods of the transport between Raft peers that the gRPC services use. */
@@ -47,6 +48,8 @@ export interface RunningNode {
   readonly kv: KvStateMachine | null;
   /** The node's leases, or null if it does not run the key-value state machine. */
   readonly leases: LeasesPort | null;
+  /** How a custom state machine is backed up. It is absent for the key-value store. */
+  readonly backups?: BackupSource | undefined;
   /** This is null if the node runs the key-value state machine. */
   readonly application: ApplicationPort | null;
 }

@@ -72,6 +72,10 @@ export interface ProcessStatus {
   readonly givenUpClusterIds: readonly string[];
   /** True while the node keeps clients out after a restore in place. */
   readonly holdsClients?: boolean;
+  /** True while the node tries its state machine on a restored volume. */
+  readonly isCheckingRestore?: boolean;
+  /** Why the node cannot begin a cluster with its restored volume, or null. */
+  readonly restoreRefusal?: string | null;
 }
 
 /**

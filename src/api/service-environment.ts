@@ -77,6 +77,8 @@ export interface ServiceRegistration {
    * While no leader is known, such a service refuses clients that require a leader.
    */
   readonly isEtcd?: true;
+  /** Marks a service that is served only with a custom state machine. */
+  readonly isCustom?: true;
   /**
    * Marks a service that the admin port serves too, so that a member's data can still be read after
    * the member has stopped serving clients, for example because it differs from the majority's.

@@ -22,6 +22,7 @@ import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
 import { RaftError } from "./errors.ts";
 import type { IncomingSnapshots } from "./snapshots/incoming-snapshots.ts";
+import { INITIAL_SNAPSHOT_INDEX } from "./members/initial-cluster-state.ts";
 import { updateMemberBook } from "./members/member-book.ts";
 import type { OutgoingSnapshots } from "./snapshots/outgoing-snapshots.ts";
 import type { PeerDirectory } from "./members/peer-directory.ts";
@@ -271,6 +272,10 @@ export class OutputProcessor {
     const { storage, stateMachine } = this.#dependencies;
     const appliedIndex = storage.appliedIndex();
     let next = stateMachine.appliedIndex() + 1;
+    if (next === INITIAL_SNAPSHOT_INDEX && storage.firstIndex() === INITIAL_SNAPSHOT_INDEX + 1) {
+      // A new cluster begins with an empty snapshot, which an empty state machine already matches.
+      next += 1;
+    }
     while (next <= appliedIndex) {
       const read = storage.entries(next, appliedIndex + 1, REPLAY_BYTES_MAX);
       if (read.kind !== "entries") {

@@ -265,6 +265,16 @@ export const ARCHIVE: {
   Observe: { name: "Observe", path: "/raft.v1.Archive/Observe", shape: "unary", request: raft.v1.ObserveRequest, response: raft.v1.ObserveResponse },
 };
 
+export const BACKUPS: {
+  readonly name: string;
+  readonly CatchUp: Method<"unary", typeof raft.v1.CatchUpRequest, typeof raft.v1.CatchUpResponse>;
+  readonly SaveBackup: Method<"server_stream", typeof raft.v1.SaveBackupRequest, typeof raft.v1.SaveBackupResponse>;
+} = {
+  name: "raft.v1.Backups",
+  CatchUp: { name: "CatchUp", path: "/raft.v1.Backups/CatchUp", shape: "unary", request: raft.v1.CatchUpRequest, response: raft.v1.CatchUpResponse },
+  SaveBackup: { name: "SaveBackup", path: "/raft.v1.Backups/SaveBackup", shape: "server_stream", request: raft.v1.SaveBackupRequest, response: raft.v1.SaveBackupResponse },
+};
+
 export const CLIENT: {
   readonly name: string;
   readonly OpenSession: Method<"unary", typeof raft.v1.OpenSessionRequest, typeof raft.v1.OpenSessionResponse>;

@@ -9855,6 +9855,12 @@ export namespace raft {
             /** StatusResponse memberAuth. */
             memberAuth?: (raft.v1.MemberAuthStatus.$Properties|null);
 
+            /** StatusResponse isCheckingRestore. */
+            isCheckingRestore: boolean;
+
+            /** StatusResponse restoreRefusal. */
+            restoreRefusal: string;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -10004,6 +10010,12 @@ export namespace raft {
 
                 /** StatusResponse memberAuth */
                 memberAuth?: (raft.v1.MemberAuthStatus.$Properties|null);
+
+                /** StatusResponse isCheckingRestore */
+                isCheckingRestore?: (boolean|null);
+
+                /** StatusResponse restoreRefusal */
+                restoreRefusal?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14831,6 +14843,228 @@ export namespace raft {
 
             /** Shape of a StateRow. */
             type $Shape = raft.v1.StateRow.$Properties;
+        }
+
+        /**
+         * Properties of a CatchUpRequest.
+         * @deprecated Use raft.v1.CatchUpRequest.$Properties instead.
+         */
+        interface ICatchUpRequest extends raft.v1.CatchUpRequest.$Properties {
+        }
+
+        /** Represents a CatchUpRequest. */
+        class CatchUpRequest {
+
+            /**
+             * Constructs a new CatchUpRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CatchUpRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified CatchUpRequest message. Does not implicitly {@link raft.v1.CatchUpRequest.verify|verify} messages.
+             * @param message CatchUpRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CatchUpRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CatchUpRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CatchUpRequest & raft.v1.CatchUpRequest.$Shape} CatchUpRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CatchUpRequest & raft.v1.CatchUpRequest.$Shape;
+        }
+
+        namespace CatchUpRequest {
+
+            /** Properties of a CatchUpRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CatchUpRequest. */
+            type $Shape = raft.v1.CatchUpRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CatchUpResponse.
+         * @deprecated Use raft.v1.CatchUpResponse.$Properties instead.
+         */
+        interface ICatchUpResponse extends raft.v1.CatchUpResponse.$Properties {
+        }
+
+        /** Represents a CatchUpResponse. */
+        class CatchUpResponse {
+
+            /**
+             * Constructs a new CatchUpResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CatchUpResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CatchUpResponse appliedIndex. */
+            appliedIndex: number;
+
+            /**
+             * Encodes the specified CatchUpResponse message. Does not implicitly {@link raft.v1.CatchUpResponse.verify|verify} messages.
+             * @param message CatchUpResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CatchUpResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CatchUpResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CatchUpResponse & raft.v1.CatchUpResponse.$Shape} CatchUpResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CatchUpResponse & raft.v1.CatchUpResponse.$Shape;
+        }
+
+        namespace CatchUpResponse {
+
+            /** Properties of a CatchUpResponse. */
+            interface $Properties {
+
+                /** CatchUpResponse appliedIndex */
+                appliedIndex?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CatchUpResponse. */
+            type $Shape = raft.v1.CatchUpResponse.$Properties;
+        }
+
+        /**
+         * Properties of a SaveBackupRequest.
+         * @deprecated Use raft.v1.SaveBackupRequest.$Properties instead.
+         */
+        interface ISaveBackupRequest extends raft.v1.SaveBackupRequest.$Properties {
+        }
+
+        /** Represents a SaveBackupRequest. */
+        class SaveBackupRequest {
+
+            /**
+             * Constructs a new SaveBackupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.SaveBackupRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified SaveBackupRequest message. Does not implicitly {@link raft.v1.SaveBackupRequest.verify|verify} messages.
+             * @param message SaveBackupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.SaveBackupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SaveBackupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.SaveBackupRequest & raft.v1.SaveBackupRequest.$Shape} SaveBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SaveBackupRequest & raft.v1.SaveBackupRequest.$Shape;
+        }
+
+        namespace SaveBackupRequest {
+
+            /** Properties of a SaveBackupRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SaveBackupRequest. */
+            type $Shape = raft.v1.SaveBackupRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SaveBackupResponse.
+         * @deprecated Use raft.v1.SaveBackupResponse.$Properties instead.
+         */
+        interface ISaveBackupResponse extends raft.v1.SaveBackupResponse.$Properties {
+        }
+
+        /** Represents a SaveBackupResponse. */
+        class SaveBackupResponse {
+
+            /**
+             * Constructs a new SaveBackupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.SaveBackupResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SaveBackupResponse blob. */
+            blob: Uint8Array;
+
+            /** SaveBackupResponse stateHash. */
+            stateHash: number;
+
+            /**
+             * Encodes the specified SaveBackupResponse message. Does not implicitly {@link raft.v1.SaveBackupResponse.verify|verify} messages.
+             * @param message SaveBackupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.SaveBackupResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SaveBackupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.SaveBackupResponse & raft.v1.SaveBackupResponse.$Shape} SaveBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SaveBackupResponse & raft.v1.SaveBackupResponse.$Shape;
+        }
+
+        namespace SaveBackupResponse {
+
+            /** Properties of a SaveBackupResponse. */
+            interface $Properties {
+
+                /** SaveBackupResponse blob */
+                blob?: (Uint8Array|null);
+
+                /** SaveBackupResponse stateHash */
+                stateHash?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SaveBackupResponse. */
+            type $Shape = raft.v1.SaveBackupResponse.$Properties;
         }
 
         /**

@@ -23742,6 +23742,8 @@ export const raft = $root.raft = (() => {
              * @property {boolean|null} [holdsClients] StatusResponse holdsClients
              * @property {raft.v1.MachineStatus.$Properties|null} [machine] StatusResponse machine
              * @property {raft.v1.MemberAuthStatus.$Properties|null} [memberAuth] StatusResponse memberAuth
+             * @property {boolean|null} [isCheckingRestore] StatusResponse isCheckingRestore
+             * @property {string|null} [restoreRefusal] StatusResponse restoreRefusal
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24112,6 +24114,22 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.memberAuth = null;
 
             /**
+             * StatusResponse isCheckingRestore.
+             * @member {boolean} isCheckingRestore
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.isCheckingRestore = false;
+
+            /**
+             * StatusResponse restoreRefusal.
+             * @member {string} restoreRefusal
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.restoreRefusal = "";
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -24213,6 +24231,10 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.MachineStatus.encode(message.machine, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
                 if (message.memberAuth != null && $Object.hasOwnProperty.call(message, "memberAuth"))
                     $root.raft.v1.MemberAuthStatus.encode(message.memberAuth, writer.uint32(/* id 46, wireType 2 =*/370).fork(), _depth + 1).ldelim();
+                if (message.isCheckingRestore != null && $Object.hasOwnProperty.call(message, "isCheckingRestore") && message.isCheckingRestore !== false)
+                    writer.uint32(/* id 50, wireType 0 =*/400).bool(message.isCheckingRestore);
+                if (message.restoreRefusal != null && $Object.hasOwnProperty.call(message, "restoreRefusal") && message.restoreRefusal !== "")
+                    writer.uint32(/* id 51, wireType 2 =*/410).string(message.restoreRefusal);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24604,6 +24626,24 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.memberAuth = $root.raft.v1.MemberAuthStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.memberAuth);
+                            continue;
+                        }
+                    case 50: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isCheckingRestore = value;
+                            else
+                                delete message.isCheckingRestore;
+                            continue;
+                        }
+                    case 51: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.restoreRefusal = value;
+                            else
+                                delete message.restoreRefusal;
                             continue;
                         }
                     }
@@ -36566,6 +36606,524 @@ export const raft = $root.raft = (() => {
             };
 
             return StateRow;
+        })();
+
+        v1.CatchUpRequest = (function() {
+
+            /**
+             * Properties of a CatchUpRequest.
+             * @typedef {Object} raft.v1.CatchUpRequest.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CatchUpRequest.
+             * @memberof raft.v1
+             * @interface ICatchUpRequest
+             * @augments raft.v1.CatchUpRequest.$Properties
+             * @deprecated Use raft.v1.CatchUpRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a CatchUpRequest.
+             * @typedef {raft.v1.CatchUpRequest.$Properties} raft.v1.CatchUpRequest.$Shape
+             */
+
+            /**
+             * Constructs a new CatchUpRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a CatchUpRequest.
+             * @constructor
+             * @param {raft.v1.CatchUpRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CatchUpRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified CatchUpRequest message. Does not implicitly {@link raft.v1.CatchUpRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CatchUpRequest
+             * @static
+             * @param {raft.v1.CatchUpRequest.$Properties} message CatchUpRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CatchUpRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CatchUpRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CatchUpRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CatchUpRequest & raft.v1.CatchUpRequest.$Shape} CatchUpRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CatchUpRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CatchUpRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CatchUpRequest;
+        })();
+
+        v1.CatchUpResponse = (function() {
+
+            /**
+             * Properties of a CatchUpResponse.
+             * @typedef {Object} raft.v1.CatchUpResponse.$Properties
+             * @property {number|null} [appliedIndex] CatchUpResponse appliedIndex
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CatchUpResponse.
+             * @memberof raft.v1
+             * @interface ICatchUpResponse
+             * @augments raft.v1.CatchUpResponse.$Properties
+             * @deprecated Use raft.v1.CatchUpResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a CatchUpResponse.
+             * @typedef {raft.v1.CatchUpResponse.$Properties} raft.v1.CatchUpResponse.$Shape
+             */
+
+            /**
+             * Constructs a new CatchUpResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a CatchUpResponse.
+             * @constructor
+             * @param {raft.v1.CatchUpResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CatchUpResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CatchUpResponse appliedIndex.
+             * @member {number} appliedIndex
+             * @memberof raft.v1.CatchUpResponse
+             * @instance
+             */
+            CatchUpResponse.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified CatchUpResponse message. Does not implicitly {@link raft.v1.CatchUpResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CatchUpResponse
+             * @static
+             * @param {raft.v1.CatchUpResponse.$Properties} message CatchUpResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CatchUpResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.appliedIndex);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CatchUpResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CatchUpResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CatchUpResponse & raft.v1.CatchUpResponse.$Shape} CatchUpResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CatchUpResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CatchUpResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.appliedIndex = value;
+                            else
+                                delete message.appliedIndex;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CatchUpResponse;
+        })();
+
+        v1.SaveBackupRequest = (function() {
+
+            /**
+             * Properties of a SaveBackupRequest.
+             * @typedef {Object} raft.v1.SaveBackupRequest.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SaveBackupRequest.
+             * @memberof raft.v1
+             * @interface ISaveBackupRequest
+             * @augments raft.v1.SaveBackupRequest.$Properties
+             * @deprecated Use raft.v1.SaveBackupRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a SaveBackupRequest.
+             * @typedef {raft.v1.SaveBackupRequest.$Properties} raft.v1.SaveBackupRequest.$Shape
+             */
+
+            /**
+             * Constructs a new SaveBackupRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a SaveBackupRequest.
+             * @constructor
+             * @param {raft.v1.SaveBackupRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SaveBackupRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified SaveBackupRequest message. Does not implicitly {@link raft.v1.SaveBackupRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.SaveBackupRequest
+             * @static
+             * @param {raft.v1.SaveBackupRequest.$Properties} message SaveBackupRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SaveBackupRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SaveBackupRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.SaveBackupRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.SaveBackupRequest & raft.v1.SaveBackupRequest.$Shape} SaveBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SaveBackupRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.SaveBackupRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SaveBackupRequest;
+        })();
+
+        v1.SaveBackupResponse = (function() {
+
+            /**
+             * Properties of a SaveBackupResponse.
+             * @typedef {Object} raft.v1.SaveBackupResponse.$Properties
+             * @property {Uint8Array|null} [blob] SaveBackupResponse blob
+             * @property {number|null} [stateHash] SaveBackupResponse stateHash
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SaveBackupResponse.
+             * @memberof raft.v1
+             * @interface ISaveBackupResponse
+             * @augments raft.v1.SaveBackupResponse.$Properties
+             * @deprecated Use raft.v1.SaveBackupResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a SaveBackupResponse.
+             * @typedef {raft.v1.SaveBackupResponse.$Properties} raft.v1.SaveBackupResponse.$Shape
+             */
+
+            /**
+             * Constructs a new SaveBackupResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a SaveBackupResponse.
+             * @constructor
+             * @param {raft.v1.SaveBackupResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SaveBackupResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SaveBackupResponse blob.
+             * @member {Uint8Array} blob
+             * @memberof raft.v1.SaveBackupResponse
+             * @instance
+             */
+            SaveBackupResponse.prototype.blob = $util.newBuffer([]);
+
+            /**
+             * SaveBackupResponse stateHash.
+             * @member {number} stateHash
+             * @memberof raft.v1.SaveBackupResponse
+             * @instance
+             */
+            SaveBackupResponse.prototype.stateHash = 0;
+
+            /**
+             * Encodes the specified SaveBackupResponse message. Does not implicitly {@link raft.v1.SaveBackupResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.SaveBackupResponse
+             * @static
+             * @param {raft.v1.SaveBackupResponse.$Properties} message SaveBackupResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SaveBackupResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.blob != null && $Object.hasOwnProperty.call(message, "blob") && message.blob.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.blob);
+                if (message.stateHash != null && $Object.hasOwnProperty.call(message, "stateHash") && message.stateHash !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.stateHash);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SaveBackupResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.SaveBackupResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.SaveBackupResponse & raft.v1.SaveBackupResponse.$Shape} SaveBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SaveBackupResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.SaveBackupResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.blob = value;
+                            else
+                                delete message.blob;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.stateHash = value;
+                            else
+                                delete message.stateHash;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SaveBackupResponse;
         })();
 
         v1.OpenSessionRequest = (function() {

@@ -1,6 +1,7 @@
 import type { RunningNode } from "../api/node-access.ts";
 import { identifyPeer } from "../api/admin/describe-volume.ts";
 import { type ApplyWatch, PASSIVE_APPLY_WATCH } from "../core/apply-watch.ts";
+import type { BackupSource } from "../api/maintenance/backup-source.ts";
 import { servedNodeOf } from "../api/served-node.ts";
 import { randomInt } from "node:crypto";
 import { createNodeLeases, type NodeLeases } from "../api/lease/node-leases.ts";
@@ -31,6 +32,9 @@ import { createApplicationParts } from "./chores/application-parts.ts";
 import { guardStateStore } from "./hosting/guarded-state-store.ts";
 import { createHostedStateMachine } from "./hosting/hosted-state-machine.ts";
 import { createObserver, type MachineObserver } from "./hosting/machine-observer.ts";
+import { createBackupSource } from "./hosting/machine-backups.ts";
+import { raiseIndex } from "./identity/index-raise.ts";
+import { installOwnStore } from "./identity/restored-start.ts";
 import { KeyCounter } from "./chores/key-counter.ts";
 import { KvCompactor } from "./chores/kv-compactor.ts";
 import { KvSweeper } from "./chores/kv-sweeper.ts";
@@ -125,6 +129,7 @@ export class AssignedNode {
     readonly transport: GrpcTransport;
     readonly leases: NodeLeases | null;
     readonly observer: MachineObserver | null;
+    readonly backups: BackupSource | undefined;
     readonly housekeeping: readonly Disposable[];
   }) {
     this.observer = parts.observer;
@@ -135,8 +140,8 @@ export class AssignedNode {
     this.stateMachine = parts.stateMachine;
     this.kv = parts.kv;
     this.application = parts.application;
-    const { node, stateMachine, kv, leases, application } = parts;
-    this.served = { node: servedNodeOf(node), stateMachine, kv, leases, application };
+    const { node, stateMachine, kv, leases, application, backups } = parts;
+    this.served = { node: servedNodeOf(node), stateMachine, kv, leases, application, backups };
   }
 
   /**
@@ -175,6 +180,11 @@ export class AssignedNode {
       logger: dependencies.logger,
     });
     isServing = true;
+    if (kv === null) {
+      const parts = { ...dependencies, machine: stateMachine, whyUntrusted: () => readFailure };
+      await installOwnStore(options.dataDir, parts);
+      await raiseIndex(options.dataDir, parts);
+    }
     const { limits } = options;
     const transport = createTransport(options, { ...dependencies, rulesVersions });
     const node = new RaftNode(
@@ -275,7 +285,15 @@ export class AssignedNode {
             },
             { ...dependencies, node, machine: kv, transport },
           );
+    const machine = {
+      keepsOwnStore: stateMachine.keepsOwnStore === true,
+      rulesVersions,
+      rowInspection: rows,
+    };
+    const backups =
+      kv === null ? createBackupSource(options.stateMachine, { node, store, machine }) : undefined;
     return new AssignedNode({
+      backups,
       node,
       stateMachine,
       kv,

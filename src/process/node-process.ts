@@ -24,12 +24,9 @@ import {
 import { CLIENTS_HELD, ClientHold } from "./identity/client-hold.ts";
 import { whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
-import {
-  checkSameOrigin,
-  type IdentityStep,
-  lastTermOf,
-  whyNotStartRestored,
-} from "./identity/identity-checks.ts";
+import { checkSameOrigin, type IdentityStep, lastTermOf } from "./identity/identity-checks.ts";
+import { planIndexRaise } from "./identity/index-raise.ts";
+import { RestoredStart } from "./identity/restored-start.ts";
 import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
 import type { Integrity } from "./integrity/integrity.ts";
 import { memberHosts } from "./ports/member-hosts.ts";
@@ -105,6 +102,7 @@ export class NodeProcess implements ProcessControl {
   #scaleCommand: string | null = null;
   readonly #history: HistorySetting;
   readonly #hold: ClientHold;
+  readonly #restored: RestoredStart;
   /**
    * The queue that runs the admin calls Bootstrap, Join and Recover one at a time, each together
    * with the start of the Raft node that follows it.
@@ -114,6 +112,7 @@ export class NodeProcess implements ProcessControl {
   constructor(options: NodeProcessOptions, dependencies: NodeProcessDependencies) {
     this.#options = options;
     this.#hold = new ClientHold(options.dataDir);
+    this.#restored = new RestoredStart(options, dependencies);
     const hasTenants = (): boolean => (this.#assigned?.kv?.auth.state.tenants.size ?? 0) > 0;
     this.#history = new HistorySetting(options.history, { ...dependencies, hasTenants });
     this.#dependencies = dependencies;
@@ -183,6 +182,8 @@ export class NodeProcess implements ProcessControl {
    */
   async start(): Promise<ListeningAddresses> {
     try {
+      // Bootstrap waits in the same queue, so it sees the result of this check.
+      this.#identityChanges = this.#restored.check();
       const addresses = await this.#ports.open();
       this.#clientPort = parseHostPort(addresses.client)?.port ?? null;
       this.#dependencies.crashPoint("after-listen");
@@ -230,7 +231,9 @@ export class NodeProcess implements ProcessControl {
       revision: this.#assigned?.kv?.revision() ?? null,
       auth: authStatusOf(this.#assigned?.kv?.auth.state, this.#anonymousCalls),
       givenUpClusterIds: this.#dependencies.abandoned.givenUp,
-      holdsClients: this.#hold.isHeld && this.#options.stateMachine.kind === "kv",
+      holdsClients: this.#hold.isHeld && this.#restored.isFit,
+      isCheckingRestore: this.#restored.isChecking,
+      restoreRefusal: this.#restored.refusal,
     };
   }
 
@@ -364,11 +367,13 @@ export class NodeProcess implements ProcessControl {
       await this.#integrity.close();
       await this.#assigned?.node.close();
       await this.#dependencies.abandoned.leave(abandonedClusterId);
-      const raise =
-        request.raise === undefined || this.#options.stateMachine.kind !== "kv"
-          ? null
-          : { ...request.raise, nowMs: Date.now() };
-      await this.#storage.recover?.(planRecovery(this.#storage, { clusterId, raise }));
+      const raise = request.raise === undefined ? null : { ...request.raise, nowMs: Date.now() };
+      const [storage, isKv] = [this.#storage, this.#options.stateMachine.kind === "kv"];
+      const recovery = planRecovery(storage, { clusterId, raise: isKv ? raise : null });
+      if (raise !== null && !isKv) {
+        await planIndexRaise(this.#options.dataDir, { storage, recovery, raise });
+      }
+      await storage.recover?.(recovery);
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -537,16 +542,10 @@ export class NodeProcess implements ProcessControl {
     }
     if (needsIdentity(this.#storage.identity(), request)) {
       const { clusterId, nodeId } = request;
-      const refusal =
-        this.#storage.isFilled?.() === true
-          ? whyNotStartRestored(step.name, { isKv: this.#options.stateMachine.kind === "kv" })
-          : null;
-      if (refusal !== null) {
-        throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
-      }
+      const initial = this.#restored.begin(step);
       crashPoint(`before-${step.name}`);
       try {
-        await this.#storage.assign({ clusterId, nodeId, initial: step.initial });
+        await this.#storage.assign({ clusterId, nodeId, initial });
         crashPoint(`after-${step.name}-durable`);
         await this.#startNode({ clusterId, nodeId });
         await this.#followMembership();
@@ -737,6 +736,7 @@ export class NodeProcess implements ProcessControl {
     this.#state = toEnding(this.#state, "stopping");
     this.#readinessTimer[Symbol.dispose]();
     this.#ports.cut();
+    this.#restored.stop();
     await this.#identityChanges;
     // The Raft run loop may be waiting for a damaged value to be repaired, so the repairs are shut
     // down first.

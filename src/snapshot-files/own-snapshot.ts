@@ -1,5 +1,7 @@
+import { machineText } from "../model/saved-machine.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 import { stageSnapshot } from "../state-machine/kv/snapshots/snapshot-reader.ts";
-import type { Snapshot, SnapshotFacts } from "./snapshot.ts";
+import type { CustomState, Snapshot, SnapshotFacts } from "./snapshot.ts";
 import type { CheckedBytes } from "./snapshot-check.ts";
 import type { SnapshotHeader } from "./snapshot-header.ts";
 import { checkToEnd, chunksOf, readSnapshotStream } from "./snapshot-stream.ts";
@@ -24,16 +26,26 @@ export interface OwnSnapshot extends Snapshot {
 export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<OwnSnapshot> {
   const stream = await readSnapshotStream(name, read());
   const checked = await checkToEnd(stream);
+  const { clusterId, stateMachine: machine } = stream.header;
+  const withChunks: CustomState["withChunks"] = async (use) => {
+    const again = await readSnapshotStream(name, read());
+    try {
+      await use(chunksOf(name, again, checked));
+    } finally {
+      await again.pieces.return(checked);
+    }
+  };
   return {
     ...factsOf(stream.header, checked),
-    clusterId: stream.header.clusterId,
+    clusterId,
+    ...(machine === undefined ? {} : { custom: { machine, withChunks } }),
     stageTo: async (stage) => {
-      const again = await readSnapshotStream(name, read());
-      try {
-        await stageSnapshot(chunksOf(name, again, checked), stage);
-      } finally {
-        await again.pieces.return(checked);
+      if (machine !== undefined) {
+        throw new ConfigurationError(
+          `${name} has no keys or revisions, because it is a backup of ${machineText(machine)}: it can only be restored as a whole, with raftctl restore or snapshot restore`,
+        );
       }
+      await withChunks((chunks) => stageSnapshot(chunks, stage));
       return [];
     },
   };

@@ -17,6 +17,7 @@ import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { compareBytes } from "../state-machine/bytes.ts";
 import { gateKey } from "../state-machine/kv/auth/auth-rows.ts";
 import { isProgressKey } from "../state-machine/kv/rows/keyspace-rows.ts";
+import { fillCustomVolume } from "./custom-volume.ts";
 import { rowsStage } from "./row-stages.ts";
 
 /** This file in the data folder identifies the snapshot from which the volume was restored. */
@@ -60,14 +61,21 @@ async function fillVolume(
   path: string,
   { snapshot, signal }: { readonly snapshot: Snapshot; readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
+  const { custom } = snapshot;
   const storage = await RocksDbStorage.open({
     ...DEFAULT_ROCKSDB_STORAGE_OPTIONS,
     path,
-    hasValueFiles: true,
+    hasValueFiles: custom === undefined,
   });
   try {
     const staged = await storage.stage({ formatVersion: snapshot.formatVersion });
-    const lost = await snapshot.stageTo(rowsStage(abortable(staged, signal), withoutMirrors));
+    const stage = abortable(staged, signal);
+    let lost: readonly string[] = [];
+    if (custom === undefined) {
+      lost = await snapshot.stageTo(rowsStage(stage, withoutMirrors));
+    } else {
+      await fillCustomVolume({ path, custom, signal }, { stage, index: snapshot.revision });
+    }
     const { generation } = staged;
     await storage.fillWith({ ...snapshot, generation });
     await writeDurably(join(path, ORIGIN_FILE), originOf(snapshot));

@@ -1,9 +1,11 @@
 import {
   SNAPSHOT_FILE_FORMAT,
+  SNAPSHOT_FILE_FORMAT_CUSTOM,
   SNAPSHOT_MAGIC,
   type SnapshotFileHeader,
 } from "../api/maintenance/snapshot-file.ts";
 import { FORMAT_VERSIONS } from "../model/format-versions.ts";
+import { parseSavedMachine } from "../model/saved-machine.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
 
 export interface SnapshotHeader extends SnapshotFileHeader {
@@ -19,13 +21,14 @@ export function isOwnSnapshot(start: Buffer): boolean {
 export function readHeader(path: string, start: Buffer): SnapshotHeader {
   const [line = "", json = ""] = start.toString("utf8").split("\n");
   const format = line.slice(SNAPSHOT_MAGIC.length);
-  if (format !== String(SNAPSHOT_FILE_FORMAT)) {
+  const isCustom = format === String(SNAPSHOT_FILE_FORMAT_CUSTOM);
+  if (format !== String(SNAPSHOT_FILE_FORMAT) && !isCustom) {
     throw new ConfigurationError(
-      `${path} has format ${JSON.stringify(format)} and this program reads ${SNAPSHOT_FILE_FORMAT}: restore it with the release that wrote it, or a newer one`,
+      `${path} has format ${JSON.stringify(format)} and this program reads ${SNAPSHOT_FILE_FORMAT} and ${SNAPSHOT_FILE_FORMAT_CUSTOM}: restore it with the release that wrote it, or a newer one`,
     );
   }
   const header = parseHeader(json);
-  if (header === null) {
+  if (header === null || isCustom !== (header.stateMachine !== undefined)) {
     throw new ConfigurationError(
       `${path} is damaged: its header cannot be read; save the snapshot again, or take another copy`,
     );
@@ -53,6 +56,7 @@ function parseHeader(json: string): SnapshotHeader | null {
   const [program, clusterId] = [field("program"), field("clusterId")];
   const [formatVersion, revision] = [field("formatVersion"), field("revision")];
   const tenant = field("tenant");
+  const stateMachine = parseSavedMachine(field("stateMachine"));
   return typeof program === "string" &&
     typeof clusterId === "string" &&
     typeof formatVersion === "number" &&
@@ -63,6 +67,7 @@ function parseHeader(json: string): SnapshotHeader | null {
         formatVersion,
         revision,
         ...(typeof tenant === "string" ? { tenant } : {}),
+        ...(stateMachine === null ? {} : { stateMachine }),
       }
     : null;
 }

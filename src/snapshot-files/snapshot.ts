@@ -1,9 +1,13 @@
+import type { SavedMachine } from "../model/saved-machine.ts";
 import type { StateStage } from "../state-machine/types.ts";
 import type { CheckedBytes } from "./snapshot-check.ts";
 
 /** What is known of a snapshot once its whole file is checked. */
 export interface SnapshotFacts extends CheckedBytes {
+  /** The revision of the key-value store, or the log index of a custom state machine. */
   readonly revision: number;
+  /** It is absent for the key-value store. */
+  readonly stateMachine?: SavedMachine;
   /**
    * The format version that a program must support to read the state (model/format-versions.ts).
    */
@@ -16,12 +20,21 @@ export interface SnapshotFacts extends CheckedBytes {
   readonly isUnchecked?: boolean;
 }
 
+/** The content of a custom state machine's snapshot. */
+export interface CustomState {
+  readonly machine: SavedMachine;
+  /** Reads the file again, and passes its chunks to `use`, which must read them to the end. */
+  withChunks(use: (chunks: AsyncIterable<Uint8Array>) => Promise<void>): Promise<void>;
+}
+
 /** A file from which a new cluster can be made. */
 export interface Snapshot extends SnapshotFacts {
   /** The id of the saved cluster. It is absent for a file of etcd, and empty for a tenant's. */
   readonly clusterId?: string;
   /** The saved revision, if `revision` was raised to a number that depends on the time. */
   readonly raisedFrom?: number;
+  /** If this is set, `stageTo` throws, so that nothing mistakes the rows for keys and values. */
+  readonly custom?: CustomState;
   /**
    * Writes the database rows of the snapshot's state to `stage`, which collects them, for example
    * on a new volume. It may be called again with another `stage`.

@@ -54,6 +54,7 @@ import {
   stateGivenUp,
   stateRecovered,
   statePersisted,
+  stateSkipped,
   type StoreState,
   truncatedFrom,
 } from "./store-state.ts";
@@ -283,6 +284,18 @@ export class RocksDbStorage implements Storage {
       this.#window.clear();
       this.#termRuns.append(recovery.appended);
       this.#sizes.append(recovery.appended);
+      this.#become(next);
+    });
+  }
+
+  async skipLog(index: LogIndex): Promise<void> {
+    await this.compact(this.lastIndex());
+    await this.#latch.exclusive("skipLog", async () => {
+      const next = stateSkipped(this.#state, index);
+      await this.#write(recordOperations(this.#state, next), { sync: true });
+      this.#termRuns.clear();
+      this.#window.clear();
+      this.#sizes.clear();
       this.#become(next);
     });
   }

@@ -370,6 +370,18 @@ export function stateRecovered(state: StoreState, recovery: ClusterRecovery): St
   };
 }
 
+/** Returns the state after an empty log has been moved, so that it continues after `index`. */
+export function stateSkipped(state: StoreState, index: LogIndex): StoreState {
+  const { log, applied, hardState } = state;
+  assert(log.firstIndex > log.lastIndex && index > log.lastIndex, "only an empty log skips ahead");
+  return {
+    ...state,
+    hardState: { ...hardState, commit: index },
+    log: { ...log, firstIndex: index + 1, lastIndex: index },
+    applied: { ...applied, index },
+  };
+}
+
 /** Which invariant a stored state breaks, as the end of a sentence; null if it is valid. */
 export function whyNotConsistent(state: StoreState): string | null {
   const { hardState, log, applied } = state;

@@ -235,6 +235,11 @@ export interface Storage extends RaftStorage {
    * while no node runs on the store. A node that is started later begins from what was written.
    */
   recover?(recovery: ClusterRecovery): Promise<void>;
+  /**
+   * Durably drops the log, all of which must be applied, and continues it after the higher `index`.
+   * Call it only for the only member of a cluster, while no node runs on the store.
+   */
+  skipLog?(index: LogIndex): Promise<void>;
   memberBook(): MemberBook;
   appliedIndex(): LogIndex;
   writeBatch(operations: PersistOperations): Promise<void>;

@@ -71,6 +71,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "utils",
   ],
   "snapshot-files": [
+    "process/identity/restored-machine.ts",
     "process/identity/unfinished-restore.ts",
     "process/process-outcome.ts",
     "process/version.ts",

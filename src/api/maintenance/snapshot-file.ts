@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
+import type { SavedMachine } from "../../model/saved-machine.ts";
 
 /**
  * The file that `etcdctl snapshot save` writes, and `raftctl snapshot restore` reads:
@@ -23,6 +24,11 @@ export const SNAPSHOT_LENGTH_BYTES = 4;
  */
 export const SNAPSHOT_MAGIC = "raftcluster snapshot ";
 export const SNAPSHOT_FILE_FORMAT = 1;
+/**
+ * The format of a custom state machine's snapshot. It has the same layout, and its own number makes
+ * older releases refuse the file, which they would take for keys and values.
+ */
+export const SNAPSHOT_FILE_FORMAT_CUSTOM = 2;
 export const SNAPSHOT_CHUNK_BYTES: number = 64 * 1024;
 
 export interface SnapshotFileHeader {
@@ -33,7 +39,10 @@ export interface SnapshotFileHeader {
    */
   readonly formatVersion: number;
   readonly clusterId: string;
+  /** The revision of the key-value store, or the log index of a custom state machine. */
   readonly revision: number;
+  /** It is absent for the key-value store. */
+  readonly stateMachine?: SavedMachine;
 }
 
 /** Yields a snapshot file in pieces. The last piece holds only the SHA-256 digest. */
@@ -62,7 +71,9 @@ export async function* snapshotFile(
 
 function encodeHeader(header: SnapshotFileHeader): Buffer {
   const block = Buffer.alloc(SNAPSHOT_BLOCK_BYTES);
-  const text = `${SNAPSHOT_MAGIC}${SNAPSHOT_FILE_FORMAT}\n${JSON.stringify(header)}\n`;
+  const format =
+    header.stateMachine === undefined ? SNAPSHOT_FILE_FORMAT : SNAPSHOT_FILE_FORMAT_CUSTOM;
+  const text = `${SNAPSHOT_MAGIC}${format}\n${JSON.stringify(header)}\n`;
   if (Buffer.byteLength(text) > SNAPSHOT_BLOCK_BYTES) {
     throw new RangeError(`the header of a snapshot has at most ${SNAPSHOT_BLOCK_BYTES} bytes`);
   }

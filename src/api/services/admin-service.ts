@@ -275,6 +275,8 @@ function toStatusResponse(
     restartReason: status.restartReason ?? "",
     givenUpClusterIds: [...status.givenUpClusterIds],
     holdsClients: status.holdsClients ?? false,
+    isCheckingRestore: status.isCheckingRestore ?? false,
+    restoreRefusal: status.restoreRefusal ?? "",
     tls: toTlsStatus(status.tls),
     lastTerm: status.lastTerm,
     revision: status.revision ?? 0,

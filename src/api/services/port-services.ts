@@ -22,7 +22,7 @@ export function createPortServices(
   const all = Object.values(SERVICES);
   const on = (port: ServiceRegistration["port"]): readonly RpcService[] =>
     all
-      .filter((one) => one.port === port && (one.isEtcd !== true || environment.isKv))
+      .filter((one) => one.port === port && (environment.isKv ? one.isCustom : one.isEtcd) !== true)
       .map((one) =>
         applySteps(one.create({ ...environment, access: environment }), pipelines[port], one),
       );

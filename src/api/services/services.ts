@@ -1,6 +1,7 @@
 import { registration as admin } from "./admin-service.ts";
 import { registration as archive } from "./archive-service.ts";
 import { registration as auth } from "./auth-service.ts";
+import { registration as backups } from "./backups-service.ts";
 import { registration as checks } from "./checks-service.ts";
 import { registration as client } from "./client-service.ts";
 import { registration as cluster } from "./cluster-service.ts";
@@ -25,6 +26,7 @@ export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   admin,
   archive,
   auth,
+  backups,
   checks,
   client,
   cluster,

@@ -1,4 +1,4 @@
-import { KV, MAINTENANCE } from "../../gen/methods.ts";
+import { BACKUPS, KV, MAINTENANCE } from "../../gen/methods.ts";
 import { failedCall } from "../../etcd-client/call-failure.ts";
 import { EtcdError } from "../../etcd-client/etcd-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
@@ -14,6 +14,13 @@ export interface SnapshotRequest
   readonly serializable: boolean;
 }
 
+/** The member that a snapshot comes from. */
+export interface SnapshotSender {
+  readonly member: PinnedConnection;
+  /** The hash of a custom state machine's state, which arrives after the last piece. */
+  stateHash: number | null;
+}
+
 /**
  * Streams a member's snapshot to `save`, in the format of `etcdctl snapshot save`. If that member
  * fails, `save` is called again with the snapshot of another member. The stream has no deadline,
@@ -23,7 +30,7 @@ export interface SnapshotRequest
  */
 export async function saveFromAnyMember<Saved>(
   { serializable, ...request }: SnapshotRequest,
-  save: (pieces: AsyncIterable<Uint8Array>, member: PinnedConnection) => Promise<Saved>,
+  save: (pieces: AsyncIterable<Uint8Array>, sender: SnapshotSender) => Promise<Saved>,
 ): Promise<Saved> {
   return await readFromAnyMember({
     ...request,
@@ -35,7 +42,8 @@ export async function saveFromAnyMember<Saved>(
     },
     read: async (member) => {
       try {
-        return await save(piecesOf(member), member);
+        const sender: SnapshotSender = { member, stateHash: null };
+        return await save(piecesOf(sender), sender);
       } catch (error) {
         if (!(error instanceof ConfigurationError)) {
           throw error;
@@ -47,19 +55,48 @@ export async function saveFromAnyMember<Saved>(
   });
 }
 
-async function* piecesOf(member: PinnedConnection): AsyncGenerator<Uint8Array, void, void> {
-  for await (const { blob } of member.stream(MAINTENANCE.Snapshot, {})) {
-    yield blob;
+async function* piecesOf(sender: SnapshotSender): AsyncGenerator<Uint8Array, void, void> {
+  const { member } = sender;
+  try {
+    for await (const { blob } of member.stream(MAINTENANCE.Snapshot, {})) {
+      yield blob;
+    }
+  } catch (error) {
+    throwUnlessCustom(error);
+    for await (const { blob, stateHash } of member.stream(BACKUPS.SaveBackup, {})) {
+      if (blob.length === 0) {
+        sender.stateHash = stateHash;
+      } else {
+        yield blob;
+      }
+    }
   }
 }
 
-/** Returns the cluster's revision, by a linearizable read. @throws EtcdError */
+/** A member with a custom state machine refuses etcd's methods before it sends anything. */
+function throwUnlessCustom(error: unknown): void {
+  if (failedCall(error)?.problem.kind !== "customMachine") {
+    throw error;
+  }
+}
+
+/**
+ * Returns the cluster's revision, or the log index of a custom state machine, by a linearizable
+ * read.
+ *
+ * @throws EtcdError
+ */
 export async function currentRevision(
   member: PinnedConnection,
   limit: { readonly timeoutMs?: number } = {},
 ): Promise<number> {
-  const { header } = await member.call(KV.Range, { key: Uint8Array.of(0), countOnly: true }, limit);
-  return header?.revision ?? 0;
+  try {
+    const request = { key: Uint8Array.of(0), countOnly: true };
+    return (await member.call(KV.Range, request, limit)).header?.revision ?? 0;
+  } catch (error) {
+    throwUnlessCustom(error);
+    return (await member.call(BACKUPS.CatchUp, {}, limit)).appliedIndex;
+  }
 }
 
 /** Waits until the member has applied all committed entries, by sending it a linearizable read. */

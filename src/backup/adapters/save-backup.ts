@@ -10,7 +10,12 @@ import type { Snapshot } from "../../snapshot-files/snapshot.ts";
 import { readSnapshotStream, type SnapshotStream } from "../../snapshot-files/snapshot-stream.ts";
 import { errorText } from "../../utils/thrown.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
-import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
+import {
+  currentRevision,
+  saveFromAnyMember,
+  type SnapshotRequest,
+  type SnapshotSender,
+} from "./member-snapshot.ts";
 import { isFolderKey, readObject, type SnapshotObject, writeChecked } from "./snapshot-object.ts";
 
 /**
@@ -55,8 +60,8 @@ export async function saveBackup(
   target: SnapshotObject,
   request: BackupRequest,
 ): Promise<SavedBackup> {
-  return await saveFromAnyMember(request, (pieces, member) =>
-    saveWithHash(target, { pieces, member }, request),
+  return await saveFromAnyMember(request, (pieces, sender) =>
+    saveWithHash(target, { pieces, sender }, request),
   );
 }
 
@@ -67,10 +72,11 @@ export async function askHash(member: PinnedConnection, revision: number): Promi
 
 async function saveWithHash(
   target: SnapshotObject,
-  from: { readonly pieces: AsyncIterable<Uint8Array>; readonly member: PinnedConnection },
+  from: { readonly pieces: AsyncIterable<Uint8Array>; readonly sender: SnapshotSender },
   request: BackupRequest,
 ): Promise<SavedBackup> {
-  const { pieces, member } = from;
+  const { pieces, sender } = from;
+  const { member } = sender;
   const { signal } = request.options;
   const source = await readSnapshotStream("the member's snapshot", pieces);
   if (!isFolderKey(target.key)) {
@@ -78,9 +84,11 @@ async function saveWithHash(
   }
   // The cluster's hash of all keys at the snapshot's revision is saved beside the snapshot, to
   // verify it later. Request the hash before the snapshot is downloaded, because that revision may
-  // be compacted in the meantime.
-  const { revision } = source.header;
-  const hashing = Promise.allSettled([askHash(member, revision)]);
+  // be compacted in the meantime. A custom state machine's hash comes with its snapshot.
+  const { revision, stateMachine } = source.header;
+  const hashing = Promise.allSettled([
+    stateMachine === undefined ? askHash(member, revision) : Promise.resolve(null),
+  ]);
   const name = snapshotName(Date.now(), revision);
   await request.begun?.(name);
   const written = await saveObject({ ...target, key: `${target.key}${name}` }, source, signal);
@@ -92,8 +100,12 @@ async function saveWithHash(
   if (answer.status === "rejected") {
     return { ...written, noHash: textOf(answer.reason, request) };
   }
+  const hash = answer.value ?? sender.stateHash;
+  if (hash === null) {
+    return { ...written, noHash: "the member did not send it" };
+  }
   try {
-    await writeHash(target.destination, written.key, answer.value);
+    await writeHash(target.destination, written.key, hash);
     return { ...written, noHash: null };
   } catch (error) {
     if (!(error instanceof BackupError)) {

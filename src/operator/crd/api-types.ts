@@ -298,6 +298,8 @@ export interface RestoreReport {
   readonly origin?: string;
   /** The authentication mode on the new volume. */
   readonly authMode?: AuthMode;
+  /** Describes the custom state machine of the backup. The two revisions are then log indexes. */
+  readonly stateMachine?: string;
   /** The managed users in the backup that have no RaftUser. */
   readonly disabledUsers: readonly string[];
   /** The key prefixes of the present tenants that the backup lacks. */

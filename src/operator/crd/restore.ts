@@ -117,6 +117,7 @@ export function parseRestoreReport(text: string): RestoreReport | null {
     listAt(found, field).filter((name) => typeof name === "string");
   const origin = textAt(found, "origin");
   const authMode = AUTH_MODES.find((mode) => mode === textAt(found, "authMode"));
+  const stateMachine = textAt(found, "stateMachine");
   return revision === null || backupRevision === null
     ? null
     : {
@@ -124,6 +125,7 @@ export function parseRestoreReport(text: string): RestoreReport | null {
         backupRevision,
         ...(origin === null ? {} : { origin }),
         ...(authMode === undefined ? {} : { authMode }),
+        ...(stateMachine === null ? {} : { stateMachine }),
         disabledUsers: names("disabledUsers"),
         missingTenants: names("missingTenants"),
         warnings: names("warnings"),

@@ -60,6 +60,10 @@ export type NodeStatus =
       /** Set if the volume was restored in place, and the node can begin a cluster with it. */
       readonly holdsClients?: true;
       readonly memberAuth?: NodeMemberAuth;
+      /** Set while the node tries its state machine on a restored volume. */
+      readonly isCheckingRestore?: true;
+      /** Why the node cannot begin a cluster with its restored volume. */
+      readonly restoreRefusal?: string;
       readonly storeId: string;
       readonly version: string;
       readonly tls?: NodeTls;
@@ -680,6 +684,8 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
       storeId,
       ...memberAuth,
       ...(answer.holdsClients ? { holdsClients: true } : {}),
+      ...(answer.isCheckingRestore ? { isCheckingRestore: true } : {}),
+      ...(answer.restoreRefusal === "" ? {} : { restoreRefusal: answer.restoreRefusal }),
       version,
       ...tlsFrom(answer, address),
       ...credentialsFrom(answer),

@@ -1,5 +1,6 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { ClusterObservation } from "./ask.ts";
+import { highestNumberOf } from "./restore-host.ts";
 
 /**
  * The revision is recorded in steps of this size, so that it rarely changes the status. A restore
@@ -23,7 +24,7 @@ export function highestRevision({ cluster, pods }: ClusterObservation): number {
     recordedRevision(cluster),
     ...pods.map(({ report }) =>
       report.kind === "answered" && report.status.state === "Assigned"
-        ? (report.status.revision ?? 0)
+        ? highestNumberOf(report.status)
         : 0,
     ),
   );

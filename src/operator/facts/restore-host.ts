@@ -52,6 +52,15 @@ export function presentAccess(
   };
 }
 
+/**
+ * Returns the highest number that a member may have given to clients: its revision, or its last log
+ * index if it runs a custom state machine, which has no revision.
+ */
+export function highestNumberOf(node: { revision?: number; lastIndex?: number }): number {
+  const { revision = 0, lastIndex = 0 } = node;
+  return revision > 0 ? revision : lastIndex;
+}
+
 export interface FillOrder {
   readonly restore: RestoreStatus;
   readonly request: RestoreRequest;

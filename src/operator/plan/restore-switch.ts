@@ -153,7 +153,7 @@ function open(facts: RestoreFacts): RestoreDecision | null {
     return waitWith(facts, `putting the credentials of ${who} in force`);
   }
   return enter(facts, "Complete", {
-    message: `cluster ${restore.clusterID} serves the backup, and continues at revision ${restore.report?.revision}`,
+    message: `cluster ${restore.clusterID} serves the backup, and continues at ${restore.report?.stateMachine === undefined ? "revision" : "log index"} ${restore.report?.revision}`,
     ...(isDone ? {} : withWarning(restore, `${who} cannot log in until they are reconciled`)),
   });
 }

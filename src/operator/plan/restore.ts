@@ -189,10 +189,20 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
     return isLate(facts) ? fail(facts, `${name} did not start: ${why}`) : waitWith(facts, message);
   }
   const node = report.status;
+  if (node.state === "Unassigned" && node.isCheckingRestore === true) {
+    const message = `waiting for ${name} to try its state machine on the backup`;
+    if (restore.phase !== "Starting") {
+      return enter(facts, "Starting", { message });
+    }
+    return isLate(facts)
+      ? fail(facts, `${name} did not finish trying its state machine on the backup`)
+      : waitWith(facts, message);
+  }
   if (node.state !== "Unassigned" || node.holdsClients !== true) {
+    const refusal = node.state === "Unassigned" ? node.restoreRefusal : undefined;
     return fail(
       facts,
-      `${name} cannot begin a cluster with the backup: its image is too old, it runs its own state machine, or its volume has lost the data`,
+      `${name} cannot begin a cluster with the backup: ${refusal ?? "its image is too old, or its volume has lost the data"}`,
     );
   }
   const changed = whyOtherAuthMode(facts);

@@ -6,18 +6,22 @@ export type IdentityStep = "bootstrap" | "join";
 
 /**
  * Returns why a volume with a restored snapshot cannot be used to bootstrap or join a cluster
- * (`step`), or null if it can.
+ * (`step`), or null if it can. `misfit` says why the node's state machine cannot read the snapshot,
+ * and `isShared` that the cluster would begin with other members, which do not have it.
  */
 export function whyNotStartRestored(
   step: IdentityStep,
-  { isKv }: { readonly isKv: boolean },
+  { misfit, isShared }: { readonly misfit: string | null; readonly isShared: boolean },
 ): string | null {
   if (step === "join") {
     return "this volume holds a restored snapshot, with which only a new cluster can begin: Join would replace it by the state of the other members; to join anyway, empty the volume first";
   }
-  return isKv
-    ? null
-    : "this volume holds a restored snapshot of keys and values, which the node's own state machine cannot read: empty the volume, or start the node without --state-machine";
+  if (misfit !== null) {
+    return `this volume was restored, but ${misfit}: empty the volume, or start the node with the state machine that fits`;
+  }
+  return isShared
+    ? "this volume holds a restored snapshot, which the other first members lack: start this member alone, and add the others afterwards"
+    : null;
 }
 
 /**

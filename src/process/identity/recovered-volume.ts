@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
-import { FORMAT_VERSIONS, isKvFormat } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_STAMPS, FORMAT_VERSIONS, isKvFormat } from "../../model/format-versions.ts";
 import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.ts";
 import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
 import { SystemClock } from "../../utils/clock.ts";
@@ -9,6 +9,7 @@ import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { errorCode } from "../../utils/thrown.ts";
 import { AbandonedClusters } from "./abandoned-clusters.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { planIndexRaise } from "./index-raise.ts";
 import { mayBeClosed, planRecovery } from "./recovery-plan.ts";
 import { checkNoUnfinishedRestore } from "./unfinished-restore.ts";
 
@@ -24,9 +25,10 @@ export interface SurvivingVolume {
   readonly formatVersion: number;
   /**
    * The state of the key-value store. It is `unknown` if the volume has an older format, in which
-   * its rows cannot be told from those of a custom state machine.
+   * its rows cannot be told from those of a custom state machine, and `none` if it certainly has
+   * a custom state machine.
    */
-  readonly keys: "open" | "closed" | "unknown";
+  readonly keys: "open" | "closed" | "unknown" | "none";
   /**
    * The other members in the last Raft configuration that is stored on the volume, each as "node ID
    * at ADDRESS".
@@ -38,7 +40,8 @@ export interface SurvivingVolume {
  * Recovers a cluster offline from the volume of a stopped node. It passes a description of the
  * volume to `decide`. If that returns a cluster id, the volume becomes the only member of a new
  * cluster with that id, which is durable when this function resolves. The revision is raised if
- * the volume's `keys` are open, unless `keepsRevision` is true.
+ * the volume's `keys` are open, and so is the log index of a custom state machine, unless
+ * `keepsRevision` is true.
  *
  * @throws ConfigurationError if no cluster can begin with this volume; StorageError, LOCKED if the
  * node runs.
@@ -60,7 +63,8 @@ export async function recoverVolume(
     const { nodeId, clusterId } = identity;
     const { members, formatVersion = FORMAT_VERSIONS.min } = storage.memberBook();
     const isKv = isKvFormat(formatVersion);
-    const keys = isKv ? (mayBeClosed(storage) ? "closed" : "open") : "unknown";
+    const other = formatVersion === FORMAT_VERSION_STAMPS ? "none" : "unknown";
+    const keys = isKv ? (mayBeClosed(storage) ? "closed" : "open") : other;
     const chosen = await decide({
       clusterId,
       nodeId,
@@ -79,8 +83,13 @@ export async function recoverVolume(
         { clock: new SystemClock(), logger },
       );
       await abandoned.leave(clusterId);
-      const raise = isKv && !keepsRevision ? { highestKnown: 0, nowMs: Date.now() } : null;
-      await storage.recover(planRecovery(storage, { clusterId: chosen, raise }));
+      const raise = keepsRevision ? null : { highestKnown: 0, nowMs: Date.now() };
+      const recovery = planRecovery(storage, { clusterId: chosen, raise: isKv ? raise : null });
+      if (raise !== null && !isKv) {
+        // The node ignores this plan if it turns out to run the key-value store.
+        await planIndexRaise(dataDir, { storage, recovery, raise });
+      }
+      await storage.recover(recovery);
     }
   } finally {
     await storage.close();

@@ -333,6 +333,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
     report: {
       backupRevision: 2,
       revision: 3_000_000_000_000,
+      stateMachine: "a row state machine with rules of version 1",
       disabledUsers: ["a/b"],
       missingTenants: ["tenants/a/c/"],
       origin: "cluster a",

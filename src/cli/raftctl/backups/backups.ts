@@ -7,8 +7,10 @@ import {
   type TimelineText,
   timelineText,
 } from "../../../backup/archive/timeline.ts";
+import { machineText } from "../../../model/saved-machine.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { newestFirst, withoutRemovedArchive } from "../snapshot/archived-state.ts";
+import { machineOfFolder } from "../snapshot/custom-backups.ts";
 import { usage } from "../shell/command-line.ts";
 import { type CommandContext, givenOptions } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
@@ -73,13 +75,23 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
     throw asCliError(error, path);
   }
   unreadable.map(unreadableText).forEach(note);
+  const machine = await machineOfFolder(folder);
   if (command.flags.has("json")) {
-    terminal.out(JSON.stringify({ folder: path, ...timeline, newest: newest ?? null, unreadable }));
+    const found = { folder: path, ...timeline, newest: newest ?? null, unreadable };
+    terminal.out(JSON.stringify({ ...found, ...(machine && { stateMachine: machine }) }));
   } else if (newest !== undefined) {
     const host = command.flags.has("s3-virtual-host") ? " --s3-virtual-host" : "";
     const options = `${givenOptions(command, ["encryption-key", "s3-endpoint"])}${host}`;
-    const restore = `${invocation} snapshot restore ${quoteWord(path)} back --to-time ${newest.until}${options}`;
-    for (const line of [...timelineLines(timeline), "", "To restore one of these seconds:"]) {
+    const choice = machine === null ? `--to-time ${newest.until}` : "--state-machine=MODULE";
+    const restore = `${invocation} snapshot restore ${quoteWord(path)} back ${choice}${options}`;
+    const how =
+      machine === null
+        ? ["To restore one of these seconds:"]
+        : [
+            `These are backups of ${machineText(machine)}.`,
+            "To restore an older one, name its file. To restore the newest one:",
+          ];
+    for (const line of [...timelineLines(timeline, { isCustom: machine !== null }), "", ...how]) {
       terminal.out(line);
     }
     terminal.out(`  ${restore}`);

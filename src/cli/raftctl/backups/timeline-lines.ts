@@ -5,7 +5,10 @@ import { table } from "../shell/terminal.ts";
  * Formats the periods that can be restored, and the gaps between them, as a table with the oldest
  * first.
  */
-export function timelineLines(shown: TimelineText): readonly string[] {
+export function timelineLines(
+  shown: TimelineText,
+  { isCustom = false }: { readonly isCustom?: boolean } = {},
+): readonly string[] {
   const { periods, byRevisionOnly = [], gaps } = shown;
   const rows = [
     ...periods.map((period) => rowOf(period, isMoment(period) ? "one snapshot" : "every second")),
@@ -14,7 +17,10 @@ export function timelineLines(shown: TimelineText): readonly string[] {
   ];
   const timesOf = (row: readonly string[]): string => row.slice(0, 2).join(" ");
   rows.sort((a, b) => Number(timesOf(a) > timesOf(b)) - Number(timesOf(a) < timesOf(b)));
-  const all = [["FROM", "UNTIL", "REVISIONS", "TIMELINE", "RESTORES"], ...rows];
+  const all = [
+    ["FROM", "UNTIL", isCustom ? "LOG INDEX" : "REVISIONS", "TIMELINE", "RESTORES"],
+    ...rows,
+  ];
   return table(timelineNames(shown).length > 1 ? all : all.map((row) => row.toSpliced(3, 1)));
 }
 

@@ -1,3 +1,4 @@
+import { BACKUPS } from "../../../gen/methods.ts";
 import type { BackupNotes } from "../../../backup/adapters/save-backup.ts";
 import type { ConnectionProblem } from "../../../etcd-client/connection-problem.ts";
 import {
@@ -77,6 +78,9 @@ function callText(call: FailedCall, advice: CredentialAdvice): string {
       : `${method} at ${endpoint}: ${text}`;
   switch (problem.kind) {
     case "customMachine":
+      if (method === BACKUPS.CatchUp.name || method === BACKUPS.SaveBackup.name) {
+        return `${endpoint} runs a custom state machine on a release that cannot back it up: upgrade the members first`;
+      }
       return `${endpoint} runs a custom state machine instead of the key-value store: write to it with propose, and read with query`;
     case "closed":
       return said(closedText(problem.state));

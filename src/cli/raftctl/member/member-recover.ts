@@ -57,6 +57,9 @@ export async function memberRecover(context: CommandContext): Promise<ExitCode> 
 }
 
 function outlookOf({ keys, formatVersion }: SurvivingVolume): RevisionOutlook {
+  if (keys === "none") {
+    return { kind: "none" };
+  }
   if (keys === "unknown") {
     const because =
       "the volume has the format of release 0.2.0 or older, or holds a custom state machine, which has no revisions";

@@ -97,6 +97,9 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   const clusterID = await showProgress(context, { cluster, before, untilMs });
   const revisionRaised =
     outlook.kind === "raised" && (await confirmRaise(context, cluster, chosen));
+  if (outlook.kind === "none") {
+    await confirmIndexRaise(context, cluster, chosen);
+  }
   const sentence = `${name} is available again, as cluster ${clusterID}`;
   terminal.out(
     resultLine(context, sentence, { ...result, recovered: true, clusterID, revisionRaised }),
@@ -121,7 +124,11 @@ async function warnOfNewerBackup(
     return [];
   });
   const { podName, node } = survivor;
-  const warning = newerBackupWarning(before, backups, { podName, revision: node.revision ?? 0 });
+  const position =
+    node.revision === 0
+      ? { revision: node.appliedIndex, unit: "log index" }
+      : { revision: node.revision ?? 0 };
+  const warning = newerBackupWarning(before, backups, { podName, ...position });
   if (warning !== null) {
     terminal.note(warning);
   }
@@ -168,6 +175,22 @@ async function confirmRaise(
     );
   }
   return isRaised;
+}
+
+/** Warns unless the log of a recovered custom state machine has really skipped ahead. */
+async function confirmIndexRaise(
+  { terminal, signal }: CommandContext,
+  { endpoints }: FailedCluster,
+  { podName, node }: Survivor,
+): Promise<void> {
+  const own = endpoints.filter(({ name }) => name === podName);
+  const [answer] = await askNodes(own, { deadlineMs: ASK_DEADLINE_MS, signal });
+  const after = answer?.status?.state === "Assigned" ? answer.status.appliedIndex : 0;
+  if (after < node.appliedIndex + LOST_REVISIONS) {
+    terminal.note(
+      `WARNING: ${podName} does not report a raised log index, so the ids of lost commands may be handed out again. Restart all clients.`,
+    );
+  }
 }
 
 function survivorToJson({ podName, node }: Survivor): object {

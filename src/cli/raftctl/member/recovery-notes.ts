@@ -34,7 +34,9 @@ export function revisionNotes(outlook: RevisionOutlook): readonly string[] {
     case "closed":
       return ["a mirror has closed the cluster, so it stays closed and keeps its revision"];
     default:
-      return [];
+      return [
+        "the log index will be raised, so that the ids of lost commands are not handed out again; a state machine with keepsOwnStore keeps its index",
+      ];
   }
 }
 
@@ -42,7 +44,7 @@ export function revisionNotes(outlook: RevisionOutlook): readonly string[] {
 export function newerBackupWarning(
   { status }: RaftCluster,
   backups: readonly RaftBackup[],
-  survivor: { readonly podName: string; readonly revision: number },
+  survivor: { readonly podName: string; readonly revision: number; readonly unit?: string },
 ): string | null {
   // The revisions in the backups of an earlier cluster of this name say nothing about this one.
   const isOwn = (folder = ""): boolean => folder.endsWith(`/${status?.clusterID}/`);
@@ -61,7 +63,8 @@ export function newerBackupWarning(
         revision: saved?.revision ?? 0,
       })),
   ].toSorted((one, other) => other.revision - one.revision);
+  const { unit = "revision" } = survivor;
   return newest !== undefined && newest.revision > survivor.revision
-    ? `WARNING: ${newest.name} reaches revision ${newest.revision}, but ${survivor.podName} has only applied revision ${survivor.revision}. A recovery may lose writes that this backup has, so consider restoring it instead.`
+    ? `WARNING: ${newest.name} reaches ${unit} ${newest.revision}, but ${survivor.podName} has only applied ${unit} ${survivor.revision}. A recovery may lose writes that this backup has, so consider restoring it instead.`
     : null;
 }

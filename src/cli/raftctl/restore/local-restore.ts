@@ -2,7 +2,7 @@ import { raisedRevision } from "../../../model/raised-revision.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { RESTORE, restoreRequestOf } from "../../../operator/crd/restore.ts";
 import { recordedRevision } from "../../../operator/facts/passed-revision.ts";
-import { presentAccess } from "../../../operator/facts/restore-host.ts";
+import { highestNumberOf, presentAccess } from "../../../operator/facts/restore-host.ts";
 import { StagedRestore } from "../../../operator/local-host/local-restores.ts";
 import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
 import { keyPrefixOf, userNameOf } from "../../../operator/users/raft-user.ts";
@@ -78,7 +78,7 @@ async function stage(
   const highestKnown = Math.max(
     saved.revision,
     recordedRevision(cluster.resource),
-    ...nodes.map(({ revision = 0 }) => revision),
+    ...nodes.map(highestNumberOf),
   );
   const later = raisedRevision({ highestKnown, nowMs: Date.now() }) - saved.revision;
   const snapshot = command.flags.has("keep-revision")

@@ -41,20 +41,28 @@ export function planLines(
   } = report ?? {};
   const before = (cluster.status?.members ?? []).map((member) => member.podName).toSorted();
   const after = newPodNames(cluster, restore, { isLocal });
+  const machine = report?.stateMachine;
+  const unit = machine === undefined ? "revision" : "log index";
   const present =
     replacedRevision === 0
-      ? "the present revision is not known"
-      : `the cluster has reached revision ${replacedRevision}`;
+      ? `the present ${unit} is not known`
+      : `the cluster has reached ${unit} ${replacedRevision}`;
+  const lost = machine === undefined ? "writes" : "commands";
   const rows: readonly (readonly [string, string] | false)[] = [
-    ["Restored", `${backup}, with revision ${backupRevision}; a member can run on it`],
+    ["Restored", `${backup}, with ${unit} ${backupRevision}; a member can run on it`],
     report?.origin !== undefined && [
       "Comes from",
       report.origin.includes(restore.replacedClusterID)
         ? `this cluster (${report.origin})`
         : `${report.origin}, which is NOT the present cluster ${restore.replacedClusterID}`,
     ],
-    ["Lost", `all writes that this backup lacks, including those from now on; ${present}`],
-    [
+    machine !== undefined && ["Saved by", machine],
+    ["Lost", `all ${lost} that this backup lacks, including those from now on; ${present}`],
+    machine !== undefined && [
+      "Log index",
+      `continues at ${revision}, so that no id is handed out twice; live queries start over, and timers that are due in the backup fire again`,
+    ],
+    machine === undefined && [
       "Revision",
       revision === backupRevision
         ? `stays ${revision} and is used again, so restart all clients that watch or cache keys`

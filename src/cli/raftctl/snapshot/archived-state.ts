@@ -25,7 +25,7 @@ import { haveSameKeys } from "../../../snapshot-files/same-keys.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../../model/format-versions.ts";
 import { whyNoSnapshot } from "./saved-folder.ts";
-import { clusterOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
+import { clusterOfSnapshot, headerOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
 
 export interface ArchivedState {
   readonly snapshot: Snapshot;
@@ -172,11 +172,16 @@ async function passesThrough(
   const target = { kind: "revision", revision } as const;
   const [base] = history.snapshots;
   try {
-    if (
-      base === undefined ||
-      (await clusterOfSnapshot(objectOf(base))) !== (await clusterOfSnapshot(objectOf(single)))
-    ) {
+    if (base === undefined) {
       return false;
+    }
+    const header = await headerOfSnapshot(objectOf(single));
+    if ((await clusterOfSnapshot(objectOf(base))) !== (header?.clusterId ?? null)) {
+      return false;
+    }
+    if (header?.stateMachine !== undefined) {
+      // A custom state machine has no keys to compare, but one cluster has only one log.
+      return true;
     }
     const earlier =
       base.revision > revision

@@ -1,3 +1,4 @@
+import { machineText, type SavedMachine } from "../../../model/saved-machine.ts";
 import type { RestoreReport } from "../../../operator/crd/api-types.ts";
 import type { PresentAccess } from "../../../operator/facts/restore-host.ts";
 import { holdClients } from "../../../process/identity/client-hold.ts";
@@ -47,6 +48,9 @@ export async function restoreInPlace(
   },
 ): Promise<RestoreReport> {
   const { access, signal } = order;
+  if (order.snapshot.stateMachine !== undefined) {
+    return await restoreCustom(dataDir, { ...order, machine: order.snapshot.stateMachine });
+  }
   const { tenant, origin } = order.snapshot;
   if (tenant !== undefined && (access.tenants ?? []).length > 0) {
     throw new CliError(
@@ -93,6 +97,34 @@ export async function restoreInPlace(
     disabledUsers: shortened(isCompared ? managed.filter((name) => !declared.has(name)) : []),
     missingTenants: shortened((access.tenants ?? []).filter((prefix) => !saved.has(prefix))),
     warnings: shortened(warnings),
+  };
+}
+
+/** A custom state machine has no users. The node checks later whether its module fits. */
+async function restoreCustom(
+  dataDir: string,
+  order: { snapshot: Snapshot; machine: SavedMachine; signal: AbortSignal },
+): Promise<RestoreReport> {
+  const { revision, raisedFrom } = order.snapshot;
+  if (raisedFrom === undefined) {
+    throw usage(
+      "--keep-revision is only for the key-value store: a custom state machine would hand out the ids of lost commands again",
+    );
+  }
+  try {
+    await restoreVolume(dataDir, order);
+    await holdClients(dataDir);
+  } catch (error) {
+    throw asCliError(error, dataDir);
+  }
+  return {
+    revision,
+    backupRevision: raisedFrom,
+    origin: order.snapshot.origin.slice(0, ORIGIN_CHARACTERS_MAX),
+    stateMachine: machineText(order.machine),
+    disabledUsers: [],
+    missingTenants: [],
+    warnings: [],
   };
 }
 

@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
 import { LOST_REVISIONS, raisedRevision } from "../../../model/raised-revision.ts";
+import { machineText } from "../../../model/saved-machine.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { RAISE_REVISION_VARIABLE } from "../../../operator/crd/restore-variables.ts";
 import { restoredFromClause } from "../../../operator/crd/restored-from.ts";
@@ -22,6 +23,7 @@ import { integerOption, usage } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
 import { plainDocument } from "../local/local-prepare.ts";
+import { checkedModule, positionText } from "./custom-backups.ts";
 import { parseAccess, restoreInPlace } from "./in-place-volume.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
@@ -71,14 +73,21 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     await requireNone(placeOf(context, name ?? NAME_DEFAULT));
   }
   const saved = await readState(context, path);
+  const module = await checkedModule(context, saved);
   const bumped = later === 0 ? saved : laterSnapshot(saved, { later });
   const snapshot = above === null ? bumped : await raisedSnapshot(saved, { above, dataDir });
-  const { revision } = snapshot;
+  const { revision, stateMachine } = snapshot;
+  const facts = { revision, stateMachine };
   if (dataDir === undefined) {
     const made = name ?? NAME_DEFAULT;
-    await restoreCluster(context, { name: made, snapshot });
-    const sentence = `${made} is restored at revision ${revision}: start it with ${hintLine(context, `local up ${made}`)}`;
-    terminal.out(resultLine(context, sentence, { ...placeOf(context, made).key, revision }));
+    if (stateMachine !== undefined && module === null) {
+      throw usage(
+        `the backup is of ${machineText(stateMachine)}: name its module with --state-machine=MODULE`,
+      );
+    }
+    await restoreCluster(context, { name: made, snapshot, module });
+    const sentence = `${made} is restored at ${positionText(snapshot)}: start it with ${hintLine(context, `local up ${made}`)}`;
+    terminal.out(resultLine(context, sentence, { ...placeOf(context, made).key, ...facts }));
     return EXIT_CODE.ok;
   }
   if (access !== null) {
@@ -87,8 +96,8 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     return EXIT_CODE.ok;
   }
   await restore(context, dataDir, snapshot);
-  const sentence = `${resolve(dataDir)} holds revision ${revision}: a new cluster on this volume starts there${restoredFromClause(saved.clusterId)}`;
-  terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), revision }));
+  const sentence = `${resolve(dataDir)} holds ${positionText(snapshot)}: a new cluster on this volume starts there${restoredFromClause(saved.clusterId)}`;
+  terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), ...facts }));
   return EXIT_CODE.ok;
 }
 
@@ -121,8 +130,9 @@ async function raisedSnapshot(
 
 async function restoreCluster(
   context: CommandContext,
-  { name, snapshot }: { readonly name: string; readonly snapshot: Snapshot },
+  order: { readonly name: string; readonly snapshot: Snapshot; readonly module: string | null },
 ): Promise<void> {
+  const { name, snapshot, module } = order;
   const { signal } = context;
   const { folder, key } = placeOf(context, name);
   // Hold the local cluster's lock during the restore, so that another raftctl process cannot create
@@ -133,12 +143,19 @@ async function restoreCluster(
     await requireNone({ folder, key });
     const volumes = localVolumes(folder);
     await restore(context, volumes.dataFolder(0), snapshot);
+    const store = new LocalStore({ folder });
+    // A deleted cluster of this name may have left the choice of another state machine behind.
+    await store.change(
+      ({ stateMachine: _earlier, ...state }) =>
+        module === null ? state : { ...state, stateMachine: module },
+      signal,
+    );
     // Record the data folder as the volume of the new local cluster's first member. This comes
     // after the restore, so that a failed restore does not leave a registered volume with partial
     // data.
     await volumes.ensure(0);
     const made = plainDocument(key);
-    await new LocalStore({ folder }).apply((before) => mergeFile(before, made), Date.now(), signal);
+    await store.apply((before) => mergeFile(before, made), Date.now(), signal);
   } finally {
     await lock.release();
   }

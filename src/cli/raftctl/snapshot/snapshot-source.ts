@@ -7,6 +7,7 @@ import { parseTime, TIME_FORMS } from "../../../operator/crd/rfc3339.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { openArchivedState } from "./archived-state.ts";
+import { machineOfFolder, noEarlierState, positionText } from "./custom-backups.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -31,6 +32,9 @@ export async function readState(context: CommandContext, path: string): Promise<
         : await readSingle(context, { path, object }, target);
     if (whole === null) {
       return await fromFolder(context, await findSavedFolder(context, path), target);
+    }
+    if (whole.stateMachine !== undefined && target.kind === "revision") {
+      throw noEarlierState("--to-revision", whole.stateMachine);
     }
     return target.kind === "revision" ? await earlierSnapshot(whole, target) : whole;
   } catch (error) {
@@ -73,6 +77,13 @@ async function fromFolder(
   target: RestoreTarget,
 ): Promise<Snapshot> {
   const { terminal, signal } = context;
+  const option = (["to-time", "to-revision", "timeline"] as const).find((name) =>
+    context.command.values.has(name),
+  );
+  const machine = option === undefined ? null : await machineOfFolder(folder);
+  if (machine !== null) {
+    throw noEarlierState(`--${option}`, machine);
+  }
   const { snapshot, timeMs, base } = await openArchivedState(folder, {
     target,
     timeline: context.command.values.get("timeline"),
@@ -80,7 +91,7 @@ async function fromFolder(
     note: (sentence) => terminal.note(sentence),
     progress: progressNotes(context),
   });
-  terminal.note(`found revision ${snapshot.revision} (${timeText(timeMs)}), from ${base}`);
+  terminal.note(`found ${positionText(snapshot)} (${timeText(timeMs)}), from ${base}`);
   return snapshot;
 }
 

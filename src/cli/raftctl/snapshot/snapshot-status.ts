@@ -1,6 +1,7 @@
 import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { EtcdError } from "../../../etcd-client/etcd-error.ts";
+import { machineText } from "../../../model/saved-machine.ts";
 import { failureReason } from "../../../process/process-outcome.ts";
 import type { SavedFacts, Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { describeExhaustion } from "../../../utils/exhaustion.ts";
@@ -77,7 +78,11 @@ export function describeSnapshot(
   { command, terminal }: Pick<CommandContext, "command" | "terminal">,
   { path, saved, print = (line) => terminal.out(line), oldestKept, notPruned }: DescribedSnapshot,
 ): void {
-  const { bytes, revision, formatVersion, origin, sha256 } = saved;
+  const { bytes, revision, formatVersion, origin, sha256, stateMachine } = saved;
+  const content =
+    stateMachine === undefined
+      ? `${revision === undefined ? "a snapshot" : `revision ${revision}`} of ${origin}`
+      : `log index ${revision} of ${origin}, for ${machineText(stateMachine)}`;
   const isEncrypted = hasUsedEncryption(command);
   const isUnchecked = saved.isUnchecked === true;
   print(
@@ -89,12 +94,13 @@ export function describeSnapshot(
           formatVersion,
           origin,
           sha256,
+          stateMachine,
           ...(isEncrypted ? { encrypted: true } : {}),
           ...(isUnchecked ? { digestChecked: false } : {}),
           oldestKept,
           notPruned,
         })
-      : `${path} is ${isUnchecked ? "readable" : "complete"}${isEncrypted ? " and encrypted" : ""}: ${bytes} bytes, ${revision === undefined ? "a snapshot" : `revision ${revision}`} of ${origin}`,
+      : `${path} is ${isUnchecked ? "readable" : "complete"}${isEncrypted ? " and encrypted" : ""}: ${bytes} bytes, ${content}`,
   );
   if (isUnchecked) {
     terminal.note(

@@ -7,6 +7,7 @@ import {
 } from "../../../backup/archive/archive-index.ts";
 import { historiesOf, type History, reachesOf } from "../../../backup/archive/histories.ts";
 import { readHash } from "../../../backup/snapshot-hash.ts";
+import type { SavedMachine } from "../../../model/saved-machine.ts";
 import { restoredHash } from "../../../snapshot-files/scratch-store.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -16,6 +17,7 @@ import {
   openHistory,
   withoutRemovedArchive,
 } from "./archived-state.ts";
+import { positionText } from "./custom-backups.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
@@ -41,7 +43,7 @@ export async function snapshotVerify(context: CommandContext): Promise<ExitCode>
     terminal.out(
       command.flags.has("json")
         ? JSON.stringify({ ...found, seconds })
-        : `${found.path} restores to the cluster's hash at revision ${found.revision}${replayed}`,
+        : `${found.path} restores to the cluster's hash at ${positionText(found)}${replayed}`,
     );
     return EXIT_CODE.ok;
   } catch (error) {
@@ -52,6 +54,7 @@ export async function snapshotVerify(context: CommandContext): Promise<ExitCode>
 interface Verified {
   readonly path: string;
   readonly revision: number;
+  readonly stateMachine?: SavedMachine;
   readonly hash: number;
   readonly replayedFrom: string | null;
 }
@@ -95,8 +98,9 @@ async function verify(
   const compare = async (snapshot: Snapshot, what: string): Promise<void> => {
     const found = await restoredHash({ snapshot, parent, signal });
     if (found !== hash) {
+      const command = snapshot.custom === undefined ? "etcdctl endpoint hashkv" : "raftctl check";
       throw new CliError(
-        `${what} restores to the hash ${found}, but the cluster had ${hash} at revision ${revision}: save a new backup, and compare the members with etcdctl endpoint hashkv`,
+        `${what} restores to the hash ${found}, but the cluster had ${hash} at ${positionText({ ...snapshot, revision })}: save a new backup, and compare the members with ${command}`,
         EXIT_CODE.failure,
       );
     }
@@ -116,7 +120,14 @@ async function verify(
   // shows whether it was the right one.
   const archived = [history, ...histories].find(({ timeline }) => timeline !== null);
   const earlier = archived === undefined ? null : leadingTo(newest, archived);
-  const result = { path, revision, hash, replayedFrom: null };
+  const { stateMachine } = saved;
+  const result = {
+    path,
+    revision,
+    hash,
+    replayedFrom: null,
+    ...(stateMachine && { stateMachine }),
+  };
   if (earlier === null) {
     return result;
   }

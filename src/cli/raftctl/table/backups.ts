@@ -23,7 +23,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     ...ONE_FILE,
     options: ["serializable", "keep", "keep-days", ...ENCRYPTION, ...S3, ...CLIENT],
     explains: { timeout: TRANSFER_TIMEOUT },
-    summary: "back up all keys and their history",
+    summary: "back up all keys and their history, or a custom state machine",
     details:
       "FILE can be a file, s3://BUCKET/KEY, or - for standard output. If it ends with a slash, it is a FOLDER/ in which the snapshot gets a new name.",
     examples: {
@@ -53,6 +53,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       "raise-revision-above",
       "bump-revision",
       "in-place",
+      "state-machine",
       "data-dir",
       "skip-hash-check",
       "encryption-key",
@@ -63,6 +64,8 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     explains: {
       "data-dir":
         "restore into this folder as the volume of one member, instead of a local cluster",
+      "state-machine":
+        "the module that the restored cluster runs, which is checked against the backup first",
       namespace: "the new cluster's namespace (default: default)",
     },
     summary: "create a new local cluster from a backup",

@@ -260,7 +260,9 @@ export class NodeControl implements ProcessControl {
     if (needsIdentity(storage.identity(), request)) {
       const { clusterId, nodeId } = request;
       const step = initial === null ? "join" : "bootstrap";
-      const refusal = volume.isFilled ? whyNotStartRestored(step, { isKv: true }) : null;
+      const refusal = volume.isFilled
+        ? whyNotStartRestored(step, { misfit: null, isShared: false })
+        : null;
       if (refusal !== null) {
         throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
       }

@@ -119,10 +119,14 @@ describe("the services of a node", () => {
     // The reflection of v1alpha has the same messages, and no definition of its own.
     const [reflection] = reflectionServices([]);
     const served = new Map(
-      [...client, ...admin, ...peer, new GrpcHealth([]).service, reflection!].map((service) => [
-        service.name,
-        service,
-      ]),
+      [
+        ...services({ isKv: false }).client,
+        ...client,
+        ...admin,
+        ...peer,
+        new GrpcHealth([]).service,
+        reflection!,
+      ].map((service) => [service.name, service]),
     );
 
     expect([...served.keys()].sort()).toEqual([...serviceNames(root)].sort());
@@ -166,7 +170,10 @@ describe("the services of a node", () => {
   });
 
   it("have none of etcd's for clients where a user's state machine runs", () => {
-    expect(namesOf(services({ isKv: false }).client)).toEqual(["raft.v1.Client"]);
+    expect(namesOf(services({ isKv: false }).client)).toEqual([
+      "raft.v1.Backups",
+      "raft.v1.Client",
+    ]);
   });
 
   it("read a withdrawn member through the admin port, for those who have the token", async () => {

@@ -32,6 +32,10 @@ class Scene implements RestoreHost {
   readonly world: FakeWorld;
   readonly oldId: string;
   outcome: Filling = { kind: "complete", report: REPORT };
+  /** What the node on the new volume reports about it. */
+  trial: { holdsClients?: true; isCheckingRestore?: true; restoreRefusal?: string } = {
+    holdsClients: true,
+  };
   users: readonly DeclaredUser[] = [];
   nowMs = 1_000_000;
   /** The operator is killed when it reaches the crash point with this number. */
@@ -56,9 +60,7 @@ class Scene implements RestoreHost {
       this.admitted = told?.admittedClusterId;
       if (node.state === "Unassigned") {
         const uid = world.volumes.get(Number(target.address))?.uid;
-        return [...this.#filled.values()].includes(uid ?? "")
-          ? { ...node, holdsClients: true }
-          : node;
+        return [...this.#filled.values()].includes(uid ?? "") ? { ...node, ...this.trial } : node;
       }
       if (told?.replacedClusterId === node.clusterId) {
         stopped.add(node.storeId);
@@ -214,6 +216,16 @@ describe("a restore in place", () => {
     ]) {
       expect(points).toContain(`operator-after-${step}`);
     }
+  });
+
+  it("waits while the state machine is tried, and changes nothing if it does not fit", async () => {
+    const scene = await Scene.start();
+    scene.trial = { isCheckingRestore: true };
+    await scene.ask();
+    expect(scene.restore?.phase).toBe("Starting");
+    scene.trial = { restoreRefusal: "the backup has newer rules" };
+    await scene.confirm();
+    scene.expectUnchanged("Failed", "the backup has newer rules");
   });
 
   it("is not repeated by an old request, and reuses low ordinals once they are free", async () => {
