@@ -14,15 +14,17 @@ async function withTopic() {
 
 await test("a consumer learns of each rebalance", async () => {
   const { client } = await withTopic();
-  await client.joinGroup(ANN);
+  const first = await client.joinGroup(ANN);
   const assignments = client.watch.assignment(ANN);
-  assert.deepEqual((await assignments.next()).value, { generation: 1, partitions: [0, 1, 2, 3] });
+  assert.deepEqual((await assignments.next()).value, { ...first, partitions: [0, 1, 2, 3] });
 
-  assert.deepEqual(await client.joinGroup(BOB), { generation: 2, partitions: [1, 3] });
-  assert.deepEqual((await assignments.next()).value, { generation: 2, partitions: [0, 2] });
+  const { generation, partitions } = await client.joinGroup(BOB);
+  assert.ok(generation > first.generation);
+  assert.deepEqual(partitions, [1, 3]);
+  assert.deepEqual((await assignments.next()).value, { generation, partitions: [0, 2] });
 
   await client.leaveGroup(BOB);
-  assert.deepEqual((await assignments.next()).value, { generation: 3, partitions: [0, 1, 2, 3] });
+  assert.deepEqual((await assignments.next()).value?.partitions, [0, 1, 2, 3]);
 });
 
 await test("a consumer without heartbeats loses its partitions", async () => {
@@ -40,13 +42,13 @@ await test("a consumer without heartbeats loses its partitions", async () => {
 
 await test("only the owner of a partition commits, and only in the current generation", async () => {
   const { client } = await withTopic();
-  await client.joinGroup(ANN);
-  await client.commit({ ...ANN, generation: 1, partition: 0, offset: 7 });
-  await client.joinGroup(BOB);
+  const first = await client.joinGroup(ANN);
+  await client.commit({ ...ANN, generation: first.generation, partition: 0, offset: 7 });
+  const second = await client.joinGroup(BOB);
 
   for (const late of [
-    { generation: 1, partition: 0 },
-    { generation: 2, partition: 1 },
+    { generation: first.generation, partition: 0 },
+    { generation: second.generation, partition: 1 },
   ]) {
     await assert.rejects(client.commit({ ...ANN, ...late, offset: 9 }), { code: "REBALANCED" });
   }

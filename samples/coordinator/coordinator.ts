@@ -136,15 +136,15 @@ function remove(input: Consumer, context: Context): void {
   );
 }
 
-/** Deals the partitions out to the consumers, and begins a new generation. */
-function rebalance(group: string, { topic, generation, owners }: Group, { rows }: Context): void {
+/** Deals the partitions out to the consumers, and begins a generation with a new number. */
+function rebalance(group: string, { topic, owners }: Group, { rows, index }: Context): void {
   const prefix = `${group}/`;
   const names = [...consumers.entries(rows, { prefix })].map(([key]) => key.slice(prefix.length));
   if (names.length > CONSUMERS_MAX) {
     throw new ApplicationError("GROUP_FULL", `a group has at most ${CONSUMERS_MAX} consumers`);
   }
   const dealt = owners.map((_owner, partition) => names[partition % names.length] ?? null);
-  groups.put(rows, group, { topic, generation: generation + 1, owners: dealt });
+  groups.put(rows, group, { topic, generation: index, owners: dealt });
 }
 
 /** Gives each partition whose broker is gone to one of the others. */

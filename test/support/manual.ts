@@ -94,6 +94,7 @@ const CLIENT_PAGES: readonly string[] = ["docs/using/clients.md", "docs/extendin
 
 /** Their commands name files of the repository. */
 export const SAMPLE_PAGES: readonly string[] = [
+  "samples/coordinator/README.md",
   "samples/counter/README.md",
   "samples/job-queue/README.md",
 ];
@@ -142,6 +143,9 @@ export function runnerOf(block: Block): Runner {
   }
   if (NEEDS_KUBERNETES.test(commands)) {
     return "kubernetes";
+  }
+  if (block.page === "docs/extending/tutorial.md") {
+    return "package";
   }
   return CLIENT_PAGES.includes(block.page) && !commands.includes("raftctl") ? "clients" : "local";
 }

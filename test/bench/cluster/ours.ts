@@ -8,7 +8,14 @@ import { freeAddress } from "../../support/free-port.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
 import { type DefaultPod, defaultPod, withOverrides } from "./default-pod.ts";
 import { TLS_SCHEME } from "./endpoint.ts";
-import { settle, SETTLE_MS_MAX, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
+import {
+  type Probe,
+  settle,
+  SETTLE_MS_MAX,
+  type Subject,
+  type SubjectMember,
+  waitForPut,
+} from "./subject.ts";
 import {
   addLearnerRequest,
   assignToCluster,
@@ -32,6 +39,8 @@ export interface OurOptions {
   readonly runtimeFlags: readonly string[];
   /** Of the RaftCluster whose pods they are like; by default, it sets nothing. */
   readonly spec?: object;
+  /** The write that shows that a member works, if it does not run the key-value store. */
+  readonly probe?: Probe;
   /** Is told if the load alone has made a member unready, or has moved the leadership. */
   readonly onUpset?: (sentence: string) => void;
 }
@@ -81,7 +90,7 @@ export class OurCluster implements Subject {
         await cluster.#requireTls();
       }
       for (const { endpoint } of cluster.members()) {
-        await waitForPut(endpoint);
+        await waitForPut(endpoint, options.probe);
       }
     } catch (error) {
       await cluster.stop();
@@ -211,7 +220,7 @@ export class OurCluster implements Subject {
     if (first === undefined || !(await first.node.bootstrap({ clusterId: CLUSTER_ID }))) {
       throw new Error("Bootstrap was refused");
     }
-    await waitForPut(memberOf(first.node).endpoint);
+    await waitForPut(memberOf(first.node).endpoint, this.#options.probe);
     for (const other of others) {
       await this.#join(other, SETTLE_MS_MAX);
     }

@@ -43,18 +43,28 @@ export async function settle<T>(
   return await poll(what, ask, { waitMs, pauseMs });
 }
 
-/** Waits until a put is acknowledged there. */
-export async function waitForPut(endpoint: string): Promise<void> {
+/** A call that writes. */
+export interface Probe {
+  readonly path: string;
+  readonly request: Uint8Array;
+}
+
+const PUT: Probe = {
+  path: "/etcdserverpb.KV/Put",
+  request: etcdserverpb.PutRequest.encode({
+    key: Buffer.from("ready"),
+    value: Buffer.from("1"),
+  }).finish(),
+};
+
+/** Waits until a put, or another write, is acknowledged there. */
+export async function waitForPut(endpoint: string, { path, request }: Probe = PUT): Promise<void> {
   await settle(`a put at ${endpoint}`, async () => {
     const connection = await connect(endpoint).catch(() => null);
     if (connection === null) {
       return null;
     }
-    const request = { key: Buffer.from("ready"), value: Buffer.from("1") };
-    const answer = await connection.unary(
-      "/etcdserverpb.KV/Put",
-      etcdserverpb.PutRequest.encode(request).finish(),
-    );
+    const answer = await connection.unary(path, request);
     connection.close();
     return answer.message;
   });

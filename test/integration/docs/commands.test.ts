@@ -124,11 +124,14 @@ describe.skipIf(!isPossible)(`${NAME} (needs root on Linux)`, () => {
 
   const ofThisFolder = ["docs/developing.md", ...SAMPLE_PAGES];
 
-  it.each(ofThisFolder)("%s, in this folder", async (page) => {
-    const folder = await makeFolder();
+  it.each(ofThisFolder.filter((page) => readCommands(page, "local").length > 0))(
+    "%s, in this folder",
+    async (page) => {
+      const folder = await makeFolder();
 
-    await tryPage(page, { folder, cwd: ROOT, isolation: OWN_LOOPBACK });
-  });
+      await tryPage(page, { folder, cwd: ROOT, isolation: OWN_LOOPBACK });
+    },
+  );
 
   const others = readPages().filter(
     (page) =>

@@ -22,6 +22,7 @@ import type { Images, Scenario } from "./scenario.ts";
 import { API_SERVER_OUTAGE } from "./scenarios/api-server-outage.ts";
 import { BLOCKED_SCALING } from "./scenarios/blocked-scaling.ts";
 import { CLIENT_ROLL } from "./scenarios/client-roll.ts";
+import { COORDINATOR, TUTORIAL_PAGE } from "./scenarios/coordinator.ts";
 import { DAMAGED_MEMBER } from "./scenarios/damaged-member.ts";
 import { DEAD_MACHINE } from "./scenarios/dead-machine.ts";
 import { DRAINS } from "./scenarios/drains.ts";
@@ -126,6 +127,8 @@ const SCENARIOS: readonly Scenario[] = [
   USERS_BY_ETCDCTL,
   OWN_STATE_MACHINE,
   JOB_QUEUE,
+  COORDINATOR,
+  TUTORIAL_PAGE,
   REFUSED_FIELDS,
   POD_FIELDS,
   RESOURCES_POLICY,

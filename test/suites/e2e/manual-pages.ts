@@ -23,5 +23,10 @@ export const PAGES = {
   /** The same, and before each section the loss that it is about. */
   losses: ["docs/operating/something-is-lost.md"],
   /** The image that the sample's folder describes. */
-  samples: ["samples/counter/README.md", "samples/job-queue/README.md"],
+  samples: [
+    "docs/extending/tutorial.md",
+    "samples/coordinator/README.md",
+    "samples/counter/README.md",
+    "samples/job-queue/README.md",
+  ],
 } as const;

@@ -15,7 +15,7 @@ import { parseArgs } from "node:util";
 import { localEnvironment } from "../../support/local-environment.ts";
 import { makeFreshClone } from "./fresh-clone.ts";
 import { Shell } from "./shell.ts";
-import { tryReleasedPrograms, trySamples, tryTypedProgram } from "./try-programs.ts";
+import { tryReleasedPrograms, trySamples, tryTutorial, tryTypedProgram } from "./try-programs.ts";
 import {
   type Project,
   tryCluster,
@@ -98,6 +98,12 @@ async function main(): Promise<void> {
   await step("  the samples", () => trySamples(packedProject));
   await step("  a program in strict TypeScript", () => tryTypedProgram(packedProject));
   await step("  programs of an earlier release", () => tryReleasedPrograms(packedProject));
+  if (Reflect.get(process.features, "typescript")) {
+    const shell = shellIn(inRoot("tutorial"));
+    await step("the tutorial", () => tryTutorial({ shell }, inRoot(`clone/${archive}`)));
+  } else {
+    console.log("the tutorial: SKIPPED: this release of Node.js does not run TypeScript");
+  }
   if (values.short) {
     return;
   }

@@ -3,6 +3,8 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { freeAddress } from "../../support/free-port.ts";
+import { missingLines } from "../../support/manual.ts";
+import { tutorialScript } from "../../support/tutorial.ts";
 import type { Project } from "./try-package.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
@@ -15,6 +17,7 @@ const SETTINGS = {
   target: "es2022",
   module: "nodenext",
   types: ["node"],
+  rewriteRelativeImportExtensions: true,
   outDir: "compiled",
 };
 
@@ -64,6 +67,20 @@ export async function trySamples(project: Project): Promise<void> {
     `${add}; ${client}`,
   );
   assert.equal(printed, "5\n7\n");
+}
+
+/** The tutorial from its empty folder up to the bundles, with the package from `archive`. */
+export async function tryTutorial(
+  { shell }: Pick<Project, "shell">,
+  archive: string,
+): Promise<void> {
+  const { script, shown } = tutorialScript(() => true);
+  try {
+    const printed = await shell.run(`PACKAGE='${archive}'\n${script}`);
+    assert.deepEqual(missingLines(shown, printed), [], printed);
+  } finally {
+    await shell.ask("cd groups && npx --no -- raftctl local delete groups");
+  }
 }
 
 /** A program in TypeScript that starts members and connects to them. */

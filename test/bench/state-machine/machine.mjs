@@ -1,0 +1,16 @@
+import { defineStateMachine, defineTimer } from "../../../dist/index.js";
+
+const expiry = defineTimer("expiry", (key, { rows }) => rows.delete(key));
+
+export const { apply, query, idempotencyKeyOf } = defineStateMachine({
+  timers: [expiry],
+  commands: {
+    put: ({ key, value }, { rows }) => rows.put(key, value),
+    setTimers({ from, count }, { timers, now }) {
+      for (let at = from; at < from + count; at += 1) {
+        timers.set(expiry, String(at), { at: now + 86_400_000 + at, input: `timed/${at}` });
+      }
+    },
+  },
+  queries: { under: (prefix, { rows }) => [...rows.entries({ prefix })] },
+});
