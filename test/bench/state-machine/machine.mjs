@@ -2,13 +2,14 @@ import { defineStateMachine, defineTimer } from "../../../dist/index.js";
 
 const expiry = defineTimer("expiry", (key, { rows }) => rows.delete(key));
 
-export const { apply, query, idempotencyKeyOf } = defineStateMachine({
+// oxlint-disable-next-line import/no-default-export -- raft-node runs the default export
+export default defineStateMachine({
   timers: [expiry],
   commands: {
     put: ({ key, value }, { rows }) => rows.put(key, value),
     setTimers({ from, count }, { timers, now }) {
       for (let at = from; at < from + count; at += 1) {
-        timers.set(expiry, String(at), { at: now + 86_400_000 + at, input: `timed/${at}` });
+        timers.set(expiry, String(at), { at: now + 86_400_000 + at, input: `timed/${String(at)}` });
       }
     },
   },
