@@ -1,5 +1,4 @@
 import type { RunningNode } from "../api/node-access.ts";
-import { identifyPeer } from "../api/admin/describe-volume.ts";
 import { type ApplyWatch, PASSIVE_APPLY_WATCH } from "../core/apply-watch.ts";
 import type { BackupSource } from "../api/maintenance/backup-source.ts";
 import { servedNodeOf } from "../api/served-node.ts";
@@ -351,8 +350,15 @@ function createTransport(
     },
     {
       dialer: new Http2Dialer({ authorization, accepts, security }),
-      identify: async (peer, { signal = new AbortController().signal }) =>
-        await identifyPeer(peer, { authorization: authorization(), security: security(), signal }),
+      identify: async (peer, { signal = new AbortController().signal }) => {
+        // The gRPC client is loaded lazily, so that it does not delay a node's start.
+        const { identifyPeer } = await import("../api/admin/describe-volume.ts");
+        return await identifyPeer(peer, {
+          authorization: authorization(),
+          security: security(),
+          signal,
+        });
+      },
       introduction,
       peersChanged,
       isAbandoned,

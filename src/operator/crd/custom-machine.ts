@@ -16,8 +16,6 @@ export const KEY_VALUE_FIELDS: readonly string[] = [
   "bootstrap.restore.toTime",
   "bootstrap.restore.toRevision",
   "bootstrap.restore.timeline",
-  "bootstrap.restore.raiseRevisionAbove",
-  "bootstrap.restore.bumpRevision",
   "options.audit-write-prefixes",
   "options.watch-progress-seconds",
   "auth.namespaceSelector",

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { LogIndex } from "../../raft/types.ts";
 import type { KeyValue, KeyValueView, ScanRange } from "../../model/key-value.ts";
-import { type Logger, SILENT_LOGGER } from "../../utils/logger.ts";
+import type { Logger } from "../../utils/logger.ts";
 import { asBuffer } from "../bytes.ts";
 import { corruptSnapshot, StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
@@ -48,6 +48,15 @@ const PAGE_BYTES_MAX: number = MIB;
 const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's rows" };
 /** The size of the largest row that a command can write, including its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
+const ignore = (): void => undefined;
+/** Importing `SILENT_LOGGER` would load the logging library with every state machine. */
+const NO_LOG: Logger = {
+  debug: ignore,
+  info: ignore,
+  warn: ignore,
+  error: ignore,
+  child: () => NO_LOG,
+};
 
 /**
  * Builds a state machine from the user's `apply` and `query` functions, which read and write rows.
@@ -99,7 +108,7 @@ class RowStateMachine implements StateMachine {
     this.#rules = rules;
     this.#known = version;
     this.#store = store;
-    this.#logger = logger ?? SILENT_LOGGER;
+    this.#logger = logger ?? NO_LOG;
     this.#values = new ValueEncoder({ logger: this.#logger });
     this.#appliedIndex = this.#read((view) => {
       checkOwner(view);

@@ -1,4 +1,4 @@
-import { BACKUPS } from "../../../gen/methods.ts";
+import type { BACKUPS } from "../../../gen/methods.ts";
 import type { BackupNotes } from "../../../backup/adapters/save-backup.ts";
 import type { ConnectionProblem } from "../../../etcd-client/connection-problem.ts";
 import {
@@ -12,6 +12,12 @@ import { assertNever } from "../../../utils/assert.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
+
+/** These are spelled out, because raftctl must not load the codecs before it knows its options. */
+const BACKUP_METHODS: readonly string[] = [
+  "CatchUp",
+  "SaveBackup",
+] satisfies (keyof typeof BACKUPS)[];
 
 /** How the user gives each credential, in words that continue advice such as "log in". */
 export type CredentialAdvice = Readonly<Record<"ca" | "certificate" | "login", string>>;
@@ -78,7 +84,7 @@ function callText(call: FailedCall, advice: CredentialAdvice): string {
       : `${method} at ${endpoint}: ${text}`;
   switch (problem.kind) {
     case "customMachine":
-      if (method === BACKUPS.CatchUp.name || method === BACKUPS.SaveBackup.name) {
+      if (BACKUP_METHODS.includes(method)) {
         return `${endpoint} runs a custom state machine on a release that cannot back it up: upgrade the members first`;
       }
       return `${endpoint} runs a custom state machine instead of the key-value store: write to it with propose, and read with query`;

@@ -23,7 +23,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     ...ONE_FILE,
     options: ["serializable", "keep", "keep-days", ...ENCRYPTION, ...S3, ...CLIENT],
     explains: { timeout: TRANSFER_TIMEOUT },
-    summary: "back up all keys and their history, or a custom state machine",
+    summary: "back up all keys and their history, or all rows",
     details:
       "FILE can be a file, s3://BUCKET/KEY, or - for standard output. If it ends with a slash, it is a FOLDER/ in which the snapshot gets a new name.",
     examples: {
