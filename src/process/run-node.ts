@@ -1,6 +1,7 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { SystemClock } from "../utils/clock.ts";
+import { isLateUse } from "../state-machine/rows/late-use.ts";
 import { finishLogs } from "../utils/log-output.ts";
 import { type Logger, createLogger } from "../utils/logger.ts";
 import { NATIVE_CHECKSUMS } from "../utils/native-checksums.ts";
@@ -76,8 +77,12 @@ export async function runNode(options: NodeProcessOptions): Promise<ProcessOutco
     };
     process.on("SIGTERM", receiveSignal);
     process.on("SIGINT", receiveSignal);
-    // An uncaught exception is a bug and leaves a state that cannot be trusted, so the node ends.
     process.on("uncaughtException", (error) => {
+      if (isLateUse(error)) {
+        logger.error("a callback of the state machine has failed", { error });
+        return;
+      }
+      // Any other is a bug and leaves a state that cannot be trusted, so the node ends.
       logger.error("uncaught exception", { error });
       resolve(failedOutcome(error));
     });

@@ -3,6 +3,7 @@ import type { KeyValue, KeyValueView, ScanRange } from "../../model/key-value.ts
 import { OrderedRows } from "../../model/ordered-rows.ts";
 import type { StateBatch } from "../types.ts";
 import { decodeStored } from "./json.ts";
+import { LateUseError } from "./late-use.ts";
 import { keyAfter, keyOfRow, rangeOf, rowKey } from "./row-layout.ts";
 import type { ReadableRows, RowBounds } from "./types.ts";
 
@@ -190,7 +191,7 @@ export class DraftRows implements ReadableRows {
 
   #checkOpen(): void {
     if (!this.#isOpen) {
-      throw new Error("rows can only be used until apply or query has returned");
+      throw new LateUseError();
     }
   }
 }

@@ -22,7 +22,7 @@ const MODULE = fileURLToPath(new URL("machine.mjs", import.meta.url));
 const { values } = parseArgs({
   options: {
     seconds: { type: "string", default: "5" },
-    rounds: { type: "string", default: "5" },
+    rounds: { type: "string", default: "3" },
     timers: { type: "string", default: "100000" },
     watches: { type: "string", default: "10000" },
   },

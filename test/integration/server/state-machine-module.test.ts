@@ -1,4 +1,6 @@
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, describe, expect, it } from "vitest";
 import { CLIENT } from "../../../src/gen/methods.ts";
@@ -16,8 +18,8 @@ afterEach(async () => {
   }
 });
 
-async function start(folder: NodeFolder) {
-  const node = await NodeChild.start(folder, { args: ARGS });
+async function start(folder: NodeFolder, args: readonly string[] = ARGS) {
+  const node = await NodeChild.start(folder, { args });
   const admin = new TestClient(node.address("admin"));
   const client = new TestClient(node.address("client"));
   cleanups.push(async () => {
@@ -49,6 +51,26 @@ describe("a state machine from a module", () => {
     expect(text((await second.query()).result)).toBe("10");
     expect(text((await second.query({ serializable: true })).result)).toBe("10");
     expect(text((await second.propose("add")).result)).toBe("15");
+  });
+
+  it("keeps running if a callback uses the rows after its command", async () => {
+    const folder = new NodeFolder();
+    cleanups.push(() => folder.remove());
+    const module = join(folder.path, "late.mjs");
+    writeFileSync(
+      module,
+      `export const apply = (_command, rows) => void setTimeout(() => rows.put("late", 1));
+       export const query = (_request, rows) => rows.get("late");`,
+    );
+    const { node, admin, propose, query } = await start(folder, [`--state-machine=${module}`]);
+    await bootstrap(admin);
+
+    await propose("1");
+
+    const logged = await node.line("a callback of the state machine has failed");
+    expect(JSON.stringify(logged)).toContain("use context.timers");
+    await propose("2");
+    expect(text((await query()).result)).toBe("null");
   });
 
   it("rejects in its own words and leaves the etcd API away", async () => {
