@@ -58,6 +58,13 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
   if (reserved !== undefined) {
     throw new TypeError(`a command or query cannot be named ${reserved}: clients use that name`);
   }
+  for (const [name, call] of commands) {
+    if (sinceVersionOf(call) > version) {
+      throw new TypeError(
+        `the command ${name} exists since version ${sinceVersionOf(call)}, but the definition's version is ${version}: raise it`,
+      );
+    }
+  }
   if (timers.size < timerList.length) {
     throw new TypeError("two of the timers have the same name");
   }
@@ -99,7 +106,7 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
 }
 
 /** Returns a command or a query that first checks its input, and refuses an invalid one. */
-export function validated<Input, Output, Result, Given extends ReadContext>(
+export function validated<Input, Output, Result, Given extends ReadContext = Context>(
   schema: StandardSchema<Input, Output>,
   call: (input: Output, context: Given) => Result,
 ): (input: Input, context: Given) => Result {
@@ -124,12 +131,23 @@ export function since<Input, Result>(
   version: number,
   call: (input: Input, context: Context) => Result,
 ): (input: Input, context: Context) => Result {
-  return wrapping(call, (input: Input, context: Context) => {
+  const guarded = (input: Input, context: Context): Result => {
     if (context.version < version) {
       throw NOT_IN_FORCE;
     }
     return call(input, context);
-  });
+  };
+  return Object.assign(wrapping(call, guarded), { sinceVersion: version });
+}
+
+/** Returns the version that `since` has given to a function, or to one that it wraps. */
+function sinceVersionOf(call: unknown): number {
+  return typeof call === "function"
+    ? Math.max(
+        Number(Reflect.get(call, "sinceVersion") ?? 1),
+        sinceVersionOf(Reflect.get(call, "wrapped")),
+      )
+    : 1;
 }
 
 /** Keeps the application's function visible to the hash of an embedded member's code. */

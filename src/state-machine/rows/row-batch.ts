@@ -195,6 +195,10 @@ export class RowBatch implements Disposable {
       return kept;
     }
     const result = this.#run(command, { ...origin, timer: null });
+    // A command that does not exist yet must be able to succeed with its key after an upgrade.
+    if (result.kind === "rejected" && result.code === "UNIMPLEMENTED") {
+      return result;
+    }
     this.#draft.beginCommand();
     books.results.keep(keyed, origin.index, result);
     return result;

@@ -7,6 +7,7 @@ import {
   defineTable,
   defineTimer,
   RaftClientError,
+  since,
   validated,
 } from "../../../src/index.ts";
 import { createTestCluster, NondeterminismError } from "../../../src/testing/index.ts";
@@ -14,12 +15,13 @@ import { bank } from "../../support/defined-bank.ts";
 
 describe("a definition", () => {
   it("gives its client the types of its inputs and results, as they arrive", async () => {
+    const parse = validated(z.string().transform(Number), (count, { rows, now }) => {
+      rows.put("count", count);
+      return { count, at: new Date(now), note: undefined as string | undefined };
+    });
     const definition = defineStateMachine({
       commands: {
-        parse: validated(z.string().transform(Number), (count, { rows, now }) => {
-          rows.put("count", count);
-          return { count, at: new Date(now), note: undefined as string | undefined };
-        }),
+        parse,
         nothing() {},
       },
       queries: { count: validated(z.void(), (_input, { rows }) => Number(rows.get("count"))) },
@@ -57,15 +59,16 @@ describe("a definition", () => {
   it("refuses a new command until its version is in force, as older code does", async () => {
     const cluster = createTestCluster(bank, { version: 1 });
     const older = createTestCluster(defineStateMachine({ commands: {}, queries: {} }));
+    const keyed = { idempotencyKey: "k" };
     const refusal = {
       code: "UNIMPLEMENTED",
       message: 'version 1 of the state machine has no command "reset"',
     };
 
-    await expect(cluster.client.reset("a")).rejects.toMatchObject(refusal);
+    await expect(cluster.client.reset("a", keyed)).rejects.toMatchObject(refusal);
     await expect((older.client as typeof cluster.client).reset("a")).rejects.toMatchObject(refusal);
     await cluster.upgrade();
-    expect(await cluster.client.reset("a")).toBeNull();
+    expect(await cluster.client.reset("a", keyed)).toBeNull();
   });
 
   it("lets no client run a timer, or a method of Object", () => {
@@ -111,6 +114,18 @@ describe("a definition", () => {
   it.each([
     [{ commands: { close: () => 1 }, queries: {} }, "cannot be named close"],
     [{ commands: { add: 1 }, queries: {} }, "commands.add must be a function, found number"],
+    [
+      {
+        commands: {
+          add: validated(
+            z.string(),
+            since(2, (_input, { now }) => now),
+          ),
+        },
+        queries: {},
+      },
+      "the command add exists since version 2, but the definition's version is 1",
+    ],
     [{ commands: {} }, "queries must be an object with functions, found undefined"],
   ])("is refused: %j", (definition, text) => {
     expect(() => defineStateMachine(definition as never)).toThrow(text);

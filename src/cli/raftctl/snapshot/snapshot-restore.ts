@@ -86,6 +86,11 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
       );
     }
     await restoreCluster(context, { name: made, snapshot, module });
+    if (stateMachine !== undefined) {
+      terminal.note(
+        `this backup has no authentication mode, so ${made} serves everybody unless you start it with -f and a manifest that sets spec.auth`,
+      );
+    }
     const sentence = `${made} is restored at ${positionText(snapshot)}: start it with ${hintLine(context, `local up ${made}`)}`;
     terminal.out(resultLine(context, sentence, { ...placeOf(context, made).key, ...facts }));
     return EXIT_CODE.ok;

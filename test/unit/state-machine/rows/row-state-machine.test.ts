@@ -141,7 +141,7 @@ describe("a row-based state machine", () => {
     });
     await driver.apply(1);
 
-    expect(() => kept[0]?.put("late", 1)).toThrow(/until apply or query has returned/);
+    expect(() => kept[0]?.put("late", 1)).toThrow(/until the command or query has returned/);
   });
 
   it("ends a batch before it takes too much memory, and refuses a command that does", async () => {
