@@ -179,7 +179,7 @@ export class RowBatch implements Disposable {
     const books = this.#books;
     let keyed: KeyedCommand | null = null;
     try {
-      const key = rules.idempotencyKeyOf?.(command);
+      const key = rules.idempotencyKeyOf?.(command, { version: this.#version });
       if (key !== undefined && books === null) {
         throw needsStamps("an idempotency key");
       }

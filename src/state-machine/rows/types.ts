@@ -103,6 +103,7 @@ export interface RowRules {
   /**
    * Returns a command's idempotency key, which must be a string, or undefined if it has none. A
    * later command of the same caller with the same key is not applied, and gets the first result.
+   * If you add this to a running cluster, return undefined until your new version is in force.
    */
-  idempotencyKeyOf?(command: unknown): unknown;
+  idempotencyKeyOf?(command: unknown, context: Pick<CommandContext, "version">): unknown;
 }

@@ -79,5 +79,5 @@ it.skipIf(kubectl === null)("kubectl completes the plugin's commands (needs kube
     stdio: "pipe",
   });
 
-  expect(printed).toBe("save\tback up all keys and their history, or a custom state machine\n:4\n");
+  expect(printed).toBe("save\tback up all keys and their history, or all rows\n:4\n");
 });

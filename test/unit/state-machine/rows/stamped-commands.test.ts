@@ -329,6 +329,17 @@ describe("idempotency keys", () => {
     expect(await driver.at(T0, "shop").apply({ key: "a", add: 2 })).toEqual([5]);
   });
 
+  it("can begin with a version of the rules", async () => {
+    const driver = driverOf((_command, _rows, { index }) => index, {
+      version: 2,
+      idempotencyKeyOf: (key, { version }) => (version < 2 ? undefined : key),
+    }).at(T0);
+
+    expect(await driver.apply("a", "a")).toEqual([1, 2]);
+    await driver.applyBytes([encodeSwitch(2)]);
+    expect(await driver.apply("a", "a")).toEqual([4, 4]);
+  });
+
   it("keep a refusal, so that a delayed attempt cannot succeed after it", async () => {
     const refused = "FAILED_PRECONDITION: negative";
 
