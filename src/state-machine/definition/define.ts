@@ -46,7 +46,7 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
   readonly timers?: readonly Timer<never>[];
   /** Raise this number, 1 by default, whenever a command or a timer gets a new effect. */
   readonly version?: number;
-  /** The commands and timers that mainly delete rows. A full volume accepts only these. */
+  /** The commands and timers that mainly delete rows. A nearly full volume prefers these. */
   readonly freeingSpace?: readonly (NoInfer<keyof C & string> | Timer<never>)[];
 }): StateMachineDefinition<C, Q> {
   const { version = 1, timers: timerList = [], freeingSpace = [] } = definition;
