@@ -193,13 +193,13 @@ describe("the counter sample in a real raft-node", () => {
     for (const command of [
       ["kv", "get", "a"],
       ["kv", "put", "a", "1"],
-      ["snapshot", "save", join(node.folder, "saved")],
     ]) {
       expect(await node.raftctl(...command)).toMatchObject({
         code: 1,
         stderr: expect.stringContaining("write to it with propose, and read with query"),
       });
     }
+    expect((await node.raftctl("snapshot", "save", join(node.folder, "saved"))).code).toBe(0);
   });
 
   it("comes to a new member as a snapshot, once the log is cut", async () => {
