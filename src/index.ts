@@ -13,6 +13,7 @@ export {
   type Received,
   type RequestLimits,
   type StateMachineClient,
+  type WatchingClient,
 } from "./client/index.ts";
 export {
   MemberContextError,
@@ -118,6 +119,7 @@ export type {
   Rows,
   RowTimers,
   StampedContext,
+  StampedRowRules,
 } from "./state-machine/rows/types.ts";
 export {
   decodeOpenResult,

@@ -4,7 +4,7 @@ import { CertificateError } from "../tls/pem.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { checkInteger, checkTimeout, show } from "./check-input.ts";
 import { MemberClient, type MemberClientOptions } from "./member-client.ts";
-import type { RaftClient } from "./types.ts";
+import type { WatchingClient } from "./types.ts";
 
 /**
  * The client's TLS certificates and key in PEM format, as in the files that `spec.tls` of the
@@ -48,7 +48,10 @@ const PENDING_BYTES_MAX = 64 * 1024 * 1024;
  *
  * @throws TypeError for an invalid argument.
  */
-export function connect(endpoints: readonly string[], options: ConnectOptions = {}): RaftClient {
+export function connect(
+  endpoints: readonly string[],
+  options: ConnectOptions = {},
+): WatchingClient {
   return new MemberClient(checkConnectOptions(endpoints, options));
 }
 

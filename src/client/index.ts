@@ -4,4 +4,4 @@ export { type CommandOutcome, RaftClientError } from "./client-error.ts";
 export { connect, type ConnectOptions, type ConnectTls } from "./connect.ts";
 export { createClient } from "./create-client.ts";
 export type { CommandOptions, QueryOptions, Received, StateMachineClient } from "./typed-client.ts";
-export type { ClientSession, RaftClient, RequestLimits } from "./types.ts";
+export type { ClientSession, RaftClient, RequestLimits, WatchingClient } from "./types.ts";

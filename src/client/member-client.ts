@@ -7,7 +7,7 @@ import { InFlight } from "./in-flight.ts";
 import { LiveResults } from "./live-results.ts";
 import { Members } from "./members.ts";
 import { send } from "./requests.ts";
-import type { ClientSession, RaftClient, RequestLimits } from "./types.ts";
+import type { ClientSession, RequestLimits, WatchingClient } from "./types.ts";
 
 /** The options of `connect`, with all defaults. */
 export interface MemberClientOptions extends Credentials {
@@ -20,7 +20,7 @@ export interface MemberClientOptions extends Credentials {
 /**
  * The implementation of `RaftClient`. It sends each request to a reachable member of the cluster.
  */
-export class MemberClient implements RaftClient {
+export class MemberClient implements WatchingClient {
   readonly #timeoutMs: number;
   readonly #clock: ClientEnvironment["clock"];
   readonly #closing = new AbortController();
@@ -59,7 +59,7 @@ export class MemberClient implements RaftClient {
   async proposeKeyed(command: Uint8Array, limits: RequestLimits): Promise<Buffer> {
     return await this.#propose(command, limits, (data, running) =>
       send(
-        { method: CLIENT.Propose, request: { data }, kind: "sessionCommand" },
+        { method: CLIENT.Propose, request: { data }, kind: "keyedCommand" },
         { limits: running, members: this.#members },
       ),
     );

@@ -32,6 +32,18 @@ export interface RaftClient extends Disposable {
   ): Promise<Buffer>;
 
   /**
+   * Creates a session, in which each command takes effect only once even if it is retried. The
+   * session is registered in the cluster when its first command is proposed.
+   */
+  session(): ClientSession;
+
+  /** Ends all requests and connections. */
+  close(): void;
+}
+
+/** The client that `connect` returns. */
+export interface WatchingClient extends RaftClient {
+  /**
    * Yields the result of a query, and then each newer result. Results that the loop had no time for
    * are skipped. It continues at another member after a failure, and never goes back, except after
    * a restore. `timeoutMs` limits only the wait for the first result. The iteration ends when the
@@ -40,15 +52,6 @@ export interface RaftClient extends Disposable {
    * @throws RaftClientError if the state machine refuses the query.
    */
   watch(request: Uint8Array | string, limits?: RequestLimits): AsyncGenerator<Buffer, void, void>;
-
-  /**
-   * Creates a session, in which each command takes effect only once even if it is retried. The
-   * session is registered in the cluster when its first command is proposed.
-   */
-  session(): ClientSession;
-
-  /** Ends all requests and connections. */
-  close(): void;
 }
 
 /**

@@ -10,9 +10,10 @@ import type { CommandOutcome } from "./client-error.ts";
 
 /**
  * The kind of a request decides whether it is safe to retry. A plain `command` has no client
- * session that deduplicates it, so a retry could take effect a second time.
+ * session or idempotency key that deduplicates it,
+ * so a retry could take effect a second time.
  */
-export type RequestKind = "query" | "command" | "sessionCommand";
+export type RequestKind = "query" | "command" | "sessionCommand" | "keyedCommand";
 
 /** The retry state of a request: what is known from its failed attempts so far. */
 export interface Progress {
@@ -89,7 +90,16 @@ export function judge(
     }
     return { kind: "repeat", progress: { isUncertain: kind !== "query", faults } };
   }
-  if (kind === "sessionCommand" && code === RPC_CODE.FAILED_PRECONDITION) {
+  const isRepeatable = kind === "sessionCommand" || kind === "keyedCommand";
+  // This one refusal is not kept under a key, so a delayed attempt may succeed after an upgrade.
+  if (kind === "keyedCommand" && code === RPC_CODE.UNIMPLEMENTED && before.isUncertain) {
+    return { kind: "fail", outcome: "unknown" };
+  }
+  // The state machine's own refusal is the kept result of every attempt, whatever its code.
+  if (isRepeatable && refusalOf(error) === "state-machine") {
+    return { kind: "fail", outcome: "notDone" };
+  }
+  if (isRepeatable && code === RPC_CODE.FAILED_PRECONDITION) {
     const refusal = refusalOf(error);
     if (refusal === "session-ended") {
       return before.isUncertain ? { kind: "fail", outcome: "unknown" } : { kind: "sessionEnded" };

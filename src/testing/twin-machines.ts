@@ -4,7 +4,7 @@ import { MemoryStateBatch, MemoryStateStore } from "../state-machine/memory-stat
 import type { RowInspection } from "../state-machine/row-inspection.ts";
 import { isApplicationKey, keyOfRow } from "../state-machine/rows/row-layout.ts";
 import { rowStateMachine } from "../state-machine/rows/row-state-machine.ts";
-import type { RowRules } from "../state-machine/rows/types.ts";
+import type { StampedRowRules } from "../state-machine/rows/types.ts";
 import type { CommandResult, Stamp, StateMachine } from "../state-machine/types.ts";
 import { assert } from "../utils/assert.ts";
 import { crc32 } from "../utils/crc32.ts";
@@ -30,7 +30,7 @@ export class TwinMachines {
   readonly #copies: readonly Copy[];
   #index = 0;
 
-  constructor(rules: RowRules, { logger }: { readonly logger: Logger }) {
+  constructor(rules: StampedRowRules, { logger }: { readonly logger: Logger }) {
     const create = (): Copy => {
       const store = new MemoryStateStore();
       return { store, machine: rowStateMachine(rules)({}, { store, logger }) };

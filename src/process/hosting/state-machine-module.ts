@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
 import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
-import type { RowRules } from "../../state-machine/rows/types.ts";
+import type { StampedRowRules } from "../../state-machine/rows/types.ts";
 import type {
   CreateStateMachine,
   StateMachine,
@@ -147,7 +147,7 @@ function listExports(module: object): string {
   return Object.keys(module).join(", ") || "none";
 }
 
-function isRowRules(module: unknown): module is RowRules {
+function isRowRules(module: unknown): module is StampedRowRules {
   return (
     typeof module === "object" &&
     module !== null &&

@@ -1,5 +1,5 @@
 import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
-import type { RowRules } from "../../state-machine/rows/types.ts";
+import type { StampedRowRules } from "../../state-machine/rows/types.ts";
 import type { CreateStateMachine, StateMachineCore } from "../../state-machine/types.ts";
 import { formatHostPort, parseHostPort } from "../../utils/host-port.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -27,7 +27,7 @@ export interface MemberOptions {
    * `raft-node --state-machine`.
    */
   readonly stateMachine:
-    | RowRules
+    | StampedRowRules
     | { readonly createStateMachine: CreateStateMachine<StateMachineCore> };
   /** The id that distinguishes this cluster from others. The default is `raftcluster`. */
   readonly clusterId?: string;

@@ -70,6 +70,7 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
   }
   return {
     version,
+    needsStamps: true,
     commands: definition.commands,
     queries: definition.queries,
     timers: timerList,

@@ -1,4 +1,4 @@
-import type { QueryContext, ReadableRows, RowRules, Rows } from "../rows/types.ts";
+import type { QueryContext, ReadableRows, StampedRowRules, Rows } from "../rows/types.ts";
 
 /** What a query gets besides its input. */
 export interface ReadContext extends QueryContext {
@@ -39,7 +39,7 @@ export type Commands = Readonly<Record<string, (input: never, context: Context) 
 export type Queries = Readonly<Record<string, (input: never, context: ReadContext) => unknown>>;
 
 /** A state machine from `defineStateMachine`. Clients infer their methods from its type. */
-export interface StateMachineDefinition<C = Commands, Q = Queries> extends RowRules {
+export interface StateMachineDefinition<C = Commands, Q = Queries> extends StampedRowRules {
   readonly version: number;
   readonly commands: C;
   readonly queries: Q;

@@ -1,4 +1,5 @@
 import type { Buffer } from "node:buffer";
+import { types } from "node:util";
 import type { KeyValue, KeyValueView } from "../../model/key-value.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { MIB } from "../../utils/byte-units.ts";
@@ -7,17 +8,18 @@ import type { Logger } from "../../utils/logger.ts";
 import type { WriteDigest } from "../row-inspection.ts";
 import type { Command, CommandResult, ProposalRefusal, StateBatch } from "../types.ts";
 import { EntryContext, type MissingParts, needsStamps } from "./command-context.ts";
+import { CommandRows } from "./command-rows.ts";
 import { DraftRows } from "./draft-rows.ts";
 import { withEntryGlobals } from "./entry-globals.ts";
 import { encodeJson } from "./json.ts";
 import { KeptResults, type KeyedCommand, keyedCommand } from "./kept-results.ts";
 import { emptyLedger, encodeLedger, type Ledger, LEDGER_KEY } from "./ledger.ts";
 import { decodeRowEntry } from "./row-entry.ts";
-import { checkVersion, encodeVersion, readVersion, rowKey, VERSION_KEY } from "./row-layout.ts";
+import { checkVersion, encodeVersion, readVersion, VERSION_KEY } from "./row-layout.ts";
 import { refusalOf } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 import { checkTimerName, DraftTimers } from "./timer-rows.ts";
-import type { RowRules, Rows, RowTimers } from "./types.ts";
+import type { StampedRowRules, Rows, RowTimers } from "./types.ts";
 import { checkReturned, type ValueEncoder, type ValuePlace } from "./value-encoder.ts";
 
 /**
@@ -47,7 +49,7 @@ export interface BatchEffects {
 }
 
 export interface RowBatchDependencies {
-  readonly rules: RowRules;
+  readonly rules: StampedRowRules;
   /** The newest version of the rules that this member knows. */
   readonly known: number;
   readonly values: ValueEncoder;
@@ -85,12 +87,7 @@ export class RowBatch implements Disposable {
     this.#books = ledger && this.#openBooks({ ...ledger });
     this.#version = readVersion(view);
     this.#isEmpty = () => draft.entries().next().done === true;
-    this.#rows = {
-      get: (key) => draft.get(key),
-      entries: (bounds) => draft.entries(bounds),
-      put: (key, value) => draft.putRaw(rowKey(key), this.#encode(value, { kind: "row", key })),
-      delete: (key) => draft.deleteRaw(rowKey(key)),
-    };
+    this.#rows = new CommandRows(draft, (key, value) => this.#encode(value, { kind: "row", key }));
   }
 
   get isFull(): boolean {
@@ -180,6 +177,10 @@ export class RowBatch implements Disposable {
     let keyed: KeyedCommand | null = null;
     try {
       const key = rules.idempotencyKeyOf?.(command, { version: this.#version });
+      if (types.isPromise(key)) {
+        // The command is refused below. An unhandled rejection would also end the process.
+        key.catch((err: unknown) => logger.warn("idempotencyKeyOf must not be async", { err }));
+      }
       if (key !== undefined && books === null) {
         throw needsStamps("an idempotency key");
       }

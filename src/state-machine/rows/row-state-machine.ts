@@ -39,7 +39,7 @@ import {
 import { refusalOf } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 import { readTimer, TimerSchedule } from "./timer-rows.ts";
-import type { ReadableRows, RowRules } from "./types.ts";
+import type { ReadableRows, StampedRowRules } from "./types.ts";
 import { checkReturned, ValueEncoder } from "./value-encoder.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
@@ -63,7 +63,7 @@ const NO_LOG: Logger = {
  * Use the result as the `createStateMachine` export of a state machine module.
  */
 export function rowStateMachine(
-  rules: RowRules,
+  rules: StampedRowRules,
 ): (
   options: Readonly<Record<string, string>>,
   dependencies: { readonly store: StateStore; readonly logger?: Logger },
@@ -80,7 +80,7 @@ export function rowStateMachine(
 class RowStateMachine implements StateMachine {
   readonly rulesVersions: RulesVersions;
   readonly rowInspection: RowInspection;
-  readonly #rules: RowRules;
+  readonly #rules: StampedRowRules;
   readonly #known: number;
   readonly #store: StateStore;
   readonly #logger: Logger;
@@ -102,7 +102,7 @@ class RowStateMachine implements StateMachine {
   #offered = 0;
 
   constructor(
-    { rules, version }: { readonly rules: RowRules; readonly version: number },
+    { rules, version }: { readonly rules: StampedRowRules; readonly version: number },
     { store, logger }: { readonly store: StateStore; readonly logger?: Logger },
   ) {
     this.#rules = rules;
@@ -249,7 +249,7 @@ class RowStateMachine implements StateMachine {
   #inspection(): RowInspection {
     const scan = (range: ScanRange): readonly KeyValue[] => this.#read((view) => view.scan(range));
     return {
-      needsStamps: typeof this.#rules.idempotencyKeyOf === "function",
+      needsStamps: this.#rules.needsStamps === true,
       timeMs: () => this.#ledger?.timeMs ?? null,
       isEmpty: () => scan({ start: new Uint8Array(0), end: null, limit: 1 }).length === 0,
       dueTimers: (bounds) =>

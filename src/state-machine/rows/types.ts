@@ -89,9 +89,9 @@ export interface RowRules {
    * gets the message of the error. An error may have a `code` of CommandRejection, by default
    * FAILED_PRECONDITION.
    */
-  apply(command: unknown, rows: Rows, context: StampedContext): unknown;
+  apply(command: unknown, rows: Rows, context: CommandContext): unknown;
   /** Answers a read. It must not take long, because the node does nothing else meanwhile. */
-  query(request: unknown, rows: ReadableRows, context: QueryContext): unknown;
+  query(request: unknown, rows: ReadableRows): unknown;
   /**
    * The newest version of your state machine's behaviour that this code implements; default 1.
    * Increase it when a command gets a new meaning, and choose the meaning by `context.version`. The
@@ -100,6 +100,17 @@ export interface RowRules {
   readonly version?: number;
   /** True for commands that free more space than they need: a full volume accepts only these. */
   freesSpace?(command: unknown): boolean;
+}
+
+/** Rules that may use the whole context: the time, the caller and timers. */
+export interface StampedRowRules extends Omit<RowRules, "apply" | "query"> {
+  apply(command: unknown, rows: Rows, context: StampedContext): unknown;
+  query(request: unknown, rows: ReadableRows, context: QueryContext): unknown;
+  /**
+   * `defineStateMachine` sets this, because every command of a definition gets the time. An
+   * upgraded cluster then switches to format version 17 before its next command.
+   */
+  readonly needsStamps?: boolean;
   /**
    * Returns a command's idempotency key, which must be a string, or undefined if it has none. A
    * later command of the same caller with the same key is not applied, and gets the first result.

@@ -5,7 +5,7 @@ import { CLIENT } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { openChannel } from "../../../src/grpc/unary-client.ts";
-import { connect, type Member, type RowRules, startMember } from "../../../src/index.ts";
+import { connect, type Member, type StampedRowRules, startMember } from "../../../src/index.ts";
 import { AdminClient } from "../../../src/operator/facts/admin-client.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -14,7 +14,7 @@ import { createTestFolder } from "../../support/test-folder.ts";
 
 const TOKEN = "a-token-of-enough-letters";
 const CALL = { deadlineMs: 60_000, signal: new AbortController().signal };
-const WHO: RowRules = {
+const WHO: StampedRowRules = {
   apply: (_command, _rows, { caller }) => caller,
   query: (_request, _rows, { caller }) => caller,
 };

@@ -180,3 +180,16 @@ describe("after a failed attempt, a client", () => {
     });
   });
 });
+
+describe("a refusal by the state machine after an attempt with an unknown outcome", () => {
+  it.each([
+    ["sessionCommand", "RESOURCE_EXHAUSTED", "notDone"],
+    ["keyedCommand", "RESOURCE_EXHAUSTED", "notDone"],
+    ["sessionCommand", "UNIMPLEMENTED", "notDone"],
+    ["keyedCommand", "UNIMPLEMENTED", "unknown"],
+  ] as const)("ends a %s with the code %s as %s", (kind, code, outcome) => {
+    const error = received(refusalError({ kind: "rejected", code, message: "no" }));
+
+    expect(judge(error, { kind, before: UNCERTAIN })).toEqual({ kind: "fail", outcome });
+  });
+});

@@ -5,7 +5,7 @@ import {
   MemoryStateStore,
 } from "../../../../src/state-machine/memory-state-store.ts";
 import { rowStateMachine } from "../../../../src/state-machine/rows/row-state-machine.ts";
-import type { RowRules } from "../../../../src/state-machine/rows/types.ts";
+import type { StampedRowRules } from "../../../../src/state-machine/rows/types.ts";
 import type { RowInspection } from "../../../../src/state-machine/row-inspection.ts";
 import { type Logger, SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import type { Stamp, StateMachine } from "../../../../src/state-machine/types.ts";
@@ -22,7 +22,7 @@ export class RowsDriver {
   /** The warnings and errors that the machine has logged. */
   readonly logged: ({ readonly message: string } & Record<string, unknown>)[] = [];
 
-  constructor(rules: RowRules, store: MemoryStateStore = new MemoryStateStore()) {
+  constructor(rules: StampedRowRules, store: MemoryStateStore = new MemoryStateStore()) {
     const log: Logger["warn"] = (message, fields) => void this.logged.push({ ...fields, message });
     const logger = { ...SILENT_LOGGER, warn: log, error: log };
     this.store = store;

@@ -5,14 +5,17 @@ import { seededRandom } from "../../../../src/state-machine/rows/entry-globals.t
 import { KeptResults, keyedCommand } from "../../../../src/state-machine/rows/kept-results.ts";
 import { emptyLedger } from "../../../../src/state-machine/rows/ledger.ts";
 import { encodeFiring, encodeSwitch } from "../../../../src/state-machine/rows/row-entry.ts";
-import type { RowRules } from "../../../../src/state-machine/rows/types.ts";
+import type { StampedRowRules } from "../../../../src/state-machine/rows/types.ts";
 import { MemoryStateStore } from "../../../../src/state-machine/memory-state-store.ts";
 import { RowsDriver } from "./rows-driver.ts";
 
 const T0 = 1_900_000_000_000;
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-function driverOf(apply: RowRules["apply"], more: Partial<RowRules> = {}): RowsDriver {
+function driverOf(
+  apply: StampedRowRules["apply"],
+  more: Partial<StampedRowRules> = {},
+): RowsDriver {
   return new RowsDriver({ apply, query: (key, rows) => rows.get(String(key)), ...more });
 }
 
@@ -21,7 +24,7 @@ function allRows({ store }: RowsDriver): unknown {
 }
 
 describe("time and randomness in apply", () => {
-  const careless: RowRules["apply"] = (_command, rows) => {
+  const careless: StampedRowRules["apply"] = (_command, rows) => {
     const values = [Date.now(), new Date().getTime(), Math.random(), Math.random()];
     rows.put("values", values);
     return values;
@@ -86,8 +89,11 @@ describe("time and randomness in apply", () => {
   });
 
   it("can be destructured by a new version while the old one is in force", async () => {
-    const apply: RowRules["apply"] = (_command, _rows, { version, now, random, timers, caller }) =>
-      version === 1 ? [typeof now, typeof random, typeof timers, caller] : now;
+    const apply: StampedRowRules["apply"] = (
+      _command,
+      _rows,
+      { version, now, random, timers, caller },
+    ) => (version === 1 ? [typeof now, typeof random, typeof timers, caller] : now);
     const driver = driverOf(apply, { version: 2 });
     const missing = ["undefined", "undefined", "undefined", null];
 
@@ -99,7 +105,7 @@ describe("time and randomness in apply", () => {
 
   it("are required by an application that cannot work without stamps", async () => {
     const driver = driverOf((_command, _rows, { now }) => now, {
-      idempotencyKeyOf: () => undefined,
+      needsStamps: true,
     });
 
     expect(await driver.apply(1)).toEqual([
@@ -117,6 +123,14 @@ describe("time and randomness in apply", () => {
     expect(tenths.filter((count) => Math.abs(count - 1000) < 120)).toHaveLength(10);
     expect(seededRandom(7, T0)()).toBe(0.17084705814428713);
   });
+});
+
+it("refuses a command that detaches a method of the rows, as older releases do", async () => {
+  const driver = driverOf((_command, rows) =>
+    Reflect.apply(Reflect.get(rows, "delete"), null, ["a"]),
+  );
+
+  expect(await driver.apply(1)).toEqual([expect.stringContaining("failed with a TypeError")]);
 });
 
 describe("promises", () => {
@@ -201,7 +215,7 @@ describe("values that JSON would lose", () => {
 
 describe("timers", () => {
   type Step = { set?: [string, number, Step]; cancel?: string; count?: string; fail?: true };
-  const rules: RowRules = {
+  const rules: StampedRowRules = {
     apply: (command, rows, { timers, timer, now }) => {
       const { set, cancel, count, fail } = command as Step;
       if (set !== undefined) {
@@ -327,6 +341,15 @@ describe("idempotency keys", () => {
     expect(await driver.apply({ key: "a", add: 2 }, { add: 2, key: "a" }, {})).toEqual([2, 2, 3]);
     expect(await driver.apply({ key: "a", add: 2 })).toEqual([2]);
     expect(await driver.at(T0, "shop").apply({ key: "a", add: 2 })).toEqual([5]);
+  });
+
+  it("do not change other commands before the first stamp, or end the process", async () => {
+    const legacy = driverOf((_command, _rows, { now }) => now ?? "none", {
+      idempotencyKeyOf: (command) =>
+        command === "async" ? Promise.reject(new Error()) : undefined,
+    });
+
+    expect(await legacy.apply(1, "async")).toEqual(["none", expect.stringContaining("version 17")]);
   });
 
   it("can begin with a version of the rules", async () => {
