@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { ApplyWatch } from "../../core/apply-watch.ts";
 import { RaftError } from "../../core/errors.ts";
 import { unappliedEntries } from "../../core/members/cluster-recovery.ts";
 import type { KeyValueWrite } from "../../model/key-value.ts";
@@ -38,6 +39,7 @@ interface RaiseParts {
   readonly storage: Storage;
   readonly machine: StateMachine;
   readonly logger: Logger;
+  readonly applyWatch?: ApplyWatch | undefined;
   /** Returns the failed read after which the machine's results must not be stored, or null. */
   readonly whyUntrusted: () => Error | null;
 }
@@ -74,21 +76,25 @@ export async function raiseIndex(dataDir: string, parts: RaiseParts): Promise<vo
 }
 
 async function applyEntry(entry: Entry, parts: RaiseParts): Promise<void> {
-  const { storage, machine } = parts;
+  const { storage, machine, applyWatch } = parts;
   const { index, term, data } = entry;
   assert(entry.type === "normal", "a recovery replaces the membership change at {}", index);
   const stateWrites: KeyValueWrite[] = [];
+  applyWatch?.begin({ first: index, last: index }, true);
   try {
     if (data.length > 0) {
       await machine.apply([{ index, term, data }], { write: (one) => stateWrites.push(one) });
     }
   } catch (cause) {
-    throw new RaftError(
+    const error = new RaftError(
       `the state machine failed to apply the command at index ${index}: this node must stop`,
       { code: "STATE_MACHINE", rejection: "failed" },
       { cause },
     );
+    applyWatch?.failed(error);
+    throw error;
   }
+  applyWatch?.end();
   const distrust = parts.whyUntrusted();
   if (distrust !== null) {
     throw distrust;

@@ -56,7 +56,7 @@ it("saves, verifies and restores a row machine, and refuses what does not fit", 
   await shell.fails("raftctl snapshot export file etcd", 78, "has no keys or revisions");
 
   await shell.ok(`${folder} --state-machine=list-3.mjs; ${UP} back --replicas 2`);
-  expect(Number(await shell.ok("raftctl propose 3 --cluster back"))).toBeGreaterThan(savedId);
+  expect(Number(await shell.ok("raftctl propose 3 --cluster back"))).toBeGreaterThan(savedId + 1e9);
   expect(JSON.parse(await shell.ok("raftctl query --cluster back"))).toEqual([1, 3]);
   await shell.ok("raftctl local stop back");
 });

@@ -20,6 +20,8 @@ const createMachine = rowStateMachine({
 
 let path = "";
 let storage: RocksDbStorage;
+/** What the watchdog was told during the last start. */
+let watched: string[] = [];
 
 async function append(term: number, ...indexes: readonly number[]): Promise<void> {
   const command = { type: "normal", term, data: Buffer.from("1"), context: EMPTY_BYTES } as const;
@@ -37,7 +39,13 @@ async function start(whyUntrusted = (): Error | null => null): Promise<string> {
   await storage.close();
   storage = await RocksDbStorage.open({ ...DEFAULT_ROCKSDB_STORAGE_OPTIONS, path });
   const machine = createMachine({}, { store: { view: () => storage.stateView() } });
-  await raiseIndex(path, { storage, machine, logger: SILENT_LOGGER, whyUntrusted });
+  watched = [];
+  const applyWatch = {
+    begin: ({ first }: { readonly first: number }) => void watched.push(`begin ${first}`),
+    end: () => void watched.push("end"),
+    failed: () => void watched.push("failed"),
+  };
+  await raiseIndex(path, { storage, machine, logger: SILENT_LOGGER, whyUntrusted, applyWatch });
   const ids = await machine.query(EMPTY_BYTES, { signal: new AbortController().signal });
   return Buffer.from(ids).toString();
 }
@@ -67,6 +75,7 @@ it("applies each remaining command once at its own index, even if it is interrup
   await expect(start(() => (++calls === 2 ? new Error("died") : null))).rejects.toThrow("died");
 
   expect(await start()).toBe('"234"');
+  expect(watched).toEqual(["begin 3", "end", "begin 4", "end"]);
   await append(4, RAISED + 1);
   expect(await start()).toBe('"234"');
   expect([storage.firstIndex(), storage.appliedIndex()]).toEqual([RAISED + 1, RAISED]);

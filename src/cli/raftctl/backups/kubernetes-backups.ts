@@ -2,6 +2,7 @@ import { messageOf } from "../../../operator/backup/backup-status.ts";
 import type { TimelineText } from "../../../backup/archive/timeline.ts";
 import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
 import type { ArchiveStatus, RaftCluster } from "../../../operator/crd/api-types.ts";
+import { recordedRevision } from "../../../operator/facts/passed-revision.ts";
 import { textAt, valueAt } from "../../../utils/json.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import {
@@ -236,10 +237,10 @@ function isLeftOut(field: string, value: unknown): boolean {
   );
 }
 
-function highestRevision({ backups, timeline }: KnownBackups): number {
+function highestRevision({ backups, timeline, cluster }: KnownBackups): number {
   const periods = [...timeline.periods, ...(timeline.byRevisionOnly ?? [])];
   return Math.max(
-    0,
+    cluster === null ? 0 : recordedRevision(cluster),
     ...periods.map(({ untilRevision }) => untilRevision),
     ...backups.map(({ status }) => status?.revision ?? 0),
   );

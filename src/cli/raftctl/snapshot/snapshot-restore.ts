@@ -75,7 +75,13 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   const saved = await readState(context, path);
   const module = await checkedModule(context, saved);
   const bumped = later === 0 ? saved : laterSnapshot(saved, { later });
-  const snapshot = above === null ? bumped : await raisedSnapshot(saved, { above, dataDir });
+  // Session ids are log indexes. If one were used again, a client of the old cluster could get
+  // another client's result instead of having its command applied.
+  const isRaisedByDefault = saved.stateMachine !== undefined && later === 0 && access === null;
+  const snapshot =
+    above === null && !isRaisedByDefault
+      ? bumped
+      : await raisedSnapshot(saved, { above: above ?? 0, dataDir });
   const { revision, stateMachine } = snapshot;
   const facts = { revision, stateMachine };
   if (dataDir === undefined) {

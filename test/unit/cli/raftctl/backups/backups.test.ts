@@ -69,6 +69,15 @@ async function shown(): Promise<Record<"restore" | "spec", unknown> & { readonly
   return { text, restore, spec: manifest.spec };
 }
 
+it("restores above the revision that the cluster is known to have passed", async () => {
+  const server = await startServer();
+  server.create("raftclusters", raftCluster("demo"));
+  server.change("raftclusters", "demo", { status: { passedRevision: 3e12 } }, "status");
+  addBackup(server, "first", "demo");
+
+  expect((await shown()).text).toContain("raiseRevisionAbove: 3000000000000");
+});
+
 it("shows what a cluster in Kubernetes has, with the manifest that restores it", async () => {
   const server = await startServer();
   server.create("raftclusters", raftCluster("demo"));
