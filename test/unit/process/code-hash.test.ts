@@ -21,6 +21,7 @@ describe("the hash of an embedded member's code", () => {
     const hashWith = (command: () => number, timer: () => number): Promise<string> =>
       hashOf(
         defineStateMachine({
+          version: 2,
           commands: { add: since(2, command) },
           queries: {},
           timers: [defineTimer("expire", timer)],
