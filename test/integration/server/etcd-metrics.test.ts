@@ -245,6 +245,7 @@ describe("etcd's metrics on the client port", () => {
       ...STREAMS,
       "grpc.reflection.v1.ServerReflection/ServerReflectionInfo": "bidi_stream",
       "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo": "bidi_stream",
+      "raft.v1.Client/LiveQuery": "server_stream",
       "raft.v1.Client/ProposeStream": "bidi_stream",
       "v3electionpb.Election/Observe": "server_stream",
     });
