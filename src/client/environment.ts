@@ -56,7 +56,7 @@ export interface ClientEnvironment {
 
 export interface Credentials {
   readonly security: ChannelSecurity | null;
-  /** The cluster's admin token. */
+  /** If this is set, every call sends it as the cluster's admin token. */
   readonly token?: string | undefined;
 }
 

@@ -1,6 +1,6 @@
 import type { LogIndex } from "../raft/types.ts";
 
-/** Who sends a query. */
+/** The member passes this to a query, so that the application can decide what its caller sees. */
 export interface QueryOrigin {
   /** The name of the authenticated caller, or null if the caller is anonymous. */
   readonly caller?: string | null | undefined;

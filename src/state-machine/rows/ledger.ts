@@ -51,7 +51,11 @@ export function encodeLedger(ledger: Ledger): Uint8Array {
     .finish();
 }
 
-/** @throws StateMachineError CORRUPT_ROW. */
+/**
+ * Returns the stored ledger, or null if the cluster has not applied a stamped entry yet.
+ *
+ * @throws StateMachineError CORRUPT_ROW if the ledger's row is invalid.
+ */
 export function readLedger(view: Pick<KeyValueView, "get">): Ledger | null {
   const row = view.get(LEDGER_KEY);
   if (row === null) {
