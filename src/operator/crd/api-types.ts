@@ -35,6 +35,9 @@ export type RaftClusterSpec = SpecFields;
 
 export type AuthMode = NonNullable<NonNullable<RaftClusterSpec["auth"]>["mode"]>;
 
+/** The modes are ordered from the most open to the strictest. */
+export const AUTH_MODES: readonly AuthMode[] = ["Off", "Allow", "Require"];
+
 export type ConditionType = keyof ClusterReasons;
 
 export interface Condition {

@@ -1,5 +1,6 @@
 import { integerAt, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
 import {
+  AUTH_MODES,
   API_GROUP,
   API_VERSION,
   KIND,
@@ -103,8 +104,6 @@ export function restoreVersion(cluster: unknown): string | null {
   const phase = textAt(cluster, "status", "restore", "phase");
   return phase === null ? null : `${textAt(cluster, "status", "restore", "id")} ${phase}`;
 }
-
-const AUTH_MODES = ["Off", "Allow", "Require"] as const;
 
 /** Reads what `raftctl snapshot restore --in-place` has printed. Returns null for anything else. */
 export function parseRestoreReport(text: string): RestoreReport | null {

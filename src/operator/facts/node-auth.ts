@@ -1,5 +1,5 @@
 import { raft } from "../../gen/proto.js";
-import type { AuthMode } from "../crd/api-types.ts";
+import { AUTH_MODES, type AuthMode } from "../crd/api-types.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 
 const { AuthMode: Message } = raft.v1;
@@ -66,7 +66,7 @@ export function decodeAuth(
   }
   const { mode: number = 0, managed, lastAnonymousCall: last, defaultLimits: limits } = auth;
   const unlimited = auth.unlimitedUsers ?? null;
-  const mode = (["Off", "Allow", "Require"] as const).find((name) => MODES[name] === number);
+  const mode = AUTH_MODES.find((name) => MODES[name] === number);
   if (mode === undefined) {
     throw unknown(number ?? 0);
   }
@@ -98,7 +98,7 @@ export function memberAuthFrom(
     return {};
   }
   const number = memberAuth.mode ?? Message.AUTH_MODE_UNSPECIFIED;
-  const mode = (["Off", "Allow", "Require"] as const).find((name) => MODES[name] === number);
+  const mode = AUTH_MODES.find((name) => MODES[name] === number);
   if (mode === undefined && number !== Message.AUTH_MODE_UNSPECIFIED) {
     throw unknown(number);
   }

@@ -4,7 +4,7 @@
  * A member that belongs to a cluster but has no mode was therefore set up by an older release.
  */
 import { someNames } from "../../utils/some-names.ts";
-import type { AuthMode } from "../crd/api-types.ts";
+import { AUTH_MODES, type AuthMode } from "../crd/api-types.ts";
 import { ENFORCE_AUTH_ANNOTATION, isAuthConfirmed } from "../crd/custom-machine.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { PodObservation } from "../facts/host.ts";
@@ -12,7 +12,6 @@ import { type AssignedPod, assignedPods } from "../members/identity.ts";
 import { isOlderCustom, runsCustomMachine } from "./spec-supported.ts";
 import { conditionOf } from "./verdict.ts";
 
-const BY_STRICTNESS: readonly AuthMode[] = ["Off", "Allow", "Require"];
 const HOSTS_NAMED_MAX = 20;
 
 export interface MemberAuthPlan {
@@ -33,7 +32,7 @@ export function planMemberAuth(observation: ClusterObservation): MemberAuthPlan 
   const members = assignedPods(observation);
   const recorded = status?.auth?.mode === "Off" ? undefined : status?.auth?.mode;
   const modes = members.map(({ node }) => node.memberAuth?.mode);
-  const current = BY_STRICTNESS.findLast((one) => modes.includes(one)) ?? recorded ?? null;
+  const current = AUTH_MODES.findLast((one) => modes.includes(one)) ?? recorded ?? null;
   // As with the key-value store, removing the field does not open the cluster.
   const asked = spec.auth?.mode ?? current ?? "Off";
   const obstacle = findObstacle(observation, { members, current, asked });
@@ -60,7 +59,7 @@ function findObstacle(
   const { members, current, asked } = facts;
   const { cluster } = observation;
   const older = members.find(({ node }) => isOlderCustom(node));
-  const isStricter = BY_STRICTNESS.indexOf(asked) > BY_STRICTNESS.indexOf(current ?? "Off");
+  const isStricter = AUTH_MODES.indexOf(asked) > AUTH_MODES.indexOf(current ?? "Off");
   if (older !== undefined && asked !== "Off" && (isStricter || asked === current)) {
     const why = `the image of ${older.pod.name} cannot authenticate the clients of a custom state machine: build it on a newer release`;
     return { why, isLasting: true };
@@ -120,7 +119,7 @@ export function weakestMode(observation: ClusterObservation): AuthMode | undefin
     return recorded;
   }
   const all = silentMembers(observation).length > 0 ? [...modes, recorded ?? "Off"] : modes;
-  return BY_STRICTNESS.find((one) => all.includes(one));
+  return AUTH_MODES.find((one) => all.includes(one));
 }
 
 /** Says why a cluster stays open in spite of the mode Require, or returns null if it does not. */

@@ -1,5 +1,5 @@
 import { machineText, type SavedMachine } from "../../../model/saved-machine.ts";
-import type { RestoreReport } from "../../../operator/crd/api-types.ts";
+import { AUTH_MODES, type RestoreReport } from "../../../operator/crd/api-types.ts";
 import type { PresentAccess } from "../../../operator/facts/restore-host.ts";
 import { holdClients } from "../../../process/identity/client-hold.ts";
 import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
@@ -20,7 +20,7 @@ const ORIGIN_CHARACTERS_MAX = 120;
 export function parseAccess(text: string): PresentAccess {
   const found = parseJson(text);
   const given = isRecord(found) ? found["mode"] : null;
-  const mode = (["Off", "Allow", "Require"] as const).find((one) => one === given);
+  const mode = AUTH_MODES.find((one) => one === given);
   if (!isRecord(found) || mode !== given) {
     throw usage(
       `--in-place must be a JSON object whose mode, if any, is Off, Allow or Require, found ${JSON.stringify(text.slice(0, 80))}`,
