@@ -301,7 +301,7 @@ export class KvClient {
       const left = endpoints.length - at;
       const share = Math.max(CONNECT_SHARE_MIN_MS, (deadline - Date.now()) / left);
       const connectMs = Math.min(connectMaxMs, share);
-      const options = { isShared, answerBytesMax, security, silenceMaxMs };
+      const options = { isShared, isBulk: true, answerBytesMax, security, silenceMaxMs };
       const client = openChannel(endpoint, options);
       if (await connected(client, { deadline: Date.now() + connectMs, signal })) {
         return { client, endpoint };

@@ -8,9 +8,16 @@ import {
   credentials,
 } from "@grpc/grpc-js";
 import { expectOneOf } from "../tls/certificate-hosts.ts";
+import { MIB } from "../utils/byte-units.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import type { RpcShape } from "./rpc.ts";
+
+/**
+ * The HTTP/2 window of a stream and of a connection for bulk data. It is reopened by halves, so a
+ * round trip of 200 ms still allows 10 MB/s. The default of 64 KiB would allow 0.3 MB/s.
+ */
+export const BULK_WINDOW_BYTES: number = 4 * MIB;
 
 /** The error of a failed client call. It has the shape of grpc-js's ServiceError. */
 export interface CallError extends Error {
@@ -77,6 +84,11 @@ export function openChannel(
     readonly isShared: boolean;
     readonly answerBytesMax?: number;
     /**
+     * If true, the channel has large flow control windows, which bulk data needs on a distant link.
+     * Each stream that is not read can then hold BULK_WINDOW_BYTES of this process's memory.
+     */
+    readonly isBulk?: boolean;
+    /**
      * Calls fail once the server has been silent for this long. Calls without a deadline need this,
      * because a machine that has died does not close its connections.
      */
@@ -85,7 +97,7 @@ export function openChannel(
     readonly security?: ChannelSecurity | null;
   },
 ): Client {
-  const { isShared, answerBytesMax, silenceMaxMs, security = null } = options;
+  const { isShared, answerBytesMax, isBulk = false, silenceMaxMs, security = null } = options;
   const host = parseHostPort(address)?.host ?? address;
   // Choose the server name for the TLS handshake (SNI). It must be a host name, because SNI does
   // not allow IP addresses.
@@ -98,6 +110,7 @@ export function openChannel(
     // host name. A DNS server that is slow to say that there is none would keep a finished program
     // alive for seconds.
     "grpc.service_config_disable_resolution": 1,
+    ...(isBulk ? { "grpc-node.flow_control_window": BULK_WINDOW_BYTES } : {}),
     ...(answerBytesMax === undefined ? {} : { "grpc.max_receive_message_length": answerBytesMax }),
     ...(silenceMaxMs === undefined
       ? {}

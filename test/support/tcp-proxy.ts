@@ -1,16 +1,21 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { DelayLine, type Wire } from "./delay-line.ts";
 import { resetSocket } from "./reset-socket.ts";
 
 /** From the side that connected to the proxy to the side that the proxy connected to, or back. */
 export type ProxyDirection = "forward" | "backward";
 
-interface DirectionState {
+/** A link between distant places. Without `bytesPerSecond`, its bandwidth has no limit. */
+export interface Distance {
+  readonly roundTripMs: number;
+  /** All connections share this bandwidth, in each direction separately. */
+  readonly bytesPerSecond?: number;
+}
+
+interface DirectionState extends Wire {
   /** Bytes disappear: they are read, but never passed on. */
   isBlackHole: boolean;
-  /** Nothing is read, so the sender's windows fill up. */
-  isPaused: boolean;
-  delayMs: number;
   /** Called for each piece; it may change it. */
   tamper: ((bytes: Buffer) => Buffer) | null;
   bytes: number;
@@ -19,7 +24,17 @@ interface DirectionState {
 interface Connection {
   readonly downstream: Socket;
   readonly upstream: Socket;
+  readonly lines: Readonly<Record<ProxyDirection, DelayLine>>;
 }
+
+const HEALTHY = {
+  isBlackHole: false,
+  isPaused: false,
+  delayMs: 0,
+  bytesPerSecond: Infinity,
+  busyUntilMs: 0,
+  tamper: null,
+} as const;
 
 /** Where the proxy connects to; looked up for each connection. */
 export type ProxyTarget = () => { readonly host: string; readonly port: number };
@@ -34,10 +49,9 @@ export class TcpProxy {
   readonly #target: ProxyTarget;
   readonly #connections = new Set<Connection>();
   readonly #states: Readonly<Record<ProxyDirection, DirectionState>> = {
-    forward: { isBlackHole: false, isPaused: false, delayMs: 0, tamper: null, bytes: 0 },
-    backward: { isBlackHole: false, isPaused: false, delayMs: 0, tamper: null, bytes: 0 },
+    forward: { ...HEALTHY, bytes: 0 },
+    backward: { ...HEALTHY, bytes: 0 },
   };
-  readonly #timers = new Set<NodeJS.Timeout>();
   #isRefusing = false;
   #port = 0;
   #accepted = 0;
@@ -58,6 +72,13 @@ export class TcpProxy {
     proxy.#server.listen(options.port ?? 0, options.host ?? "127.0.0.1");
     await once(proxy.#server, "listening");
     proxy.#port = (proxy.#server.address() as AddressInfo).port;
+    return proxy;
+  }
+
+  /** Starts a link to a loopback port in another region, as in `{ roundTripMs: 80 }`. */
+  static async distant(port: number, distance: Distance): Promise<TcpProxy> {
+    const proxy = await TcpProxy.start(() => ({ host: "127.0.0.1", port }));
+    proxy.setDistance(distance);
     return proxy;
   }
 
@@ -125,6 +146,14 @@ export class TcpProxy {
     });
   }
 
+  /** Sets the round trip and the bandwidth, until `heal`. */
+  setDistance({ roundTripMs, bytesPerSecond = Infinity }: Distance): void {
+    this.#change(undefined, (state) => {
+      state.delayMs = roundTripMs / 2;
+      state.bytesPerSecond = bytesPerSecond;
+    });
+  }
+
   /** Passes every piece through the function; the pieces are as TCP cuts them. */
   tamper(tamper: (bytes: Buffer) => Buffer, direction?: ProxyDirection): void {
     this.#change(direction, (state) => {
@@ -139,12 +168,7 @@ export class TcpProxy {
   heal(): void {
     const hadBlackHole = Object.values(this.#states).some(({ isBlackHole }) => isBlackHole);
     this.#isRefusing = false;
-    this.#change(undefined, (state) => {
-      state.isBlackHole = false;
-      state.isPaused = false;
-      state.delayMs = 0;
-      state.tamper = null;
-    });
+    this.#change(undefined, (state) => Object.assign(state, HEALTHY));
     if (hadBlackHole) {
       this.reset();
     }
@@ -153,9 +177,6 @@ export class TcpProxy {
 
   async close(): Promise<void> {
     this.#isRefusing = true;
-    for (const timer of this.#timers) {
-      clearTimeout(timer);
-    }
     for (const { downstream, upstream } of this.#connections) {
       downstream.destroy();
       upstream.destroy();
@@ -179,19 +200,21 @@ export class TcpProxy {
     this.#accepted += 1;
     const { host, port } = this.#target();
     const upstream = connect({ host, port, noDelay: true });
-    const connection = { downstream, upstream };
+    const lines = {
+      forward: this.#join(downstream, upstream, "forward"),
+      backward: this.#join(upstream, downstream, "backward"),
+    };
+    const connection = { downstream, upstream, lines };
     this.#connections.add(connection);
-    this.#join(downstream, upstream, "forward");
-    this.#join(upstream, downstream, "backward");
-    for (const [socket, other] of [
-      [downstream, upstream],
-      [upstream, downstream],
+    for (const [socket, other, line] of [
+      [downstream, upstream, lines.forward],
+      [upstream, downstream, lines.backward],
     ] as const) {
       socket.on("error", () => socket.destroy());
       socket.on("close", () => {
-        // The other end sees it as its own connection's end.
+        // The other end sees it as its own connection's end, after the bytes that are on their way.
         if (!this.#isHoled()) {
-          other.destroy();
+          line.afterAll(() => other.destroy());
         }
         // An end that a black hole has cut off from the other is still to be closed.
         if (other.destroyed) {
@@ -207,69 +230,27 @@ export class TcpProxy {
     return Object.values(this.#states).some(({ isBlackHole }) => isBlackHole);
   }
 
-  #join(from: Socket, to: Socket, direction: ProxyDirection): void {
+  #join(from: Socket, to: Socket, direction: ProxyDirection): DelayLine {
     const state = this.#states[direction];
-    const waiting: { readonly bytes: Buffer; readonly dueMs: number }[] = [];
-    const write = (bytes: Buffer): void => {
-      if (!to.destroyed && !to.write(bytes)) {
-        from.pause();
-        to.once("drain", () => {
-          if (!state.isPaused) {
-            from.resume();
-          }
-        });
-      }
-    };
-    // One timer for the first waiting piece, so that pieces stay in order.
-    const release = (): void => {
-      for (let [first] = waiting; first !== undefined; [first] = waiting) {
-        const waitMs = first.dueMs - performance.now();
-        if (waitMs > 0) {
-          const timer = setTimeout(() => {
-            this.#timers.delete(timer);
-            release();
-          }, waitMs);
-          this.#timers.add(timer);
-          return;
-        }
-        waiting.shift();
-        write(first.bytes);
-      }
-    };
+    const line = new DelayLine({ from, to }, state);
     from.on("data", (bytes: Buffer) => {
       state.bytes += bytes.length;
-      if (state.isBlackHole) {
-        return;
-      }
-      const passed = state.tamper?.(bytes) ?? bytes;
-      if (state.delayMs === 0 && waiting.length === 0) {
-        write(passed);
-        return;
-      }
-      waiting.push({ bytes: passed, dueMs: performance.now() + state.delayMs });
-      if (waiting.length === 1) {
-        release();
+      if (!state.isBlackHole) {
+        line.send(state.tamper?.(bytes) ?? bytes);
       }
     });
     from.on("end", () => {
       if (!state.isBlackHole) {
-        to.end();
+        line.afterAll(() => to.end());
       }
     });
+    return line;
   }
 
   #applyPauses(): void {
-    for (const { downstream, upstream } of this.#connections) {
-      for (const [socket, direction] of [
-        [downstream, "forward"],
-        [upstream, "backward"],
-      ] as const) {
-        if (this.#states[direction].isPaused) {
-          socket.pause();
-        } else {
-          socket.resume();
-        }
-      }
+    for (const { lines } of this.#connections) {
+      lines.forward.regulate();
+      lines.backward.regulate();
     }
   }
 }
