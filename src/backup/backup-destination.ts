@@ -19,6 +19,15 @@ export interface BackupDestination extends Partial<Disposable> {
    * receives the keys that cannot be read now, because they are in a storage class such as Glacier.
    */
   list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]>;
+  /**
+   * Returns when the objects in `folder` that `isWanted` accepts were stored, in Unix milliseconds
+   * by the destination's own clock. An object is left out if its time is unknown. Use these times
+   * to check the times in file names, which come from the clock of whoever wrote the file.
+   */
+  storedTimes?(
+    folder: string,
+    isWanted: (key: string) => boolean,
+  ): Promise<ReadonlyMap<string, number>>;
   /** Deletes an object. It does nothing if the object does not exist. */
   delete(key: string): Promise<void>;
   /**

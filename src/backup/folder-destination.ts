@@ -68,6 +68,21 @@ export class FolderDestination implements BackupDestination {
     return (await this.#keysIn(folder)).sort();
   }
 
+  async storedTimes(
+    folder: string,
+    isWanted: (key: string) => boolean,
+  ): Promise<ReadonlyMap<string, number>> {
+    const times = new Map<string, number>();
+    for (const key of (await this.#keysIn(folder)).filter(isWanted)) {
+      // A file that was deleted meanwhile, or a broken link, has no time.
+      const [found] = await Promise.allSettled([stat(this.locationOf(key))]);
+      if (found.status === "fulfilled") {
+        times.set(key, found.value.mtimeMs);
+      }
+    }
+    return times;
+  }
+
   async #keysIn(folder: string): Promise<string[]> {
     const keys: string[][] = [];
     for (const entry of await this.#entriesOf(folder)) {

@@ -2,6 +2,7 @@ import { archiveIndexOf, UNPLACED_APART_MAX_MS, UNPLACED_RUN } from "./archive/a
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
 import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX, storedNames } from "./snapshot-names.ts";
+import { SKEW_MAX_MS, type TimedBackup, UPLOAD_MAX_MS, withLikelyTimes } from "./wrong-clocks.ts";
 
 export { snapshotName } from "./snapshot-names.ts";
 
@@ -9,8 +10,8 @@ const DAY_MS = 86_400_000;
 
 export interface PrunedFolder {
   /**
-   * The object key (path) of the oldest snapshot that remains in the backup folder after outdated
-   * snapshots were deleted.
+   * The object key (path) of the snapshot with the earliest name that remains in the backup folder
+   * after outdated snapshots were deleted.
    */
   readonly oldest: string;
   /**
@@ -20,48 +21,47 @@ export interface PrunedFolder {
   readonly refusal: string | null;
 }
 
-interface NamedSnapshot {
+interface NamedSnapshot extends TimedBackup {
   readonly key: string;
-  readonly timeMs: number;
-  readonly revision: number;
+  readonly likelyMs: number;
 }
 
+export interface PruneRequest {
+  /** The snapshot that was just saved. */
+  readonly key: string;
+  readonly keep: number;
+  readonly keepDays: number;
+  readonly nowMs: number;
+  /** Called for each snapshot as soon as it is deleted, with the reason. */
+  readonly onDeleted?: (key: string, why: string) => void;
+}
+
+type Pruned = Pick<BackupDestination, "list" | "storedTimes" | "delete">;
+
 /**
- * Deletes outdated snapshots from the folder that contains `key`, the snapshot that was just saved.
- * It begins with the oldest, and stops at the first that cannot be deleted. It never deletes the
- * new snapshot, the snapshots that a continuous backup needs for point-in-time recovery, or files
- * with other names, such as compressed copies.
+ * Deletes outdated snapshots from the folder that contains the snapshot that was just saved. It
+ * begins with the oldest, and stops at the first that cannot be deleted. It never deletes the new
+ * snapshot, the snapshots that a continuous backup needs for point-in-time recovery, or files with
+ * other names, such as compressed copies. A snapshot is too old only if its name and the
+ * destination's clock both say so.
  */
 export async function pruneFolder(
-  destination: Pick<BackupDestination, "list" | "delete">,
-  request: {
-    readonly key: string;
-    readonly keep: number;
-    readonly keepDays: number;
-    readonly nowMs: number;
-  },
+  destination: Pruned,
+  request: PruneRequest,
 ): Promise<PrunedFolder> {
-  const { key, keep, keepDays, nowMs } = request;
+  const { key } = request;
   const folder = key.slice(0, key.lastIndexOf("/") + 1);
   const listed = new Set(await destination.list(folder));
-  const all = newestFirst(
-    [...listed].flatMap((other) => {
-      const found = parseSnapshotName(other.slice(folder.length));
-      return found === null ? [] : [{ ...found, key: other }];
-    }),
-    nowMs,
-  );
-  const furthest = furthestOfHistory(all, listed);
-  const others = all.filter((other) => other.key !== key);
-  const isKept = (other: NamedSnapshot, at: number): boolean =>
-    other === furthest || (at < keep - 1 && nowMs - other.timeMs <= keepDays * DAY_MS);
+  const all = await newestFirst(destination, { ...request, folder, listed });
+  const { outdated, doubted } = judge(all, request);
   const archived = snapshotsOfArchive([...listed].map((name) => name.slice(folder.length)));
-  const outdated = others.filter((other, at) => !isKept(other, at)).map((other) => other.key);
   const compressed = storedNames([...listed].filter((name) => !name.endsWith(".snapshot")));
-  const spared: string[] = [];
-  for (const old of outdated.reverse()) {
+  const left = new Set(all.map((snapshot) => snapshot.key));
+  const oldest = (): string => [...left].sort()[0] ?? key;
+  let spared = 0;
+  for (const { key: old, why } of outdated.toReversed()) {
     if (archived.has(old.slice(folder.length))) {
-      spared.push(old);
+      spared += 1;
       continue;
     }
     try {
@@ -71,22 +71,70 @@ export async function pruneFolder(
       const names = compressed.has(old)
         ? [old]
         : [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`];
-      for (const name of names) {
-        if (listed.has(name)) {
-          await destination.delete(name);
+      for (const name of names.filter((one) => listed.has(one))) {
+        await destination.delete(name);
+        if (name === old) {
+          left.delete(old);
+          request.onDeleted?.(old, why);
         }
       }
     } catch (error) {
       if (!(error instanceof BackupError)) {
         throw error;
       }
-      return { oldest: spared[0] ?? old, refusal: error.message };
+      return { oldest: oldest(), refusal: error.message };
     }
   }
-  const oldest = spared[0] ?? others.filter(isKept).at(-1)?.key ?? key;
-  const count = spared.length === 1 ? "one snapshot belongs" : `${spared.length} snapshots belong`;
-  const why = `${count} to an archive, whose changes could not be restored otherwise; let raftctl archive --keep-days (in Kubernetes, continuous.days) delete what is outdated, or give up the archive by stopping it and removing the subfolder changes/`;
-  return { oldest, refusal: spared.length === 0 ? null : why };
+  const refusals = [
+    spared > 0 &&
+      `${spared === 1 ? "one snapshot belongs" : `${spared} snapshots belong`} to an archive, whose changes could not be restored otherwise; let raftctl archive --keep-days (in Kubernetes, continuous.days) delete what is outdated, or give up the archive by stopping it and removing the subfolder changes/`,
+    doubted > 0 &&
+      `the destination's clock does not confirm that ${doubted === 1 ? "one snapshot is" : `${doubted} snapshots are`} older than ${daysText(request.keepDays)}: check the clocks of this machine and of the destination, unless the files were copied there later`,
+  ].filter((refusal) => refusal !== false);
+  return { oldest: oldest(), refusal: refusals.length === 0 ? null : refusals.join("; ") };
+}
+
+/**
+ * Returns the outdated snapshots, the newest first, and how many others look too old by their names
+ * but are much younger by the destination's clock.
+ */
+function judge(
+  all: readonly NamedSnapshot[],
+  { key, keep, keepDays, nowMs }: PruneRequest,
+): {
+  readonly outdated: readonly { readonly key: string; readonly why: string }[];
+  readonly doubted: number;
+} {
+  const furthest = furthestOfHistory(all);
+  // The new snapshot shows what time it is at the destination.
+  const storedNowMs = all.find((snapshot) => snapshot.key === key)?.storedMs;
+  const outdated: { readonly key: string; readonly why: string }[] = [];
+  let doubted = 0;
+  for (const [at, other] of all.filter((snapshot) => snapshot.key !== key).entries()) {
+    const ageAt = (now: number, ms: number): number =>
+      now - (ms > now + SKEW_MAX_MS ? other.likelyMs : ms);
+    const namedAgeMs = ageAt(nowMs, other.timeMs);
+    const storedAgeMs =
+      storedNowMs === undefined || other.storedMs === undefined
+        ? 0
+        : ageAt(storedNowMs, other.storedMs);
+    if (other === furthest) {
+      continue;
+    }
+    if (at >= keep - 1) {
+      const why = keep === 1 ? "it is not the newest" : `it is not among the newest ${keep}`;
+      outdated.push({ key: other.key, why });
+    } else if (Math.min(namedAgeMs, storedAgeMs) > keepDays * DAY_MS) {
+      outdated.push({ key: other.key, why: `it is older than ${daysText(keepDays)}` });
+    } else if (namedAgeMs > keepDays * DAY_MS && namedAgeMs - storedAgeMs > UPLOAD_MAX_MS) {
+      doubted += 1;
+    }
+  }
+  return { outdated, doubted };
+}
+
+function daysText(days: number): string {
+  return days === 1 ? "one day" : `${days} days`;
 }
 
 /**
@@ -110,32 +158,32 @@ function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
   ]);
 }
 
-/**
- * Sorts snapshots by time, the newest first. A timestamp after `nowMs` comes from a wrong clock, so
- * such a snapshot is sorted as older than every snapshot with a higher revision.
- */
-function newestFirst(snapshots: readonly NamedSnapshot[], nowMs: number): readonly NamedSnapshot[] {
-  const timeOf = ({ timeMs, revision }: NamedSnapshot): number =>
-    timeMs <= nowMs
-      ? timeMs
-      : Math.min(
-          timeMs,
-          ...snapshots.filter((one) => one.revision > revision).map((one) => one.timeMs),
-        );
-  return snapshots.toSorted((a, b) => timeOf(b) - timeOf(a) || b.revision - a.revision);
+/** Returns the snapshots of a folder, the newest first, even if some come from a wrong clock. */
+async function newestFirst(
+  destination: Pruned,
+  facts: PruneRequest & { readonly folder: string; readonly listed: ReadonlySet<string> },
+): Promise<readonly NamedSnapshot[]> {
+  const { folder, listed } = facts;
+  const parse = (key: string): ReturnType<typeof parseSnapshotName> =>
+    parseSnapshotName(key.slice(folder.length));
+  const stored = await destination.storedTimes?.(folder, (key) => parse(key) !== null);
+  const snapshots = [...listed].flatMap((key) => {
+    const found = parse(key);
+    const isRewound = listed.has(`${key}${REWOUND_SUFFIX}`);
+    return found === null ? [] : [{ ...found, key, isRewound, storedMs: stored?.get(key) }];
+  });
+  return withLikelyTimes(snapshots, facts.nowMs).toSorted(
+    (a, b) => b.likelyMs - a.likelyMs || b.revision - a.revision,
+  );
 }
 
 /**
  * Returns the snapshot with the highest revision. It need not be the latest in time, because a
- * later snapshot may come from a lagging member. If a `.rewound` marker file in `listed` shows that
- * the cluster was rolled back, snapshots from before the last rollback are ignored. `snapshots`
- * must be sorted newest first.
+ * later snapshot may come from a lagging member. If the cluster was rolled back, snapshots from
+ * before the last rollback are ignored. `snapshots` must be sorted newest first.
  */
-function furthestOfHistory(
-  snapshots: readonly NamedSnapshot[],
-  listed: ReadonlySet<string>,
-): NamedSnapshot | undefined {
-  const rewound = snapshots.findIndex(({ key }) => listed.has(`${key}${REWOUND_SUFFIX}`));
+function furthestOfHistory(snapshots: readonly NamedSnapshot[]): NamedSnapshot | undefined {
+  const rewound = snapshots.findIndex(({ isRewound }) => isRewound);
   const recent = rewound < 0 ? snapshots : snapshots.slice(0, rewound + 1);
   return recent.toSorted((a, b) => b.revision - a.revision)[0];
 }

@@ -97,6 +97,19 @@ export function describeDestination(name: string, open: () => Promise<Destinatio
       expect(await destination.list("nothing/")).toEqual([]);
     });
 
+    it("tells when it has stored the wanted objects", async () => {
+      // Some servers round the time down to a second.
+      const beforeMs = Date.now() - 2000;
+      for (const key of ["times/a", "times/b"]) {
+        await destination.write(key, await text(key));
+      }
+      const times = await destination.storedTimes?.("times/", (key) => key.endsWith("b"));
+
+      expect([...(times?.keys() ?? [])]).toEqual(["times/b"]);
+      expect(times?.get("times/b")).toBeGreaterThan(beforeMs);
+      expect(times?.get("times/b")).toBeLessThan(Date.now() + 2000);
+    });
+
     it("names what does not exist", async () => {
       await expect(read("no/such")).rejects.toMatchObject({
         code: "MISSING",

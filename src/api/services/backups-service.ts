@@ -4,6 +4,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import type { AdminToken } from "../admin-token.ts";
+import { tellTimeIfAsked } from "../maintenance/tell-time.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
 import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
 import type { NodeAccess } from "../node-access.ts";
@@ -32,9 +33,10 @@ export function createBackupsService(dependencies: BackupsDependencies): RpcServ
     name: BACKUPS.name,
     toStatus: toRaftStatus,
     methods: [
-      unaryMethod(BACKUPS.CatchUp, async (_request, { deadlineMs }) => {
+      unaryMethod(BACKUPS.CatchUp, async (_request, context) => {
         const { node } = access.running();
-        await node.read({ deadlineMs });
+        await node.read({ deadlineMs: context.deadlineMs });
+        tellTimeIfAsked(context);
         return { appliedIndex: node.status().applied };
       }),
       streamMethod({ ...BACKUPS.SaveBackup, mayPause: true }, (_requests, context) => {

@@ -18,6 +18,7 @@ import { checkRoot } from "../auth/key-rights.ts";
 import type { EtcdRelease } from "../etcd-version.ts";
 import { alarmText, shortMembers, toAlarm } from "../maintenance/alarms.ts";
 import { answerDowngrade } from "../maintenance/downgrade.ts";
+import { tellTimeIfAsked } from "../maintenance/tell-time.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
 import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
 import { SerialReads } from "../maintenance/serial-reads.ts";
@@ -109,6 +110,7 @@ class MaintenanceService {
    */
   statusFor(context: RpcContext): etcdserverpb.StatusResponse.$Shape {
     const { caller } = context;
+    tellTimeIfAsked(context);
     const status = this.#status();
     const tenant = tenantOfCaller(caller);
     if (tenant === null) {

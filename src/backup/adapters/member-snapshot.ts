@@ -1,3 +1,4 @@
+import { TIME_HEADER } from "../../model/member-time.ts";
 import { BACKUPS, KV, MAINTENANCE } from "../../gen/methods.ts";
 import { failedCall } from "../../etcd-client/call-failure.ts";
 import { EtcdError } from "../../etcd-client/etcd-error.ts";
@@ -96,6 +97,31 @@ export async function currentRevision(
   } catch (error) {
     throwUnlessCustom(error);
     return (await member.call(BACKUPS.CatchUp, {}, limit)).appliedIndex;
+  }
+}
+
+/**
+ * Returns by how much the member's clock is ahead of this machine's, or null if the member does not
+ * tell. A backup must not fail for that reason.
+ */
+export async function memberAheadMs(
+  member: PinnedConnection,
+  { serializable }: Pick<SnapshotRequest, "serializable">,
+): Promise<number | null> {
+  const asking = member.with(TIME_HEADER, "?");
+  try {
+    const trailers = await asking.trailersOf(MAINTENANCE.Status, {}).catch((error: unknown) => {
+      throwUnlessCustom(error);
+      // This call needs a leader, which a serializable backup does not wait for.
+      return serializable ? null : asking.trailersOf(BACKUPS.CatchUp, {});
+    });
+    const memberMs = Number(trailers?.get(TIME_HEADER)[0]);
+    return Number.isSafeInteger(memberMs) ? memberMs - Date.now() : null;
+  } catch (error) {
+    if (error instanceof EtcdError) {
+      return null;
+    }
+    throw error;
   }
 }
 

@@ -50,6 +50,8 @@ interface BackupRequest extends SnapshotRequest, BackupNotes {
    * is written.
    */
   readonly begun?: (name: string) => Promise<void>;
+  /** Returns the time for the snapshot's name. The default is this machine's time. */
+  readonly timeAt?: (member: PinnedConnection) => Promise<number>;
 }
 
 /**
@@ -89,7 +91,7 @@ async function saveWithHash(
   const hashing = Promise.allSettled([
     stateMachine === undefined ? askHash(member, revision) : Promise.resolve(null),
   ]);
-  const name = snapshotName(Date.now(), revision);
+  const name = snapshotName((await request.timeAt?.(member)) ?? Date.now(), revision);
   await request.begun?.(name);
   const written = await saveObject({ ...target, key: `${target.key}${name}` }, source, signal);
   if (!request.serializable) {

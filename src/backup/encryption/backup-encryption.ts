@@ -19,6 +19,19 @@ const FILE_KEYS_MAX = 64;
 /** Names the option for the encryption key in error messages. */
 export const KEY_OPTION = "--encryption-key (in Kubernetes, encryption.secretName)";
 
+const POST_QUANTUM = /^age1(?:pq|tagpq)1/;
+
+/**
+ * Returns a warning if post-quantum and classic keys are mixed. age refuses that, but earlier
+ * releases accepted it, and an upgrade must not stop the backups.
+ */
+function whyMixed(recipients: readonly string[]): string | null {
+  const classic = recipients.filter((recipient) => !POST_QUANTUM.test(recipient));
+  return classic.length === 0 || classic.length === recipients.length
+    ? null
+    : `new files have no post-quantum protection, because they are also encrypted to the classic key ${classic[0]}${classic.length > 1 ? ` and ${classic.length - 1} more` : ""}: replace each classic key with one from age-keygen -pq`;
+}
+
 export interface EncryptionSettings {
   /**
    * The path of an age private key file, or of a folder of key files such as a mounted Secret. Null
@@ -27,6 +40,8 @@ export interface EncryptionSettings {
   readonly keyPath: string | null;
   /** Additional public keys that can decrypt new files. */
   readonly recipients: readonly string[];
+  /** Tells the user about keys that work, but protect less than intended. */
+  readonly warn?: (sentence: string) => void;
 }
 
 /**
@@ -43,6 +58,7 @@ export class BackupEncryption {
   readonly #fileKeys = new Map<string, Uint8Array>();
   #keysFromPipe: Keys | null = null;
   #wasUsed = false;
+  #warning: string | null = null;
 
   private constructor(settings: EncryptionSettings) {
     this.#settings = settings;
@@ -69,6 +85,11 @@ export class BackupEncryption {
   /** True once a file has been encrypted or decrypted. */
   get wasUsed(): boolean {
     return this.#wasUsed;
+  }
+
+  /** The warning about the keys that were last used for encryption, or null if there is none. */
+  get warning(): string | null {
+    return this.#warning;
   }
 
   async canDecrypt(): Promise<boolean> {
@@ -156,6 +177,11 @@ export class BackupEncryption {
         `a backup can be encrypted to at most ${RECIPIENTS_MAX} keys, found ${recipients.size}`,
       );
     }
+    const warning = whyMixed([...recipients]);
+    if (warning !== null && warning !== this.#warning) {
+      this.#settings.warn?.(warning);
+    }
+    this.#warning = warning;
     return [...recipients];
   }
 

@@ -1,6 +1,7 @@
 import { readStart } from "../../utils/peek.ts";
 import type { BackupDestination } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
+import { compactTime } from "../snapshot-names.ts";
 import { AGE_START_BYTES, isEncrypted } from "./age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "./backup-encryption.ts";
 
@@ -74,6 +75,13 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     return this.#stored.list(folder, onCold);
   }
 
+  async storedTimes(
+    folder: string,
+    isWanted: (key: string) => boolean,
+  ): Promise<ReadonlyMap<string, number>> {
+    return (await this.#stored.storedTimes?.(folder, isWanted)) ?? new Map();
+  }
+
   delete(key: string): Promise<void> {
     return this.#stored.delete(key);
   }
@@ -114,17 +122,19 @@ export class EncryptedDestination implements BackupDestination, Disposable {
 
 /**
  * Returns a list with the newest of the file names that match `pattern`, judged by the timestamp in
- * the pattern's capture group. The list is empty if no name matches.
+ * the pattern's capture group. If that time is in the future, the newest name from the past is
+ * returned too, because a file from a wrong clock must not hide that encryption began after it.
  */
 function newestOf(names: readonly string[], pattern: RegExp): readonly string[] {
-  return names
+  const sorted = names
     .flatMap((name) => {
       const time = pattern.exec(name)?.[1];
       return time === undefined ? [] : [{ name, time }];
     })
-    .sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
-    .slice(-1)
-    .map(({ name }) => name);
+    .sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time));
+  const now = compactTime(Date.now() + 1000);
+  const newest = new Set([sorted.at(-1), sorted.findLast(({ time }) => time < now)]);
+  return [...newest].flatMap((found) => found?.name ?? []);
 }
 
 /**

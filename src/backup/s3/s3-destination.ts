@@ -111,27 +111,39 @@ export class S3Destination implements BackupDestination, Disposable {
     return listed.keys.sort();
   }
 
+  async storedTimes(
+    folder: string,
+    isWanted: (key: string) => boolean,
+  ): Promise<ReadonlyMap<string, number>> {
+    const { times } = await this.#list(folder, {});
+    return new Map([...times].filter(([key]) => isWanted(key)));
+  }
+
   async #list(
     folder: string,
     options: { readonly OptionalObjectAttributes?: "RestoreStatus"[] },
-  ): Promise<Record<"keys" | "cold", string[]>> {
+  ): Promise<{ keys: string[]; cold: string[]; times: Map<string, number> }> {
     const keys: string[] = [];
     const cold: string[] = [];
+    const times = new Map<string, number>();
     await this.#asking(folder, async () => {
       const request = { Bucket: this.#settings.bucket, Prefix: folder, ...options };
       for await (const page of paginateListObjectsV2({ client: this.#client }, request)) {
-        for (const { Key, StorageClass, RestoreStatus } of page.Contents ?? []) {
+        for (const { Key, LastModified, StorageClass, RestoreStatus } of page.Contents ?? []) {
           if (Key === undefined) {
             continue;
           }
           keys.push(Key);
+          if (LastModified !== undefined) {
+            times.set(Key, LastModified.getTime());
+          }
           if (COLD_CLASSES.has(StorageClass) && RestoreStatus?.IsRestoreInProgress !== false) {
             cold.push(Key);
           }
         }
       }
     });
-    return { keys, cold };
+    return { keys, cold, times };
   }
 
   async delete(key: string): Promise<void> {

@@ -119,10 +119,11 @@ export class BackupReconciler implements Reconciler {
     }
     const labelSelector = `${BACKUP_LABEL}=${backup.metadata.name}`;
     const outcome = await followJob(this.#client, { job, labelSelector }, signal);
-    const oldestKept = outcome.kind === "complete" ? (outcome.saved?.oldestKept ?? null) : null;
+    const { oldestKept = null, deleted = [] } =
+      (outcome.kind === "complete" && outcome.saved) || {};
     if (oldestKept !== null) {
       const { namespace } = backup.metadata;
-      await forgetDeletedBackups(this.#client, { namespace, oldestKept }, signal);
+      await forgetDeletedBackups(this.#client, { namespace, oldestKept, deleted }, signal);
     }
     // When a backup Job exceeds its deadline, Kubernetes deletes its pod, and with it the reason
     // why that pod did not start. So the failure message includes the last message from the

@@ -1,7 +1,7 @@
 import { assertNever } from "../../utils/assert.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { BackupReason, CopiedReason } from "../crd/reasons.ts";
-import type { JobOutcome } from "./job-outcome.ts";
+import type { JobOutcome, SavedFile } from "./job-outcome.ts";
 import { hasEnded, type RaftBackup, type RaftBackupStatus } from "./raft-backup.ts";
 
 type Condition = NonNullable<RaftBackupStatus["conditions"]>[number];
@@ -58,7 +58,7 @@ export function statusOf(
       const message =
         saved === null
           ? `the snapshot is in ${folder}; its file name is unknown, because the pod was deleted before its result was read`
-          : `revision ${saved.file.revision} is saved in ${saved.file.location}${saved.notPruned === null ? "" : `; not all outdated backups were deleted: ${saved.notPruned}`}`;
+          : savedText(saved);
       const why = { ended: "Complete", reason: "Saved", message } as const;
       return {
         phase: "Complete",
@@ -75,6 +75,16 @@ export function statusOf(
     default:
       return assertNever(outcome);
   }
+}
+
+function savedText({ file, deletedCount, deleted, notPruned, warnings }: SavedFile): string {
+  const more = deletedCount > deleted.length ? ` and ${deletedCount - deleted.length} more` : "";
+  return [
+    `revision ${file.revision} is saved in ${file.location}`,
+    ...warnings.map((warning) => `warning: ${warning}`),
+    ...(notPruned === null ? [] : [`not all outdated backups were deleted: ${notPruned}`]),
+    ...(deletedCount === 0 ? [] : [`retention deleted ${deleted.join(", ")}${more}`]),
+  ].join("; ");
 }
 
 function runningReason(

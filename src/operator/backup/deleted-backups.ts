@@ -4,18 +4,25 @@ import { toRaftBackup } from "./raft-backup.ts";
 
 /**
  * Deletes the RaftBackups whose files have been pruned, which are all those in the same folder that
- * are older than `oldestKept`.
+ * are older than `oldestKept`, and those named in `deleted`. A file from a wrong clock may be
+ * deleted although its name is later than that of `oldestKept`.
  */
 export async function forgetDeletedBackups(
   client: KubeClient,
-  { namespace, oldestKept }: { readonly namespace: string; readonly oldestKept: string },
+  pruned: {
+    readonly namespace: string;
+    readonly oldestKept: string;
+    readonly deleted?: readonly string[];
+  },
   signal: AbortSignal,
 ): Promise<void> {
+  const { namespace, oldestKept, deleted = [] } = pruned;
   const folder = oldestKept.slice(0, oldestKept.lastIndexOf("/") + 1);
   const { items } = await client.list(RAFT_BACKUPS, { namespace }, signal);
   for (const { metadata, status } of items.map(toRaftBackup)) {
     const location = status?.location ?? "";
-    if (location.startsWith(folder) && location !== folder && location < oldestKept) {
+    const isGone = location < oldestKept || deleted.includes(location.slice(folder.length));
+    if (location.startsWith(folder) && location !== folder && isGone) {
       const ref = { kind: RAFT_BACKUPS, namespace, name: metadata.name };
       await client.delete(ref, { uid: metadata.uid, propagation: "Background" }, signal);
     }

@@ -17,6 +17,10 @@ export interface SavedFile {
   readonly oldestKept: string | null;
   /** Why outdated backups could not be deleted, or null if there was no such problem. */
   readonly notPruned: string | null;
+  readonly deletedCount: number;
+  /** The file names of the deleted backups, or only the last ones if there are many. */
+  readonly deleted: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 export type JobOutcome =
@@ -181,6 +185,8 @@ function savedFile(message: string): SavedFile | null {
     return null;
   }
   const oldestKept = textAt(result, "oldestKept");
+  const texts = (field: string): readonly string[] =>
+    listAt(result, field).filter((text) => typeof text === "string");
   return {
     file: {
       location: withoutMount(path),
@@ -190,5 +196,8 @@ function savedFile(message: string): SavedFile | null {
     },
     oldestKept: oldestKept === null ? null : withoutMount(oldestKept),
     notPruned: textAt(result, "notPruned"),
+    deletedCount: integerAt(result, "deletedCount") ?? 0,
+    deleted: texts("deleted"),
+    warnings: texts("warnings"),
   };
 }

@@ -1,3 +1,4 @@
+import { utimes } from "node:fs/promises";
 import { describe, expect, it } from "vitest";
 import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
@@ -22,7 +23,15 @@ async function folderOf(agesDays: readonly number[]): Promise<FolderDestination>
       })(),
     );
   }
+  for (const [at, name] of names.entries()) {
+    await setStored(destination, `a/${name}`, agesDays[at]!);
+  }
   return destination;
+}
+
+async function setStored(destination: FolderDestination, key: string, days: number): Promise<void> {
+  const time = new Date(NOW_MS - days * DAY_MS);
+  await utimes(destination.locationOf(key), time, time);
 }
 
 async function agesIn(destination: FolderDestination): Promise<readonly number[]> {
@@ -160,5 +169,83 @@ describe("pruneFolder", () => {
         2,
       ),
     ).toEqual(["8", "9"]);
+  });
+});
+
+describe("pruneFolder with wrong clocks", () => {
+  /** A snapshot's revision, and its age in days by its name and by the destination's clock. */
+  type Aged = readonly [revision: number, named: number, stored: number];
+
+  /** Prunes after the last snapshot was saved, at the time in its name. */
+  async function prune(
+    snapshots: readonly Aged[],
+    limits: { readonly keep?: number; readonly keepDays?: number },
+  ): Promise<{ readonly deleted: readonly string[]; readonly refusal: string | null }> {
+    const destination = await folderOf([]);
+    let [key, nowMs] = ["", 0];
+    for (const [revision, named, stored] of snapshots) {
+      nowMs = NOW_MS - named * DAY_MS;
+      key = `b/${snapshotName(nowMs, revision)}`;
+      await destination.write(key, onePiece(Buffer.of(1)));
+      await setStored(destination, key, stored);
+    }
+    const deleted: string[] = [];
+    const { refusal, oldest } = await pruneFolder(destination, {
+      keep: Infinity,
+      keepDays: Infinity,
+      ...limits,
+      key,
+      nowMs,
+      onDeleted: (old, why) => deleted.push(`${old.replace(/.*Z-|\.snapshot/g, "")}: ${why}`),
+    });
+    const left = await destination.list("b/");
+    expect([left.length, left[0]]).toEqual([snapshots.length - deleted.length, oldest]);
+    return { deleted, refusal };
+  }
+
+  const right = (revision: number, days: number): Aged => [revision, days, days];
+
+  it("deletes only what is really old if this machine's clock is a year ahead", async () => {
+    const snapshots = [right(1, 9), right(2, 2), right(3, 1), [4, -365, 0]] as const;
+    expect(await prune(snapshots, { keepDays: 7 })).toEqual({
+      deleted: ["1: it is older than 7 days"],
+      refusal: expect.stringContaining("does not confirm that 2 snapshots are older") as string,
+    });
+  });
+
+  it.each<readonly [string, readonly Aged[]]>([
+    ["the destination's clock jumps ahead", [right(1, 2), right(2, 1), [3, 0, -365]]],
+    ["this machine's clock is behind", [right(1, 2), right(2, 1), [3, 365, 0]]],
+    ["both clocks are behind", [right(1, 2), right(2, 1), right(3, 365)]],
+    ["an earlier machine's clock was behind", [[1, 365, 2], right(2, 1), right(3, 0)]],
+    ["the destination's clock was behind", [[1, 2, 365], right(2, 1), right(3, 0)]],
+  ])("deletes nothing by age if %s", async (_, snapshots) => {
+    expect((await prune(snapshots, { keepDays: 7 })).deleted).toEqual([]);
+  });
+
+  it.each<readonly [string, Aged]>([
+    ["its name", [5, -365, 9]],
+    ["its name and its stored time", right(5, -365)],
+  ])("deletes in its turn a snapshot that has %s in the future", async (_, future) => {
+    // The cluster is idle, so all revisions are equal.
+    const snapshots = [future, right(5, 8), right(5, 1), right(5, 0)];
+    expect((await prune(snapshots, { keepDays: 7 })).deleted).toHaveLength(2);
+    const busy = [future, right(6, 8), right(7, 1), right(8, 0)];
+    expect((await prune(busy, { keep: 3 })).deleted).toEqual(["5: it is not among the newest 3"]);
+  });
+
+  it.each<readonly [string, Aged]>([
+    ["name", [3, 365, 1]],
+    ["stored time", [3, 1, 365]],
+  ])("counts a snapshot as recent whose %s is a year behind", async (_, behind) => {
+    const snapshots = [right(1, 3), right(2, 2), behind, right(4, 0)];
+    const { deleted } = await prune(snapshots, { keep: 2 });
+    expect(deleted.map((text) => text[0])).toEqual(["1", "2"]);
+  });
+
+  it("keeps the order of the names in a folder that was copied", async () => {
+    const snapshots = [[1, 3, 0.1], [2, 2, 0.2], [3, 1, 0.3], right(4, 0)] as const;
+    const { deleted } = await prune(snapshots, { keep: 2 });
+    expect(deleted.map((text) => text[0])).toEqual(["1", "2"]);
   });
 });

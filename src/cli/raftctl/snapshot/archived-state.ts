@@ -24,6 +24,7 @@ import { type ChangeGroup, replayedSnapshot } from "../../../snapshot-files/repl
 import { haveSameKeys } from "../../../snapshot-files/same-keys.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../../model/format-versions.ts";
+import { inLikelyOrder } from "./likely-order.ts";
 import { whyNoSnapshot } from "./saved-folder.ts";
 import { clusterOfSnapshot, headerOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
 
@@ -130,9 +131,10 @@ export function withoutRemovedArchive(
  */
 export async function newestFirst(
   folder: ArchiveFolder,
-  histories: readonly History[],
+  listed: readonly History[],
   request: Pick<ArchivedStateRequest, "signal" | "note">,
 ): Promise<readonly History[]> {
+  const histories = await inLikelyOrder(folder, listed, request.note);
   let [newest] = histories;
   for (const history of histories) {
     const [single] = newest?.timeline === null ? newest.snapshots : [];

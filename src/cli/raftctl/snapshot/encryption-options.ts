@@ -17,7 +17,8 @@ const OPENED = new WeakMap<Command, BackupEncryption>();
 export async function encryptionOf({
   command,
   environment,
-}: Pick<CommandContext, "command" | "environment">): Promise<BackupEncryption> {
+  terminal,
+}: Pick<CommandContext, "command" | "environment" | "terminal">): Promise<BackupEncryption> {
   const known = OPENED.get(command);
   if (known !== undefined) {
     return known;
@@ -33,6 +34,7 @@ export async function encryptionOf({
   const encryption = await BackupEncryption.open({
     keyPath,
     recipients: recipients.map((recipient) => recipient.trim()),
+    warn: (sentence) => terminal.note(`warning: ${sentence}`),
   });
   if (command.name === "archive" && encryption.isOn && !(await encryption.canDecrypt())) {
     throw usage(
@@ -41,6 +43,12 @@ export async function encryptionOf({
   }
   OPENED.set(command, encryption);
   return encryption;
+}
+
+/** Returns the warnings about the keys with which the command has encrypted a file. */
+export function encryptionWarnings(command: Command): readonly string[] {
+  const warning = OPENED.get(command)?.warning ?? null;
+  return warning === null ? [] : [warning];
 }
 
 /** True if the command has encrypted or decrypted a file. */

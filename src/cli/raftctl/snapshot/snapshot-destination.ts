@@ -14,7 +14,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
 import { serverSideEncryptionOf } from "./server-side-encryption.ts";
 
-type DestinationContext = Pick<CommandContext, "command" | "environment">;
+type DestinationContext = Pick<CommandContext, "command" | "environment" | "terminal">;
 
 /**
  * Opens what `s3://BUCKET/KEY` or a local folder names. Returns null for a local file or a pipe.

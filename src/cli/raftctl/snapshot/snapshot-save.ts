@@ -1,20 +1,26 @@
 import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
-import { pruneFolder } from "../../../backup/retention.ts";
+import { pruneFolder, type PruneRequest } from "../../../backup/retention.ts";
+import { timeText } from "../../../backup/archive/timeline.ts";
+import { SKEW_MAX_MS } from "../../../backup/wrong-clocks.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { notesOf } from "../connect/failure-texts.ts";
 import { integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import {
+  memberAheadMs,
   saveFromAnyMember,
   type SnapshotRequest,
 } from "../../../backup/adapters/member-snapshot.ts";
 import { type BackupNotes, saveBackup } from "../../../backup/adapters/save-backup.ts";
 import { findDestination, findFolder, isFolderInBucket } from "./snapshot-destination.ts";
 import { SnapshotOutput } from "./snapshot-output.ts";
-import { asCliError, describeSnapshot } from "./snapshot-status.ts";
+import { asCliError, describeSnapshot, type PruneReport } from "./snapshot-status.ts";
+
+/** The result has to fit into a pod's termination message of 4096 bytes. */
+const DELETED_NAMES_MAX = 20;
 
 /**
  * Runs `raftctl snapshot save`. The file or object gets its final name only once it is complete.
@@ -35,17 +41,41 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
       describeSnapshot(context, { path, saved, print: output.print });
       return EXIT_CODE.ok;
     }
-    const request = await requestOf(context);
-    const { key, saved, noHash } = await saveBackup(found, request);
-    if (noHash !== null) {
-      context.terminal.note(`the snapshot has no hash, so trial restores skip it: ${noHash}`);
-    }
-    const pruned = retention === null ? {} : await prune(found.destination, { key, ...retention });
-    describeSnapshot(context, { path: found.destination.locationOf(key), saved, ...pruned });
+    await saveToFolder(context, found, retention);
     return EXIT_CODE.ok;
   } catch (error) {
     throw asCliError(error, path);
   }
+}
+
+async function saveToFolder(
+  context: CommandContext,
+  folder: SnapshotObject,
+  retention: Retention | null,
+): Promise<void> {
+  const { destination } = folder;
+  const request = await requestOf(context);
+  // If this machine and the member disagree about the time, each use takes the safer one. A name
+  // that is too early would get this snapshot deleted, and a present that is too late the others.
+  let aheadMs = 0;
+  const { key, saved, noHash } = await saveBackup(folder, {
+    ...request,
+    timeAt: async (member) => {
+      const foundMs = (await memberAheadMs(member, request)) ?? 0;
+      aheadMs = Math.abs(foundMs) > SKEW_MAX_MS ? foundMs : 0;
+      return Date.now() + Math.max(0, aheadMs);
+    },
+  });
+  if (noHash !== null) {
+    context.terminal.note(`the snapshot has no hash, so trial restores skip it: ${noHash}`);
+  }
+  const ownMs = Date.now();
+  const nowMs = ownMs + Math.min(0, aheadMs);
+  const pruned =
+    retention === null ? {} : await prune(context, destination, { key, nowMs, ...retention });
+  const wrongClock = `a clock is wrong: it is ${timeText(ownMs)} on the machine that saved the backup, but ${timeText(ownMs + aheadMs)} on the member`;
+  const warnings = aheadMs === 0 ? [] : [wrongClock];
+  describeSnapshot(context, { path: destination.locationOf(key), saved, warnings, ...pruned });
 }
 
 /** Returns the backup folder that the path names, or null if it names a single snapshot. */
@@ -65,9 +95,9 @@ async function requestOf(context: CommandContext): Promise<SnapshotRequest & Bac
   };
 }
 
-function retentionOf({
-  command,
-}: Pick<CommandContext, "command">): { readonly keep: number; readonly keepDays: number } | null {
+type Retention = Pick<PruneRequest, "keep" | "keepDays">;
+
+function retentionOf({ command }: Pick<CommandContext, "command">): Retention | null {
   if (!command.values.has("keep") && !command.values.has("keep-days")) {
     return null;
   }
@@ -83,13 +113,23 @@ function retentionOf({
  * new snapshot is already complete.
  */
 async function prune(
+  { terminal }: Pick<CommandContext, "terminal">,
   destination: BackupDestination,
-  request: Omit<Parameters<typeof pruneFolder>[1], "nowMs">,
-): Promise<Pick<Parameters<typeof describeSnapshot>[1], "oldestKept" | "notPruned">> {
+  request: PruneRequest,
+): Promise<PruneReport> {
+  const names: string[] = [];
+  const onDeleted = (key: string, why: string): void => {
+    names.push(key.slice(key.lastIndexOf("/") + 1));
+    terminal.note(`deleted ${destination.locationOf(key)}, because ${why}`);
+  };
   try {
-    const { oldest, refusal } = await pruneFolder(destination, { ...request, nowMs: Date.now() });
-    const oldestKept = destination.locationOf(oldest);
-    return refusal === null ? { oldestKept } : { oldestKept, notPruned: refusal };
+    const { oldest, refusal } = await pruneFolder(destination, { ...request, onDeleted });
+    return {
+      oldestKept: destination.locationOf(oldest),
+      deletedCount: names.length,
+      deleted: names.sort().slice(-DELETED_NAMES_MAX),
+      ...(refusal === null ? {} : { notPruned: refusal }),
+    };
   } catch (error) {
     if (!(error instanceof BackupError)) {
       throw error;

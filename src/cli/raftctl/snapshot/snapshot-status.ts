@@ -10,7 +10,7 @@ import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { hasUsedEncryption } from "./encryption-options.ts";
+import { encryptionWarnings, hasUsedEncryption } from "./encryption-options.ts";
 import { findDestination, destinationFailed } from "./snapshot-destination.ts";
 import { openInput } from "./snapshot-input.ts";
 
@@ -60,11 +60,18 @@ export async function readSnapshot(
   }
 }
 
-interface DescribedSnapshot {
+interface DescribedSnapshot extends PruneReport {
   readonly path: string;
   readonly saved: SavedFacts;
   /** Prints the result. The default is standard output. */
   readonly print?: (line: string) => void;
+  readonly warnings?: readonly string[];
+}
+
+export interface PruneReport {
+  readonly deletedCount?: number;
+  /** The file names of the deleted snapshots, or only the last ones if there are many. */
+  readonly deleted?: readonly string[];
   /**
    * The location of the oldest snapshot that remains in the backup folder after outdated ones were
    * deleted (`--keep`, `--keep-days`).
@@ -76,8 +83,10 @@ interface DescribedSnapshot {
 
 export function describeSnapshot(
   { command, terminal }: Pick<CommandContext, "command" | "terminal">,
-  { path, saved, print = (line) => terminal.out(line), oldestKept, notPruned }: DescribedSnapshot,
+  { path, saved, print = (line) => terminal.out(line), ...more }: DescribedSnapshot,
 ): void {
+  const { oldestKept, deletedCount, deleted, notPruned, warnings = [] } = more;
+  const allWarnings = [...warnings, ...encryptionWarnings(command)];
   const { bytes, revision, formatVersion, origin, sha256, stateMachine } = saved;
   const content =
     stateMachine === undefined
@@ -98,7 +107,10 @@ export function describeSnapshot(
           ...(isEncrypted ? { encrypted: true } : {}),
           ...(isUnchecked ? { digestChecked: false } : {}),
           oldestKept,
+          deletedCount,
+          deleted,
           notPruned,
+          ...(allWarnings.length === 0 ? {} : { warnings: allWarnings }),
         })
       : `${path} is ${isUnchecked ? "readable" : "complete"}${isEncrypted ? " and encrypted" : ""}: ${bytes} bytes, ${content}`,
   );
@@ -107,6 +119,7 @@ export function describeSnapshot(
       "no digest was checked, so a changed value would go unnoticed; to restore a copy of an etcd's member/snap/db, add --skip-hash-check (in Kubernetes, skipHashCheck)",
     );
   }
+  warnings.forEach((warning) => terminal.note(`warning: ${warning}`));
   if (notPruned !== undefined) {
     terminal.note(`not all outdated snapshots were deleted: ${notPruned}`);
   }

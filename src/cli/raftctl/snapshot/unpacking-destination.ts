@@ -72,6 +72,17 @@ export class UnpackingDestination implements BackupDestination {
     return [...this.#storedKeys.keys()].sort();
   }
 
+  /** Knows only the files of the last listing. */
+  async storedTimes(
+    folder: string,
+    isWanted: (key: string) => boolean,
+  ): Promise<ReadonlyMap<string, number>> {
+    const wanted = [...this.#storedKeys].filter(([key]) => isWanted(key));
+    const keyOf = new Map(wanted.map(([key, stored]) => [stored, key]));
+    const times = await this.#stored.storedTimes?.(folder, (stored) => keyOf.has(stored));
+    return new Map([...(times ?? [])].map(([stored, ms]) => [keyOf.get(stored) ?? stored, ms]));
+  }
+
   /** False if the file's name says that it is compressed in a format that we do not read. */
   canUnpack(key: string): boolean {
     return !OTHER_FORMAT.test(this.#storedKey(key).slice(key.length));

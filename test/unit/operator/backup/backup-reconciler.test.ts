@@ -340,6 +340,17 @@ describe("a RaftBackup", () => {
     }
 
     expect(world.backupNames).toEqual(["2", "3"]);
+
+    // The file 3 came from a clock that was ahead, so it is deleted before the file 2.
+    world.create("4", { keep: 2 });
+    await world.backup("4");
+    const pruned = { oldestKept: saved("2.snapshot"), deletedCount: 3, deleted: ["3.snapshot"] };
+    world.complete("4", "21.snapshot", { ...pruned, warnings: ["a clock is wrong"] });
+
+    expect(JSON.stringify((await world.backup("4")).status)).toContain(
+      "warning: a clock is wrong; retention deleted 3.snapshot and 2 more",
+    );
+    expect(world.backupNames).toEqual(["2", "4"]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { assert, beforeEach, describe, expect, it, onTestFinished } from "vitest";
@@ -299,3 +299,33 @@ it.each([[[]], [["--to-revision=2"]], [["--raise-revision-above=0"]]])(
     expect(restoredFromIn(output), output).toBe("c");
   },
 );
+
+describe("a snapshot from a wrong clock", () => {
+  const YEAR_MS = 365 * 86_400_000;
+
+  /** The values differ, so comparing keys cannot tell the order, as after a compaction. */
+  async function saveAt(revision: number, namedMs: number, storedMs: number): Promise<void> {
+    const saved = join(folder, await save(1, revision, `v${revision}`));
+    const path = join(folder, snapshotName(namedMs, revision));
+    await rename(saved, path);
+    await rename(`${saved}.hash`, `${path}.hash`);
+    await utimes(path, new Date(storedMs), new Date(storedMs));
+  }
+
+  it.each([
+    ["only its name is", 0],
+    ["its modification time is also", YEAR_MS],
+  ])("is not taken for the newest if %s in the future", async (_, aheadMs) => {
+    const nowMs = Date.now();
+    await saveAt(3, nowMs + YEAR_MS, nowMs - 20_000 + aheadMs);
+    await expectNewest(3);
+    await saveAt(5, nowMs - 10_000, nowMs - 10_000);
+    await expectNewest(5);
+  });
+
+  it("is taken for the newest although its name is a year behind", async () => {
+    await saveAt(3, at(2), at(2));
+    await saveAt(5, at(3) - YEAR_MS, at(3));
+    await expectNewest(5);
+  });
+});

@@ -1,0 +1,72 @@
+import { clusterOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import type { History } from "../../../backup/archive/histories.ts";
+import { timeText } from "../../../backup/archive/timeline.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { withLikelyTimes } from "../../../backup/wrong-clocks.ts";
+
+/**
+ * Corrects the order of a backup folder's histories, which are sorted by the times in their names,
+ * if some of those times come from a wrong clock. The newest comes first.
+ *
+ * @throws BackupError
+ */
+export async function inLikelyOrder(
+  folder: ArchiveFolder,
+  histories: readonly History[],
+  note: (sentence: string) => void,
+): Promise<readonly History[]> {
+  const [named] = histories;
+  if (named === undefined || histories.length === 1) {
+    return histories;
+  }
+  const lastKeys = ({ snapshots, files }: History): readonly string[] =>
+    [...snapshots, ...files.slice(-1)].map(({ name }) => `${folder.key}${name}`);
+  const wanted = new Set(histories.flatMap(lastKeys));
+  const stored = await folder.destination.storedTimes?.(folder.key, (key) => wanted.has(key));
+  const timed = histories.map((history) => {
+    const { timeline, snapshots, untilMs, revision } = history;
+    const times = lastKeys(history).map((key) => stored?.get(key) ?? untilMs);
+    const lastMs = times.reduce((latest, ms) => Math.max(latest, ms), 0);
+    return {
+      history,
+      revision,
+      timeMs: untilMs,
+      // Change files may wait in a buffer for hours, so a late upload is no sign of a wrong clock.
+      storedMs: timeline === null ? lastMs : Math.min(lastMs, untilMs),
+      // A timeline that has no snapshot yet may have begun because of a rollback.
+      isRewound: snapshots.length === 0 || snapshots.some(({ isRewound }) => isRewound),
+    };
+  });
+  const sorted = withLikelyTimes(timed, Date.now())
+    .toSorted((a, b) => Math.floor(b.likelyMs / 1000) - Math.floor(a.likelyMs / 1000))
+    .map(({ history }) => history);
+  const [likely = named] = sorted;
+  if (likely === named) {
+    return sorted;
+  }
+  // Revisions say nothing about the order of two clusters' backups.
+  const [own, other] = await Promise.all([named, likely].map((one) => clusterOf(folder, one)));
+  if (own !== null && other !== null && own !== other) {
+    return histories;
+  }
+  note(
+    `revision ${likely.revision} (${timeText(likely.untilMs)}) counts as newer than revision ${named.revision} (${timeText(named.untilMs)}), because one of these times comes from a wrong clock`,
+  );
+  return sorted;
+}
+
+/** Returns null if the id cannot be read, as when encrypted backups are listed without a key. */
+async function clusterOf(folder: ArchiveFolder, { snapshots }: History): Promise<string | null> {
+  const [first] = snapshots;
+  try {
+    return first === undefined
+      ? null
+      : await clusterOfSnapshot({ ...folder, key: `${folder.key}${first.name}` });
+  } catch (error) {
+    if (error instanceof BackupError && (error.code === "REFUSED" || error.code === "MISSING")) {
+      return null;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,49 @@
+import { readdir, utimes, writeFile } from "node:fs/promises";
+import { generateHybridIdentity } from "age-encryption";
+import { expect, it } from "vitest";
+import { parseSnapshotName } from "../../../src/backup/snapshot-names.ts";
+import { SnapshotShell } from "./snapshot-shell.ts";
+
+const YEAR_MS = 365 * 86_400_000;
+
+it("keeps the backups if this machine and its disk disagree with the member's clock", async () => {
+  const shell = await SnapshotShell.withCluster();
+  const snapshots = async (): Promise<string[]> =>
+    (await readdir(shell.path("b"))).filter((name) => name.endsWith(".snapshot")).sort();
+  const saveShifted = async (ms: number, options: string): Promise<unknown> => {
+    const clock = `const Real = Date, now = () => Real.now() + ${ms};
+      globalThis.Date = class extends Real {
+        constructor(...args) { super(...(args.length > 0 ? args : [now()])); }
+        static now = now;
+      };`;
+    await writeFile(shell.path("clock.cjs"), clock);
+    const save = `raftctl snapshot save b/ --json ${options}`;
+    return JSON.parse(await shell.ok(`raftctl put a 1 >&2; NODE_OPTIONS='-r ./clock.cjs' ${save}`));
+  };
+  const warnings = [expect.stringContaining("a clock is wrong")];
+
+  expect(await saveShifted(-YEAR_MS, "")).toMatchObject({ warnings });
+  const [first = ""] = await snapshots();
+  expect(parseSnapshotName(first)?.timeMs).toBeGreaterThan(Date.now() - YEAR_MS / 2);
+
+  // To a disk whose clock has jumped ahead too, the first snapshot looks a year old.
+  const past = new Date(Date.now() - YEAR_MS);
+  await utimes(shell.path(`b/${first}`), past, past);
+  expect(await saveShifted(YEAR_MS, "--keep-days 7")).toMatchObject({ warnings, deleted: [] });
+
+  const before = await snapshots();
+  const { stdout, stderr } = await shell.run(
+    "raftctl put a 2 >&2; raftctl snapshot save b/ --keep 1 --json",
+  );
+  expect(JSON.parse(stdout)).toMatchObject({ deletedCount: 2, deleted: before });
+  expect(stderr).toContain(`deleted b/${first}, because it is not the newest`);
+
+  await writeFile(shell.path("pq"), await generateHybridIdentity());
+  const save = "raftctl snapshot save file --encryption-key pq --json";
+  expect(await shell.ok(`${save} 2>&1`)).not.toContain("quantum");
+  const mixed = await shell.run(`${save} --recipient ${await shell.newKey("classic")}`);
+  for (const output of [mixed.stdout, mixed.stderr]) {
+    expect(output).toContain("no post-quantum protection");
+  }
+  await shell.ok("raftctl snapshot status file --encryption-key classic");
+});
