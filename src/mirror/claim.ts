@@ -112,7 +112,7 @@ async function checkEmpty(
   if (found !== null && (keys > 0 || found.hasFenced)) {
     throw new MirrorProblem(
       "SourceChanged",
-      `the target has a copy of ${found.sourceText}, but ${source.text} has another cluster id, tenant or prefix`,
+      `the target has a copy of ${found.sourceText}, but ${source.text} has another cluster id, tenant or prefix. A restore or recovery changes the id, and the copy may then be newer than the source`,
     );
   }
   if (keys > 0) {

@@ -1,11 +1,12 @@
+import { ChangeFeed, HistoryLost } from "./change-feed.ts";
 import { copyAll } from "./copy-all.ts";
 import { checkServing, fenceOf } from "./fences.ts";
-import { Follower, HistoryLost } from "./follower.ts";
+import { Follower } from "./follower.ts";
 import { type MirrorPlan, withOutcome } from "./plans.ts";
 import { Promotion } from "./promotion.ts";
 import type { Run } from "./run.ts";
 import { alignUsers } from "./user-copies.ts";
-import { checkLandmark, forked } from "./forks.ts";
+import { checkHistory, forked } from "./forks.ts";
 import { sourceRevision } from "./source-reads.ts";
 
 /** The pause between two rounds of catching up, which is about the lag of a healthy mirror. */
@@ -33,23 +34,31 @@ export async function keepUp(run: Run, plan: MirrorPlan, holdRun: () => Disposab
     throw forked(fork);
   }
   await sourceRevision(run);
-  await checkLandmark(run);
-  if (position === null) {
-    await checkServing(run.source, plan);
-    await copyAll(run);
-    return;
-  }
-  try {
-    using follower = new Follower(run, position);
+  const work = async (feed: ChangeFeed): Promise<void> => {
+    const follower = new Follower(run, feed);
     await (request === null
       ? follow(run, plan, follower)
       : new Promotion(run, { plan, request, follower, holdRun }).carryOut());
-  } catch (error) {
-    if (!(error instanceof HistoryLost)) {
-      throw error;
+  };
+  const resume = async (): Promise<void> => {
+    await checkHistory(run);
+    if (position === null) {
+      await checkServing(run.source, plan);
+      await copyAll(run, work);
+    } else {
+      using feed = new ChangeFeed(run.source, position);
+      await work(feed);
     }
-    observer.event(`copying the source again, because ${error.message}`);
-    await copyAll(run);
+  };
+  for (let next = resume; ; next = () => copyAll(run, work)) {
+    try {
+      return await next();
+    } catch (error) {
+      if (!(error instanceof HistoryLost)) {
+        throw error;
+      }
+      observer.event(`copying the source again, because ${error.message}`);
+    }
   }
 }
 

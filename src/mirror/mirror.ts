@@ -173,7 +173,7 @@ export class Mirror {
     const failed = this.#failedCopy;
     return (
       failed !== null &&
-      this.#dependencies.clock.now() - failed.atMs < COPY_RETRY_MS &&
+      Math.abs(this.#dependencies.clock.now() - failed.atMs) < COPY_RETRY_MS &&
       gate.attempt === failed.facts.gate.attempt &&
       limitBytes === failed.facts.limitBytes &&
       requestBytesMax === failed.facts.requestBytesMax &&

@@ -96,6 +96,8 @@ export interface MirrorNote {
   readonly detail: string;
   /** The last source revision that was copied in full, or null if all keys must be compared. */
   readonly position: number | null;
+  /** The position that the copy had before the present comparison began to change it. */
+  readonly formerPosition?: number;
   /** False while the target has a state that the source never had. */
   readonly isComplete: boolean;
   /** The target has every write that the source acknowledged before this time. */

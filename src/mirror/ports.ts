@@ -11,8 +11,10 @@ import type { Int64 } from "../utils/bytes.ts";
 /** Linearizable reads of the mirrored keys and leases, at the source or at the target. */
 export interface Store {
   revision(): Promise<number>;
-  /** Yields all records in key order. Revision 0 stands for the latest state. */
-  pages(revision: number): AsyncIterable<readonly CopiedChange[]>;
+  /** Yields all records, or those after a key, in key order. Revision 0 is the latest state. */
+  pages(revision: number, after?: Uint8Array): AsyncIterable<readonly CopiedChange[]>;
+  /** Returns the record that a key had at a revision, or null if it did not exist then. */
+  record(key: Uint8Array, revision: number): Promise<CopiedChange | null>;
   count(revision: number): Promise<number>;
   leaseIds(): Promise<readonly Int64[]>;
   /** Returns the stored rows of a whole RaftCluster's users, roles and tenants. */
@@ -66,8 +68,6 @@ export interface Source extends Store {
   readonly authMode: string;
   /** True for a whole etcd, where each revision has a change, so a jump means lost events. */
   readonly isConsecutive: boolean;
-  /** Returns the record that a key had at a revision, or null if it did not exist then. */
-  record(key: Uint8Array, revision: number): Promise<CopiedChange | null>;
   /** Returns those of the leases that exist. */
   leases(ids: readonly Int64[]): Promise<readonly CopiedLease[]>;
   watch(firstRevision: number): SourceWatch;

@@ -10,11 +10,11 @@ export const MIRROR_PROBLEMS = {
   SourceHasTenants:
     "One tenant would get the data of all tenants of the source. Name the tenant to move in `spec.source.tenant` or with `--from-tenant`.",
   SourceChanged:
-    "The source is not the cluster, tenant or prefix that the target was copied from, or it has gone back to an older revision. Check the source's settings. After a rollback of the source, the target may have the only copy of the newer writes. Only if you do not need the target's data, delete it with `reopen --discard`.",
+    "The source is not the cluster, tenant or prefix that the target was copied from, or it has been restored, recovered or set back. Check the source's settings. The target may have the only copy of the newer writes, so save a snapshot of it, or promote it. Only if you do not need the target's data, delete it with `reopen --discard`.",
   SourceClosed:
     "The source is closed to its own clients. Wait for its restore to finish, or mirror the cluster that serves the clients.",
   SourceCompacted:
-    "The source compacted its history before the mirror had read all keys. Raise the copy rate, or let the source compact less often.",
+    "The source compacts its history faster than the mirror can read its changes. Let the source keep more history, or give the mirror a faster link.",
   SourceWritten:
     "The source has writes that the promoted target lacks. Move its remaining clients to the target, and copy the missing changes by hand.",
   TargetUnreachable: "The target does not respond or has no leader. Check the target's status.",

@@ -1,13 +1,13 @@
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { errorText } from "../utils/thrown.ts";
-import { differences, keyText } from "./differences.ts";
+import { HistoryLost } from "./change-feed.ts";
 import { checkServing, describeGate, type Fence, fenceOf } from "./fences.ts";
-import { type Follower, HistoryLost } from "./follower.ts";
+import type { Follower } from "./follower.ts";
 import { type MirrorPlan, mirrorPlanOf, type PromotionRequest, withOutcome } from "./plans.ts";
 import { hasReason, MirrorProblem, Overtaken } from "./problems.ts";
 import type { Run } from "./run.ts";
-import { sourcePages } from "./source-reads.ts";
 import { alignUsers } from "./user-copies.ts";
+import { verifyCopy } from "./verify-copy.ts";
 
 /** The longest that a source stays fenced before the promotion is cancelled. */
 export const FENCED_MAX_MS = 5000;
@@ -93,25 +93,15 @@ export class Promotion {
     return fence;
   }
 
-  /** Compares all records at one revision, while the source still accepts writes. */
+  /** Compares all records, while the source still accepts writes. */
   async #verify(): Promise<void> {
-    const { target, log } = this.#run;
+    const { target } = this.#run;
     const { follower } = this.#parts;
     await follower.catchUp();
     const { space, progress } = await target.describe();
     // Clients that remember other revisions than the target has must read everything again.
     this.#hidesHistory = space !== WHOLE_KEYSPACE || progress.isShifted;
-    const revision = follower.position;
-    const source = sourcePages(this.#run, { revision, verb: "compared" });
-    const rules = { revision, isExact: !this.#hidesHistory };
-    const first = await differences({ source, target: target.pages(0) }, rules).next();
-    const [change] = first.done === true ? [] : first.value;
-    if (change !== undefined) {
-      await log.write({}, { position: null });
-      throw new Refusal(
-        `the key ${keyText(change.key)} differs at revision ${revision}. The mirror copies the source again; check the source with etcdctl endpoint hashkv`,
-      );
-    }
+    await verifyCopy(this.#run, follower, { isExact: !this.#hidesHistory });
     await follower.leases.align({ rereads: true });
   }
 

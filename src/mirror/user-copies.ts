@@ -3,16 +3,23 @@ import { compareBytes, toByteString } from "../state-machine/bytes.ts";
 import { isCopiedRow } from "../state-machine/kv/auth/auth-rows.ts";
 import { groupsOf } from "./entries.ts";
 import type { Run } from "./run.ts";
+import { rowsDuring, type Span } from "./tenant-gates.ts";
 
-/** Makes the users, roles and tenants of a whole cluster equal to those of its source. */
-export async function alignUsers({ source, target, log, facts }: Run): Promise<void> {
+/**
+ * Makes the users, roles and tenants of a whole cluster equal to those of its source. `span` names
+ * the revisions through which the keys may pass before the next call. By default, they stay at the
+ * mirror's position.
+ */
+export async function alignUsers({ source, target, log, facts }: Run, span?: Span): Promise<void> {
   if (!facts.gate.copiesUsers) {
     return;
   }
-  const [wanted, present] = await Promise.all([
-    source.users().then(byKey),
-    target.users().then(byKey),
-  ]);
+  const position = log.note.position ?? 0;
+  const [originals, copies] = await Promise.all([source.users(), target.users()]);
+  const wanted = byKey(
+    rowsDuring(span ?? { from: position, through: position }, originals, copies),
+  );
+  const present = byKey(copies);
   const removed = [...present].flatMap(([name, { key }]) =>
     wanted.has(name) ? [] : [{ key, value: new Uint8Array(0) }],
   );

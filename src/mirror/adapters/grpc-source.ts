@@ -50,7 +50,7 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
     isConsecutive: server.isEtcd && prefix === "",
     revision: () => store.revision(),
     record: (key, revision) => store.record(key, revision),
-    pages: (revision) => store.pages(revision),
+    pages: (revision, after) => store.pages(revision, after),
     count: (revision) => store.count(revision),
     leaseIds: () => store.leaseIds(),
     users: () => store.users(),

@@ -48,8 +48,11 @@ export class GrpcStore implements Target {
     return kv === undefined ? null : toCopiedChange({ kv });
   }
 
-  async *pages(revision: number): AsyncGenerator<readonly CopiedChange[], void, void> {
-    let { key } = this.range;
+  async *pages(
+    revision: number,
+    after?: Uint8Array,
+  ): AsyncGenerator<readonly CopiedChange[], void, void> {
+    let key = after === undefined ? this.range.key : Buffer.concat([after, Uint8Array.of(0)]);
     for (let limit = FIRST_PAGE_KEYS; ; ) {
       const reading = this.link.read("keys", KV.Range, { ...this.range, key, revision, limit });
       const response = await unless(limit > 1 ? [RPC_CODE.RESOURCE_EXHAUSTED] : [], reading);

@@ -7,7 +7,7 @@ import { Pods, type Route } from "../../suites/simulator/mirror/pods.ts";
 import type { Call } from "../../suites/simulator/mirror/process.ts";
 import { SimKeyspace, type KeyspaceKind } from "../../suites/simulator/mirror/keyspace.ts";
 import { World } from "../../suites/simulator/mirror/world.ts";
-import { put } from "../../support/kv-driver.ts";
+import { put, remove } from "../../support/kv-driver.ts";
 import { copied, declareTenant, largeDeletion, txnOf } from "../../support/keyspace-commands.ts";
 
 /** One mirror with one pod, in a world without random faults. */
@@ -71,7 +71,7 @@ async function play(
   const target = await SimKeyspace.create(world, to, 2);
   await source.cluster.write(put(`${source.name}a`, "1"));
   await world.play(() => script(new Scene(world, source, target)));
-  expect(world.violation).toBeNull();
+  expect(world.violation, world.trace.slice(-20).join("\n")).toBeNull();
 }
 
 const failedWith = (text: string): object => ({
@@ -113,6 +113,35 @@ describe("the first copy", () => {
     }));
 });
 
+describe("a source whose history is shorter than it takes to read all keys", () => {
+  it.each([
+    ["etcd", "cluster"],
+    ["cluster", "cluster"],
+    ["tenant", "tenant"],
+  ] as const)("is copied once and promoted, from the %s to a %s", (from, to) =>
+    play([from, to], async (scene) => {
+      const { world, source, target, pods } = scene;
+      const { cluster, name } = source;
+      const key = (): string => `${name}key/${world.random.below(300)}`;
+      cluster.downUntilMs = Number.POSITIVE_INFINITY;
+      for (let writes = 0; writes < 300; writes += 1) {
+        await cluster.write(put(key(), "x".repeat(1000)));
+      }
+      cluster.downUntilMs = 0;
+      world.repeat(300, () => cluster.write(world.random.chance(70) ? put(key()) : remove(key())));
+      world.repeat(1000, () => cluster.write({ type: "compact", revision: cluster.revision - 50 }));
+      source.pageKeysMax = 5;
+      pods.running[0]!.process.beforeCall = ({ side }) =>
+        world.time.sleep(source.isWritable ? (side === "Source" ? 400 : 0) : 0);
+      using _checks = new Checks(world, scene);
+
+      expect(await scene.tryPromotion()).toMatchObject({ kind: "promoted" });
+      expect(world.trace.filter((line) => line.includes("source again"))).toEqual([]);
+      expect(target.records()).toHaveLength(source.records().length);
+    }),
+  );
+});
+
 describe("a promotion", () => {
   it("follows a deletion that takes the source several sweeps", () =>
     play(["cluster", "cluster"], async (scene) => {
@@ -129,15 +158,17 @@ describe("a promotion", () => {
       expect(scene.target.cluster.revision).toBe(cluster.revision);
     }));
 
-  it("is refused if a record differs, and succeeds after the mirror has repaired it", () =>
+  it("is refused if a record differs, and the mirror keeps the record that it has", () =>
     play(["etcd", "cluster"], async (scene) => {
       const { cluster, next } = scene.target;
       await scene.catchUp();
       await cluster.write(next.copy({ changes: [copied(2, "a", "2")], note: next.progress.note }));
 
-      expect(await scene.tryPromotion()).toMatchObject(failedWith('the key "a" differs'));
+      expect(await scene.tryPromotion()).toMatchObject(failedWith('its key "a" differs'));
+      await scene.world.time.sleep(10_000);
       expect(scene.target.plan?.hasFenced).toBe(false);
-      await scene.promote();
+      expect(scene.pods.statuses()).toMatchObject([{ reason: "SourceChanged" }]);
+      expect(cluster.kv.shown({})).toEqual([expect.stringMatching(/^a=2@/)]);
     }));
 
   it.each(["etcd", "tenant"] as const)("fails if somebody lifts the fence of the %s", (kind) =>
@@ -310,6 +341,20 @@ describe("a source that must not be followed", () => {
       expect(target.cluster.kv.shown({})).toEqual(source.cluster.kv.shown({}));
     }),
   );
+
+  it("is given up if it is a tenant that has been restored", () =>
+    play(["tenant", "tenant"], async (scene) => {
+      const { world, source, target, pods } = scene;
+      const { cluster, next } = source;
+      await scene.catchUp();
+      await cluster.write(next.close({ plan: "tenant restore" }));
+      await cluster.write(next.copy({ changes: [copied(0, "a", null)] }));
+      await cluster.write(next.open({ hidesHistory: true }));
+      await world.time.sleep(10_000);
+
+      expect(pods.statuses()).toMatchObject([{ reason: "SourceChanged" }]);
+      expect(target.records()).toHaveLength(1);
+    }));
 
   it("is reported if another process with the same name copies another source", () =>
     play(["etcd", "cluster"], async (scene) => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { PAIRS, simulateMirrors } from "../../suites/simulator/mirror/run.ts";
+import { simulateSetBack } from "../../suites/simulator/mirror/set-back.ts";
 import { namedSeeds } from "../../support/differential-seeds.ts";
 import { sized } from "../../support/test-size.ts";
 
@@ -23,6 +24,11 @@ describe("simulated mirrors", () => {
   );
 
   it.each(SEEDS)("keep their promises under faults, seed %i", (seed) => expectClean(seed, true));
+
+  it.each(SEEDS)("keep their newer copy if the source is set back, seed %i", async (seed) => {
+    const { violation, trace } = await simulateSetBack(seed);
+    expect(violation, trace.slice(-TRACE_LINES_SHOWN).join("\n")).toBeNull();
+  });
 
   it("do the same whenever a seed is repeated", async () => {
     const options = { seed: 3, hasFaults: true };

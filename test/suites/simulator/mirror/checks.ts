@@ -5,6 +5,7 @@ import { isCopiedRow } from "../../../../src/state-machine/kv/auth/auth-rows.ts"
 import { hex } from "../../../support/kv-driver.ts";
 import type { Route } from "./pods.ts";
 import type { SimKeyspace } from "./keyspace.ts";
+import { restoredValues } from "./tenant-restores.ts";
 import type { World } from "./world.ts";
 
 /** Checks the promises of one mirror after every change at its source or its target. */
@@ -73,10 +74,24 @@ export class Checks implements Disposable {
       return;
     }
     this.#checkCovers(note.position, note.caughtUpAtMs ?? 0);
+    this.#checkTenants();
     const state = `${note.position}/${facts.revision}`;
     if (state !== this.#compared) {
       this.#compared = state;
       this.#checkRecords(note.position, { isExact: false });
+    }
+  }
+
+  /** A restore gives all keys of a tenant one value, so an open tenant has all of them or none. */
+  #checkTenants(): void {
+    const { kv } = this.#route.target.cluster;
+    const { state } = kv.machine.auth;
+    for (const prefix of state.tenants.keys()) {
+      if (prefix.startsWith("inner") && state.gateOf(prefix).state === "open") {
+        const values = restoredValues(kv, prefix);
+        const isWhole = values.every((value) => value === values[0]);
+        this.#world.expect(isWhole, "tenants-whole", `${prefix} is open and half restored`);
+      }
     }
   }
 
@@ -110,7 +125,9 @@ export class Checks implements Disposable {
   }
 
   #checkCovers(position: number, timeMs: number): void {
-    const acknowledged = this.#route.source.cluster.revisionBefore(timeMs);
+    const acknowledged = this.#route.source.cluster.revisionBefore(
+      timeMs - this.#world.clockErrorMs,
+    );
     const sentence = `revision ${acknowledged} was acknowledged, but the copy ends at ${position}`;
     this.#world.expect(position >= acknowledged, "no-write-lost", sentence);
   }
@@ -138,7 +155,7 @@ export class Checks implements Disposable {
   }
 }
 
-function recordText({ key, record }: CopiedChange): string {
+export function recordText({ key, record }: CopiedChange): string {
   const { value, createRevision, version, lease } = record!;
   return `${Buffer.from(key).toString()}=${hex(value)}@${createRevision}/${version}/${lease}`;
 }

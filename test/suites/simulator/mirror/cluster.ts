@@ -24,6 +24,8 @@ export class SimCluster {
   readonly alarms: Set<number> = new Set();
   /** These functions are called after each command and each change of the alarms. */
   readonly observers: Set<() => void> = new Set();
+  /** All commands that have reached the state machine, from which an older state can be built. */
+  readonly commands: KvCommand[] = [];
   downUntilMs = 0;
   readonly #world: World;
   readonly #past: PastState[] = [];
@@ -55,6 +57,7 @@ export class SimCluster {
     if (this.alarms.size > 0 && command.type !== "sweep") {
       return { kind: "rejected", ...KEYSPACE_CLOSED };
     }
+    this.commands.push(command);
     const result = await this.kv.applyAs(CLUSTER, command);
     this.#changed();
     return result;

@@ -82,12 +82,16 @@ export class Connection implements Source, Target {
     return await this.#read(() => this.#keyspace.cluster.revision);
   }
 
-  async *pages(revision: number): AsyncGenerator<readonly CopiedChange[], void, void> {
-    for (let after: Uint8Array | undefined = new Uint8Array(0); after !== undefined; ) {
+  async *pages(
+    revision: number,
+    last: Uint8Array = new Uint8Array(0),
+  ): AsyncGenerator<readonly CopiedChange[], void, void> {
+    for (let after: Uint8Array | undefined = last; after !== undefined; ) {
       const all = await this.#read(() => this.#keyspace.records(revision));
       const start: Uint8Array = after;
       const rest = all.filter(({ key }) => compareBytes(key, start) > 0);
-      const page = rest.slice(0, 5 + this.#process.world.random.below(all.length));
+      const keys = 5 + this.#process.world.random.below(all.length);
+      const page = rest.slice(0, Math.min(keys, this.#keyspace.pageKeysMax));
       yield page;
       after = page.length < rest.length ? page.at(-1)?.key : undefined;
     }

@@ -39,6 +39,7 @@ export class SimKeyspace {
   readonly next: NextEntries;
   /** Makes the keyspace refuse a mirror's entries that need room. */
   isFull = false;
+  pageKeysMax: number = Number.POSITIVE_INFINITY;
 
   static async create(world: World, kind: KeyspaceKind, id: number): Promise<SimKeyspace> {
     const isEtcd = kind === "etcd" || kind === "prefix";

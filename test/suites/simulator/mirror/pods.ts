@@ -62,7 +62,7 @@ export class Pods {
 
   #start(): Pod {
     const world = this.#world;
-    const { name, source, target } = this.#route;
+    const { name, target } = this.#route;
     this.#started += 1;
     const process = new SimProcess(world, { name: `${name}-${this.#started}`, mayHalt: true });
     const bytesPerSecond = world.random.pick([100_000, Number.POSITIVE_INFINITY]);
@@ -70,6 +70,7 @@ export class Pods {
       { name, guardId: `uid-${name}`, process: process.name, bytesPerSecond },
       {
         connectSource: async (signal) => {
+          const { source } = this.#route;
           const link = { side: "Source", signal } as const;
           const call = { ...link, cluster: source.cluster, kind: "read" } as const;
           return await process.call(call, () => new Connection(process, source, link));

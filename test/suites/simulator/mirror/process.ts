@@ -35,6 +35,7 @@ export class SimProcess implements MirrorClock {
   readonly #mayHalt: boolean;
   readonly #cutOffUntilMs = { Source: 0, Target: 0 };
   #pausedUntilMs = 0;
+  #clockOffsetMs = 0;
 
   constructor(world: World, { name, mayHalt }: { name: string; mayHalt: boolean }) {
     this.world = world;
@@ -43,7 +44,7 @@ export class SimProcess implements MirrorClock {
   }
 
   now(): number {
-    return this.world.time.now();
+    return this.world.time.now() + (this.world.faultRate === 0 ? 0 : this.#clockOffsetMs);
   }
 
   async sleep(ms: number, signal: AbortSignal): Promise<void> {
@@ -52,7 +53,7 @@ export class SimProcess implements MirrorClock {
   }
 
   pause(ms: number): void {
-    this.#pausedUntilMs = this.now() + ms;
+    this.#pausedUntilMs = this.world.time.now() + ms;
   }
 
   /** Runs work at a cluster. A request that was sent arrives even if its sender has given up. */
@@ -60,6 +61,11 @@ export class SimProcess implements MirrorClock {
     const { cluster, side, signal } = call;
     const { random, time } = this.world;
     await this.beforeCall(call);
+    const { clockErrorMs } = this.world;
+    if (clockErrorMs > 0 && this.#mayHalt && this.world.hasFault(1)) {
+      this.#clockOffsetMs = random.pick([-clockErrorMs, 0, 0, clockErrorMs]);
+      this.world.note(`${this.name}: the clock is off by ${this.#clockOffsetMs} ms`);
+    }
     const fault = this.#drawFault(call);
     if (fault === "pause" && this.#mayHalt) {
       this.pause(random.below(DELAY_MAX_MS));
@@ -67,13 +73,13 @@ export class SimProcess implements MirrorClock {
     await this.#whenRunning();
     signal.throwIfAborted();
     const reachableFromMs = Math.max(cluster.downUntilMs, this.#cutOffUntilMs[side]);
-    const isSent = fault !== "lost request" && this.now() >= reachableFromMs;
+    const isSent = fault !== "lost request" && this.world.time.now() >= reachableFromMs;
     const isLate = fault === "late request" || fault === "partition";
     const delayMaxMs = isLate ? DELAY_MAX_MS : fault === "slow" ? DEADLINE_MS : 15;
     const requestMs = random.between(1, delayMaxMs);
     if (fault === "partition") {
       // The request is held up for as long as the partition lasts, so no retry can overtake it.
-      this.#cutOffUntilMs[side] = this.now() + requestMs;
+      this.#cutOffUntilMs[side] = this.world.time.now() + requestMs;
     }
     const arrival = isSent ? time.sleep(requestMs).then(() => cluster.serially(work)) : null;
     arrival?.catch((error: unknown) => {
@@ -103,8 +109,8 @@ export class SimProcess implements MirrorClock {
   }
 
   async #whenRunning(): Promise<void> {
-    while (this.now() < this.#pausedUntilMs) {
-      await this.world.time.sleep(this.#pausedUntilMs - this.now());
+    while (this.world.time.now() < this.#pausedUntilMs) {
+      await this.world.time.sleep(this.#pausedUntilMs - this.world.time.now());
     }
     if (this.isDead) {
       await new Promise(() => undefined);

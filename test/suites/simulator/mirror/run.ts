@@ -19,6 +19,7 @@ export async function simulateMirrors(options: {
   const world = new World(seed);
   const { random } = world;
   const faultRate = hasFaults ? random.pick([0.5, 1, 2]) : 0;
+  world.clockErrorMs = seed % 3 === 0 ? random.pick([5000, 86_400_000]) : 0;
   const kinds = SOURCE_KINDS.length;
   let source = await SimKeyspace.create(world, SOURCE_KINDS[seed % kinds]!, 1);
   let target = await SimKeyspace.create(

@@ -5,6 +5,7 @@ import type {
 import { put, remove } from "../../../support/kv-driver.ts";
 import { declareTenant, largeDeletion, txnOf } from "../../../support/keyspace-commands.ts";
 import { CLIENT_PREFIX, REQUEST_BYTES_MAX, type SimKeyspace } from "./keyspace.ts";
+import { restoreStep } from "./tenant-restores.ts";
 import type { World } from "./world.ts";
 
 const LEASE_IDS = [1, 2, -3, 2n ** 62n];
@@ -98,6 +99,9 @@ export class Workload {
     if ((kind === "tenant" || kind === "prefix") && random.chance(50)) {
       const result = await cluster.apply(put(`neighbour/${random.below(3)}`));
       world.expect(result.kind === "applied", "neighbours-write", "a neighbour's put was refused");
+    }
+    if (kind === "cluster" && this.isWriting && this.declaresTenants) {
+      await restoreStep(cluster, random);
     }
     if (random.chance(5)) {
       const all = [...machine.leases().entries()].map(([id, { number }]) => ({ id, number }));

@@ -18,6 +18,8 @@ export class World {
   violation: MirrorViolation | null = null;
   /** Multiplies the probability of each fault. With 0, there are no faults. */
   faultRate = 0;
+  /** While there are faults, the clocks of pods jump by up to this much in both directions. */
+  clockErrorMs = 0;
   readonly #startMs = this.time.now();
 
   constructor(seed: number) {

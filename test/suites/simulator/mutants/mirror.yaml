@@ -160,6 +160,78 @@ mutants:
           command.type === "closeSpace" || command.step
         after: |-
           command.type !== "openSpace" || command.step
+  - name: old-records-are-no-evidence
+    group: mirror
+    rule: "a source whose old records differ from the copy is not copied again"
+    source: "checkRecords"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/forks.ts
+        before: |-
+          evidence !== undefined
+        after: |-
+          evidence !== undefined && copied < 0
+  - name: jump-is-no-evidence
+    group: mirror
+    rule: "a source whose revision was raised by a restore is not copied again"
+    source: "checkJump"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/forks.ts
+        before: |-
+          Math.min(writable, JUMP_MAX)
+        after: |-
+          Math.min(writable, JUMP_MAX) + LOST_REVISIONS
+  - name: moved-in-tenant-is-evidence
+    group: mirror
+    rule: "the versions of a tenant that has moved in are not taken for a fork"
+    source: "checkRecords"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/forks.ts
+        before: |-
+          !refilled.some(
+        after: |-
+          ![].some(
+  - name: gates-ignore-the-position
+    group: mirror
+    rule: "a tenant stays closed while the copy has a part of its restore"
+    source: "rowsDuring"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/tenant-gates.ts
+        before: |-
+          ahead.size === 0
+        after: |-
+          ahead.size >= 0
+  - name: gates-are-read-late
+    group: mirror
+    rule: "the gates are read before the changes of a restore are written"
+    source: "ChangeCopier"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/change-copier.ts
+        before: |-
+          if (!hasUsers) {
+        after: |-
+          if (hasUsers) {
+  - name: backlog-is-dropped
+    group: mirror
+    rule: "the writes during a long copy reach the target"
+    source: "Backlog"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/backlog.ts
+        before: |-
+          keep([...changes])
+        after: |-
+          keep([...changes].slice(1))
   - name: caught-up-time-taken-at-the-end
     group: mirror
     rule: "the target has every write from before caughtUpAt"
@@ -175,11 +247,11 @@ mutants:
   - name: half-a-revision-counts-as-complete
     group: mirror
     rule: "a target with a part of a revision cannot be promoted without its source"
-    source: "Follower"
+    source: "ChangeCopier"
     killedBy: sim
     profile: mirror
     edits:
-      - file: src/mirror/follower.ts
+      - file: src/mirror/change-copier.ts
         before: |-
           part === "head" && log.note.isComplete
         after: |-
