@@ -26,7 +26,8 @@ async function createHome(): Promise<{ readonly cwd: string; readonly env: NodeJ
   const folder = join(home, ".raftctl/default/orders");
   await new LocalStore({ folder }).apply(manifest, 0, new AbortController().signal);
   const PATH = [join(home, "bin"), process.env["PATH"]].join(delimiter);
-  return { cwd: home, env: { HOME: home, PATH, TERM: "xterm" } };
+  // A shell that loses its terminal would otherwise save its history while the folder is removed.
+  return { cwd: home, env: { HOME: home, PATH, TERM: "xterm", HISTFILE: "" } };
 }
 
 /** Each line is typed with its Tab keys, and must become the second text. */
