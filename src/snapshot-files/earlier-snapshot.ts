@@ -14,7 +14,7 @@ export async function earlierSnapshot(
   snapshot: Snapshot,
   { revision }: { readonly revision: number },
 ): Promise<Snapshot> {
-  const outline = new StateOutline();
+  const outline = new StateOutline(revision);
   await snapshot.stageTo(outline);
   const first = Math.max(1, outline.compactedRevision);
   if (revision < first || revision > snapshot.revision) {

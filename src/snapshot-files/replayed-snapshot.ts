@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { compareBytes, fromByteString, toByteString } from "../state-machine/bytes.ts";
-import { authValueAt } from "../state-machine/kv/auth/auth-rows.ts";
+import { authValueAt, gatesIn } from "../state-machine/kv/auth/auth-rows.ts";
 import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
 import { encodeCompaction } from "../state-machine/kv/rows/compaction.ts";
 import { LargeDeletions } from "../state-machine/kv/rows/large-deletions.ts";
@@ -78,6 +78,11 @@ export interface Replay {
    */
   readonly users: readonly KeyValue[] | null;
   /**
+   * The same rows as they were last seen at or before the restored revision, whereas `users` may be
+   * from a later time. By default, these are the rows of the snapshot.
+   */
+  readonly earlierUsers?: readonly KeyValue[] | null;
+  /**
    * Yields the archived changes to replay, in groups. They include at least all changes from the
    * snapshot up to the revision that is being restored. It may be called repeatedly.
    */
@@ -128,6 +133,7 @@ class ReplayedRows {
   /** The lease of each key that has one. The map's keys are byte strings. */
   readonly #leaseOfKey = new Map<string, LeaseId>();
   readonly #leases = new ReplayedLeases();
+  readonly #savedUsers: KeyValue[] = [];
   #deletions = LargeDeletions.NONE;
 
   constructor(stage: StateStage, replay: Replay) {
@@ -168,6 +174,7 @@ class ReplayedRows {
         this.#deletions = this.#deletions.with(decodeEndedRange(row));
         return [];
       case TABLE_AUTH:
+        this.#savedUsers.push({ key: Buffer.from(row.key), value: Buffer.from(row.value) });
         return this.#replay.users === null ? [{ op: "put", ...row }] : [];
       case TABLE_HISTORY:
       case TABLE_CHANGES:
@@ -292,10 +299,13 @@ class ReplayedRows {
     if (numbers.size > 0) {
       yield { op: "put", key: LEASE_NUMBER_KEY, value: encodeLeaseNumber(numbers.size) };
     }
+    const gates = gatesIn(this.#replay.earlierUsers ?? this.#savedUsers);
+    const knownAttempt = (tenant: string): number => gates.get(tenant)?.attempt ?? 0;
+    const rewind = { revision, knownAttempt, unhiddenUntil: revision };
     for (const row of users ?? []) {
       // The users may have been read after a jump. A tenant whose history began at that later
       // revision would miss all events until the restored cluster has reached it.
-      yield { op: "put", key: row.key, value: authValueAt(row, revision) };
+      yield { op: "put", key: row.key, value: authValueAt(row, rewind) };
     }
     const swept = { revision, next: { revision: revision + 1, sub: 0 } };
     yield { op: "put", key: REVISION_KEY, value: encodeRevision(revision) };

@@ -1,3 +1,4 @@
+import { isBeingRestored } from "../model/restore-gate.ts";
 import { storedAuth } from "../state-machine/kv/auth/auth-rows.ts";
 import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
 import { TABLE_AUTH } from "../state-machine/kv/rows/layout.ts";
@@ -41,6 +42,28 @@ export function namingManagedUsers(snapshot: Snapshot): Snapshot {
         : [
             ...notes,
             `these managed users can log in to the restored cluster, even if they have no RaftUser or were deleted after the backup: ${someNames(names)}. To remove a user and keep its data, run raftctl user remove USER`,
+          ];
+    },
+  };
+}
+
+/** Wraps a snapshot so that restoring it also warns about the tenants that may be half restored. */
+export function namingClosedTenants(snapshot: Snapshot): Snapshot {
+  if (snapshot.custom !== undefined) {
+    return snapshot;
+  }
+  return {
+    ...snapshot,
+    stageTo: async (stage) => {
+      const { notes, auth } = await stageWithAuth(snapshot, stage);
+      const names = [...auth.gates].flatMap(([name, gate]) =>
+        isBeingRestored(gate) ? [name] : [],
+      );
+      return names.length === 0
+        ? notes
+        : [
+            ...notes,
+            `at revision ${snapshot.revision}, these tenants may have only a part of a restore, so a restored cluster keeps them closed until you run raftctl tenant restore for them: ${someNames(names, 10)}`,
           ];
     },
   };

@@ -112,6 +112,11 @@ async function withKeys<T>(
       `the backup was taken in the middle of a restore of this tenant: use a later backup, or add --to-revision ${gate.closedAt} for the keys from before that restore`,
     );
   }
+  if (isBeingRestored(gate) && snapshot.revision < gate.closedAt) {
+    throw new ConfigurationError(
+      `revision ${snapshot.revision} may lie in the middle of an earlier restore of this tenant: use a backup from before that restore, or add --to-revision ${gate.closedAt} for the keys from before the tenant was last closed`,
+    );
+  }
   const isMirrorTarget = gate.state === "target" && !isBeingRestored(gate);
   const prefix = fromByteString(tenant?.prefix ?? "");
   const part: Snapshot = {

@@ -50,6 +50,8 @@ export interface RestorePlan {
   readonly timeMs: number;
   /** The rows of users, roles and tenants to restore, or null to keep those of the snapshot. */
   readonly users: readonly KeyValue[] | null;
+  /** The same rows as last seen up to the revision, or null if only the snapshot has them. */
+  readonly earlierUsers: readonly KeyValue[] | null;
   readonly formatVersion: number;
   /** The change files to replay, in order. Their revisions may overlap. */
   readonly files: readonly PlannedFile[];
@@ -302,7 +304,8 @@ class Walk {
         `revision ${point.revision} was written while the archiver was away, so the users are those of ${timeText(point.timeMs)}, and leases without keys are those of ${timeText(before.timeMs)}`,
       );
     }
-    return { ...point, formatVersion: this.#formatVersion, files, notes: [...notes, ...moreNotes] };
+    const facts = { earlierUsers: before.users, formatVersion: this.#formatVersion };
+    return { ...point, ...facts, files, notes: [...notes, ...moreNotes] };
   }
 
   /**

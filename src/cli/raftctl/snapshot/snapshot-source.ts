@@ -5,6 +5,7 @@ import { timeText } from "../../../backup/archive/timeline.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { parseTime, TIME_FORMS } from "../../../operator/crd/rfc3339.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
+import { namingClosedTenants } from "../../../snapshot-files/restored-users.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { openArchivedState } from "./archived-state.ts";
 import { machineOfFolder, noEarlierState, positionText } from "./custom-backups.ts";
@@ -31,12 +32,15 @@ export async function readState(context: CommandContext, path: string): Promise<
         ? null
         : await readSingle(context, { path, object }, target);
     if (whole === null) {
-      return await fromFolder(context, await findSavedFolder(context, path), target);
+      const folder = await findSavedFolder(context, path);
+      return namingClosedTenants(await fromFolder(context, folder, target));
     }
     if (whole.stateMachine !== undefined && target.kind === "revision") {
       throw noEarlierState("--to-revision", whole.stateMachine);
     }
-    return target.kind === "revision" ? await earlierSnapshot(whole, target) : whole;
+    return namingClosedTenants(
+      target.kind === "revision" ? await earlierSnapshot(whole, target) : whole,
+    );
   } catch (error) {
     throw asCliError(error, path);
   }

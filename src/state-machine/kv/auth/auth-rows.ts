@@ -21,7 +21,13 @@ import {
   writeManagement,
 } from "../commands/managed-change.ts";
 import { type AuthSettings, AuthState, type Role, type User } from "./auth-state.ts";
-import { COPIED_REVISION_MAX, type Gate, NEVER_CLOSED } from "../../../model/keyspaces.ts";
+import {
+  COPIED_REVISION_MAX,
+  type Gate,
+  NEVER_CLOSED,
+  WHOLE_KEYSPACE,
+} from "../../../model/keyspaces.ts";
+import { type Rewind, rewoundGate } from "../../../model/restore-gate.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import { decodeGate, encodeGate } from "../rows/keyspace-rows.ts";
@@ -62,6 +68,12 @@ export function storedAuth(view: KeyValueView): AuthState {
 export function storedGate(view: KeyValueView, keyspace: string): Gate {
   const row = view.get(gateKey(keyspace));
   return row === null ? NEVER_CLOSED : decodeGate(row);
+}
+
+/** Returns the gates among stored rows of any table, by the names of their keyspaces. */
+export function gatesIn(rows: readonly KeyValue[]): ReadonlyMap<string, Gate> {
+  const gateRows = rows.filter(({ key }) => key[0] === TABLE_AUTH && key[1] === KIND_GATE);
+  return new AuthState(withRows(AuthState.EMPTY, gateRows)).gates;
 }
 
 export function gateKey(keyspace: string): Uint8Array {
@@ -150,14 +162,22 @@ function withRows(
 }
 
 /**
- * Adjusts a stored row of the users, roles and tenants for a store that is rewound to `revision`:
- * the revision at which a tenant's history begins is lowered to `revision` if it is later. Other
+ * Adjusts a stored row of the users, roles and tenants for a store that is rewound to a revision. A
+ * tenant's history begins no later than that revision, and a half-restored tenant is closed. Other
  * rows are unchanged.
  */
-export function authValueAt({ key, value }: KeyValue, revision: number): Uint8Array {
+export function authValueAt({ key, value }: KeyValue, rewind: Rewind): Uint8Array {
+  const { revision } = rewind;
   if (key[1] === KIND_GATE) {
-    const gate = decodeGate(value);
-    return encodeGate({ ...gate, historyFrom: Math.min(gate.historyFrom, revision) });
+    const [keyspace, gate] = [
+      Buffer.from(key.subarray(PREFIX_BYTES)).toString(),
+      decodeGate(value),
+    ];
+    return encodeGate(
+      keyspace === WHOLE_KEYSPACE
+        ? { ...gate, historyFrom: Math.min(gate.historyFrom, revision) }
+        : rewoundGate(keyspace, gate, rewind),
+    );
   }
   if (key[1] !== KIND_TENANT) {
     return value;

@@ -40,6 +40,16 @@ export class StateOutline implements StateStage {
   readonly endedLeases: EndedLease[] = [];
   /** The compacted revision; -1 if there was no compaction. */
   compactedRevision = -1;
+  /**
+   * Every revision after the requested one and up to this one has changed a key. The hiding of a
+   * tenant's history skips revisions, so it has not happened in that range.
+   */
+  unhiddenUntil: number;
+
+  /** `revision` is the one to which the snapshot will be rewound. */
+  constructor(revision: number) {
+    this.unhiddenUntil = revision;
+  }
 
   write(writes: readonly KeyValueWrite[]): Promise<void> {
     for (const row of writes) {
@@ -56,6 +66,8 @@ export class StateOutline implements StateStage {
       this.leases.set(id, lease.number);
     } else if (row.key[0] === TABLE_ENDED_LEASES) {
       this.endedLeases.push(decodeEndedLease(row));
+    } else if (row.key[0] === TABLE_CHANGES) {
+      this.unhiddenUntil += Number(decodeChange(row).revision === this.unhiddenUntil + 1);
     } else if (compareBytes(row.key, COMPACTION_KEY) === 0) {
       this.compactedRevision = decodeCompaction(row.value).revision;
     }
@@ -100,8 +112,11 @@ export class EarlierRevisionStage implements StateStage {
         return decodeEndedLease(row).revision <= revision ? [row] : [];
       case TABLE_ENDED_RANGES:
         return decodeEndedRange(row).revision <= revision ? [row] : [];
-      case TABLE_AUTH:
-        return [{ ...row, value: authValueAt(row, revision) }];
+      case TABLE_AUTH: {
+        const { unhiddenUntil } = this.#outline;
+        const rewind = { revision, unhiddenUntil, knownAttempt: () => 0 };
+        return [{ ...row, value: authValueAt(row, rewind) }];
+      }
       // When a snapshot is rewound to an earlier revision, its rows that attach keys to leases may
       // no longer be right. They are dropped, and rebuilt from the records that were current at
       // that revision.

@@ -30,7 +30,7 @@ const SIGNAL = new AbortController().signal;
 async function earlier(kv: KvDriver, revision: number): Promise<KvStateMachine> {
   const chunks = (): AsyncIterable<Uint8Array> =>
     kv.machine.createSnapshot({ chunkBytesMax: 1000, signal: SIGNAL });
-  const outline = new StateOutline();
+  const outline = new StateOutline(revision);
   await stageSnapshot(chunks(), outline);
   const stage = new MemoryStateStage();
   await stageSnapshot(chunks(), new EarlierRevisionStage(stage, { revision, outline }));
