@@ -1,14 +1,18 @@
 import { Buffer } from "node:buffer";
 import type { AuditedWrite, TracedKeys } from "../../model/call-trace.ts";
+import type { CopyToKeyspace } from "../../model/keyspaces.ts";
+import { fromByteString } from "../../state-machine/bytes.ts";
 import { decodeKvCommand, decodeKvResult } from "../../state-machine/kv/commands/command.ts";
 import type {
   KvCommand,
   KvResult,
   KvTxnOperation,
   KvTxnOperationResult,
+  LeaseId,
 } from "../../state-machine/kv/commands/operations.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { isEmpty, keyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
+import { storedProgress } from "../../state-machine/kv/rows/keyspace-rows.ts";
 import type { KeyTranslation } from "../tenants/key-translation.ts";
 import type { AuditLog } from "./audit-log.ts";
 import { keyFields, type LogFields, loggedText } from "./log-fields.ts";
@@ -19,7 +23,7 @@ const NO_END = new Uint8Array(0);
 
 export interface WriteAudit {
   readonly prefixes: readonly Uint8Array[];
-  readonly machine: Pick<KvStateMachine, "hasLeaseKeyWith">;
+  readonly machine: Pick<KvStateMachine, "hasLeaseKeyWith" | "readRows">;
   readonly audit: Pick<AuditLog, "record">;
   readonly translation: KeyTranslation;
   /** Says who proposed the command, and by which method. */
@@ -32,26 +36,14 @@ export function auditWrite(
   { prefixes, machine, audit, translation, origin }: WriteAudit,
 ): AuditedWrite | null {
   const command = decodeKvCommand(data);
-  // The keys of a lease must be looked up now, because they are gone after its revocation.
-  const possible =
-    command.type === "leaseRevoke"
-      ? prefixes
-          .filter((prefix) => machine.hasLeaseKeyWith(command.id, prefix))
-          .map((prefix) => ({
-            op: "revoke",
-            lease: translation.lease(command.id).toString(16).padStart(16, "0"),
-            prefix: loggedText(prefix),
-          }))
-      : changesOf(command, null, { prefixes, translation });
+  const known = changesKnownBefore(command, { prefixes, machine, translation });
+  const possible = known ?? changesOf(command, null, { prefixes, translation });
   if (possible.length === 0) {
     return null;
   }
   return (encoded) => {
     const result = encoded === null ? null : decodeKvResult(encoded);
-    const changes =
-      command.type === "leaseRevoke"
-        ? possible
-        : changesOf(command, result, { prefixes, translation });
+    const changes = known ?? changesOf(command, result, { prefixes, translation });
     const outcome =
       result === null ? { outcome: "UNKNOWN" } : { outcome: "OK", revision: result.revision };
     for (let at = 0; at < changes.length; at += CHANGES_A_LINE) {
@@ -62,6 +54,50 @@ export function auditWrite(
       });
     }
   };
+}
+
+/**
+ * Returns the changes that must be looked up before the command is applied, such as the keys of a
+ * lease, which are gone after its revocation. Returns null for all other commands.
+ */
+function changesKnownBefore(
+  command: KvCommand,
+  { prefixes, machine, translation }: Pick<WriteAudit, "prefixes" | "machine" | "translation">,
+): readonly LogFields[] | null {
+  if (command.type === "leaseRevoke") {
+    const lease = leaseText(translation.lease(command.id));
+    return prefixes
+      .filter((prefix) => machine.hasLeaseKeyWith(command.id, prefix))
+      .map((prefix) => ({ op: "revoke", lease, prefix: loggedText(prefix) }));
+  }
+  return command.type === "copyToSpace" ? copiedChanges(command, { prefixes, machine }) : null;
+}
+
+/** Returns what a mirror or the restore of a tenant writes below the prefixes with one entry. */
+function copiedChanges(
+  { space, step, part, changes }: CopyToKeyspace,
+  { prefixes, machine }: Pick<WriteAudit, "prefixes" | "machine">,
+): readonly LogFields[] {
+  // The first half of a divided change writes no key. It is stored until the second half arrives.
+  const stored =
+    part === "tail" ? machine.readRows(({ past }) => storedProgress(past().view, space)) : null;
+  const head = stored?.step === step ? stored.head : null;
+  const start = Buffer.concat([fromByteString(space), head?.key ?? NO_END]);
+  return (part === "head" ? [] : changes).flatMap(({ key: end, record }): readonly LogFields[] => {
+    const op = record === null ? "delete" : "put";
+    const lease = record === null || record.lease === 0 ? {} : { lease: leaseText(record.lease) };
+    if (part === "tail" && head === null) {
+      // This member has not applied the first half yet, so the key may have any of the prefixes.
+      return [{ op, keyEnd: loggedText(end), ...lease }];
+    }
+    const key = Buffer.concat([start, end]);
+    const isAudited = prefixes.some((prefix) => overlaps({ key }, prefix));
+    return isAudited ? [{ op, ...keyFields({ key }), ...lease }] : [];
+  });
+}
+
+function leaseText(id: LeaseId): string {
+  return id.toString(16).padStart(16, "0");
 }
 
 /** Returns what a command has changed, or all that it may change if `result` is null. */
@@ -85,10 +121,7 @@ function changesOf(
     return [];
   }
   if (command.type === "put") {
-    const lease =
-      command.lease === 0
-        ? {}
-        : { lease: translation.lease(command.lease).toString(16).padStart(16, "0") };
+    const lease = command.lease === 0 ? {} : { lease: leaseText(translation.lease(command.lease)) };
     return [{ op: "put", ...keyFields(command), ...lease }];
   }
   const deleted = result?.type === "deleteRange" ? result.deleted : undefined;

@@ -32,7 +32,7 @@ export interface Tracing {
   readonly audit: AuditLog;
   readonly activity: Pick<Activity, "note">;
   readonly meters: Pick<UserMeters, "of">;
-  readonly machine: () => Pick<KvStateMachine, "auth" | "hasLeaseKeyWith"> | null;
+  readonly machine: () => Pick<KvStateMachine, "auth" | "hasLeaseKeyWith" | "readRows"> | null;
 }
 
 interface TracedMethod {

@@ -1,7 +1,10 @@
 import { expect, it, onTestFinished } from "vitest";
+import { toCopyRequest } from "../../../src/api/keyspaces/keyspace-messages.ts";
 import { etcdserverpb as pb, raft, v3lockpb } from "../../../src/gen/proto.js";
+import { NO_CONTENTS } from "../../../src/model/keyspaces.ts";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { eventually } from "../../support/eventually.ts";
+import { copied } from "../../support/keyspace-commands.ts";
 import { put } from "../../support/kv-driver.ts";
 import { latin1, UserManager } from "../../support/user-client.ts";
 import { SharedNode } from "./shared-node.ts";
@@ -145,6 +148,37 @@ it("records every way to write below the chosen prefixes, and nothing else", asy
     { changes: [{ op: "delete", rangeEnd: "tenants/ann0", deleted: 2 }] },
     { caller: "cluster", changes: [{ key: "tenants/ann/s/4" }] },
     { caller: "cluster", changes: [{ key: "raw/1" }] },
+  ]);
+  expect(linesWith(SECRET)).toEqual([]);
+});
+
+it("records the copies below the chosen prefixes, even if they arrive in two halves", async () => {
+  const { shared, linesWith } = await setup("--audit-write-prefixes=tenants/ann/secret/");
+  await shared.add({ name: "ann" });
+  const space = "tenants/ann/";
+  const close = raft.v1.CloseSpaceRequest.encode({ space, state: "target" });
+  await shared.root.exchange("raft.v1.Spaces/Close", close.finish());
+  const entries = [
+    ["whole", [copied(5, "other", SECRET), copied(5, "secret/1", SECRET)]],
+    ["head", [copied(6, "secr", SECRET)]],
+    ["tail", [copied(6, "et/2", SECRET)]],
+    ["whole", [copied(7, "secret/1", null)]],
+  ] as const;
+
+  for (const [step, [part, changes]] of entries.entries()) {
+    const entry = { ...NO_CONTENTS, space, attempt: 1, step, part, changes, note: "" };
+    const request = toCopyRequest({ type: "copyToSpace", ...entry });
+    await shared.root.exchange(
+      "raft.v1.Spaces/Copy",
+      raft.v1.CopyToSpaceRequest.encode(request).finish(),
+    );
+  }
+
+  await eventually(() => expect(linesWith('"op":"delete"')).not.toEqual([]));
+  expect(linesWith('"event":"write"')).toMatchObject([
+    { method: "raft.v1.Spaces/Copy", changes: [{ op: "put", key: `${space}secret/1` }] },
+    { revision: 6, changes: [{ op: "put", key: `${space}secret/2` }] },
+    { caller: "cluster", changes: [{ op: "delete", key: `${space}secret/1` }] },
   ]);
   expect(linesWith(SECRET)).toEqual([]);
 });
