@@ -47,7 +47,7 @@ export function rowsDuring(
     }
     const copy = copiedGates.get(prefixOf(row)) ?? NEVER_CLOSED;
     const value = isTenantRow(row)
-      ? authValueAt(row, span.from)
+      ? authValueAt(row, { revision: span.from, knownAttempt: () => 0, unhiddenUntil: span.from })
       : encodeGate(gateDuring(span, gate, copy));
     return { key: row.key, value };
   });
