@@ -22,6 +22,7 @@ const { ProcessMetrics } = await import("../src/process/process-metrics.ts");
 const { reportFairness } = await import("../src/process/fairness-metrics.ts");
 const { IntegrityMetrics } = await import("../src/process/integrity/integrity-metrics.ts");
 const { registerMachineMetrics } = await import("../src/process/hosting/machine-metrics.ts");
+const { registerHoldMetrics } = await import("../src/process/holds/hold-metrics.ts");
 const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
@@ -171,6 +172,7 @@ async function metricsPage() {
     version: "",
   });
   register(IntegrityMetrics, { figures: () => ({ repairedValues: 0, scrubOverdueSeconds: 0 }) });
+  registerHoldMetrics(registry, () => null);
   registerMachineMetrics(registry, () => null);
   registerMeters(registry, { read: () => [] });
   registerRetained(registry, () => null);

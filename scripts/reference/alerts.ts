@@ -258,10 +258,11 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       when: "the newest state that the continuous backup can restore is more than four minutes old",
       numbers: "240",
       meaning:
-        "Recent changes are not available for [point-in-time recovery](../operating/point-in-time-recovery.md). Clients are not affected. If the cluster compacts these changes before they are archived, the backup gets a gap.",
+        "Recent changes are not available for [point-in-time recovery](../operating/point-in-time-recovery.md). Clients are not affected. Automatic compaction [waits for the archiver](../operating/full-volumes.md#compaction-waits-for-archivers-and-mirrors), by default until it is an hour behind. After that, or if a client compacts these changes, the backup gets a gap.",
       steps: [
         "Read the cause in `status.archive.message` of the `RaftCluster`.",
         "[Correct it](../operating/backups.md#when-a-backup-fails). The continuous backup then catches up by itself.",
+        "If that takes longer than the wait, raise `spec.compaction.maxReaderLagSeconds`. `kubectl raft kv holds` shows whether the history is still held.",
       ],
     },
     RaftArchiveGap: {
@@ -298,7 +299,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       when: "a mirror reports no problem, but is more than 60 seconds behind its source",
       numbers: "60",
       meaning:
-        "If you lost the source now, you would lose the writes that the mirror has not copied yet. With a lag of 90 seconds, these are the writes of the last 90 seconds.",
+        "If you lost the source now, you would lose the writes that the mirror has not copied yet. With a lag of 90 seconds, these are the writes of the last 90 seconds. A `RaftCluster` as the source [keeps the history](../operating/full-volumes.md#compaction-waits-for-archivers-and-mirrors) until the mirror is an hour behind, by default. After that, the mirror must compare all keys.",
       steps: [
         "Watch the lag with `kubectl get raftmirror --watch`.",
         "If it does not fall, check the network to the source, the CPU of the mirror's pod and the disks of the target.",

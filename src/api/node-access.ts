@@ -1,4 +1,5 @@
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import type { HistoryHold, SharedHold } from "../model/history-holds.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { RowInspection } from "../state-machine/row-inspection.ts";
 import type { StateMachine } from "../state-machine/types.ts";
@@ -15,6 +16,19 @@ export type TransportPort = Pick<
 
 /** The parts of NodeLeases that services use. */
 export type LeasesPort = Pick<NodeLeases, "times" | "lessor" | "ttlMin" | "leasesMax">;
+
+/** The holds that make automatic compaction wait for archivers and mirrors. */
+export interface HoldsPort {
+  inForce(): readonly SharedHold[];
+  /** Creates or renews a hold. Returns false if there are too many for a new one. */
+  hold(hold: HistoryHold): Promise<boolean>;
+  /** Returns false if no hold with this name was in force. */
+  release(name: string): Promise<boolean>;
+  /** Takes the holds of another member, and returns all that this member knows. */
+  merge(holds: readonly SharedHold[]): Promise<readonly SharedHold[]>;
+  /** Merges the holds of this member and of all others that respond. */
+  exchange(): Promise<void>;
+}
 
 /** What the services need of a custom state machine, besides the methods of `StateMachine`. */
 export interface ApplicationPort {
@@ -48,6 +62,8 @@ export interface RunningNode {
   readonly kv: KvStateMachine | null;
   /** The node's leases, or null if it does not run the key-value state machine. */
   readonly leases: LeasesPort | null;
+  /** This is absent if the node does not run the key-value state machine. */
+  readonly holds?: HoldsPort | undefined;
   /** How a custom state machine is backed up. It is absent for the key-value store. */
   readonly backups?: BackupSource | undefined;
   /** This is null if the node runs the key-value state machine. */
@@ -92,4 +108,13 @@ export function runningKv(access: Pick<NodeAccess, "running">): RunningKvNode {
     throw new RpcError(RPC_CODE.UNIMPLEMENTED, "this node runs another state machine than kv");
   }
   return { node, machine: kv, leases };
+}
+
+/** @throws RpcError as `runningKv` does. */
+export function runningHolds(access: Pick<NodeAccess, "running">): HoldsPort {
+  const { holds } = access.running();
+  if (holds === undefined) {
+    throw new RpcError(RPC_CODE.UNIMPLEMENTED, "this node runs another state machine than kv");
+  }
+  return holds;
 }

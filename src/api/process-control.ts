@@ -1,6 +1,7 @@
 import type { NodeStatus } from "../node.ts";
 import type { AuthStatus } from "./auth/auth-status.ts";
 import type { Divergence } from "../raft/index.ts";
+import type { HoldPolicy } from "../model/history-holds.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
 import type { StoreIdentity } from "../storage/types.ts";
 import type { PeerPlace } from "../transport/types.ts";
@@ -101,6 +102,8 @@ export interface ProcessControl {
    * Without any bound, the process's own options apply.
    */
   setHistoryBounds(bounds: HistoryBounds, origin: { readonly areDefault: boolean }): void;
+  /** Sets which archivers and mirrors automatic compaction waits for. */
+  setHoldPolicy?(policy: HoldPolicy): void;
   /**
    * Sets the ids of all former clusters that a disaster recovery has replaced with a new cluster.
    * Members of those clusters stop serving.

@@ -293,6 +293,26 @@ export const CLIENT: {
   Members: { name: "Members", path: "/raft.v1.Client/Members", shape: "unary", request: raft.v1.MembersRequest, response: raft.v1.MembersResponse },
 };
 
+export const HOLDS: {
+  readonly name: string;
+  readonly Hold: Method<"unary", typeof raft.v1.HoldRequest, typeof raft.v1.HoldResponse>;
+  readonly Release: Method<"unary", typeof raft.v1.ReleaseHoldRequest, typeof raft.v1.ReleaseHoldResponse>;
+  readonly List: Method<"unary", typeof raft.v1.ListHoldsRequest, typeof raft.v1.ListHoldsResponse>;
+} = {
+  name: "raft.v1.Holds",
+  Hold: { name: "Hold", path: "/raft.v1.Holds/Hold", shape: "unary", request: raft.v1.HoldRequest, response: raft.v1.HoldResponse },
+  Release: { name: "Release", path: "/raft.v1.Holds/Release", shape: "unary", request: raft.v1.ReleaseHoldRequest, response: raft.v1.ReleaseHoldResponse },
+  List: { name: "List", path: "/raft.v1.Holds/List", shape: "unary", request: raft.v1.ListHoldsRequest, response: raft.v1.ListHoldsResponse },
+};
+
+export const MEMBER_HOLDS: {
+  readonly name: string;
+  readonly Exchange: Method<"unary", typeof raft.v1.ExchangeHoldsRequest, typeof raft.v1.ExchangeHoldsResponse>;
+} = {
+  name: "raft.v1.MemberHolds",
+  Exchange: { name: "Exchange", path: "/raft.v1.MemberHolds/Exchange", shape: "unary", request: raft.v1.ExchangeHoldsRequest, response: raft.v1.ExchangeHoldsResponse },
+};
+
 export const LEASES: {
   readonly name: string;
   readonly Times: Method<"unary", typeof raft.v1.LeaseTimesRequest, typeof raft.v1.LeaseTimesResponse>;

@@ -9090,6 +9090,9 @@ export namespace raft {
             /** StatusRequest admittedClusterId. */
             admittedClusterId: string;
 
+            /** StatusRequest holdPolicy. */
+            holdPolicy?: (raft.v1.HoldPolicy.$Properties|null);
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -9144,12 +9147,78 @@ export namespace raft {
                 /** StatusRequest admittedClusterId */
                 admittedClusterId?: (string|null);
 
+                /** StatusRequest holdPolicy */
+                holdPolicy?: (raft.v1.HoldPolicy.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusRequest. */
             type $Shape = raft.v1.StatusRequest.$Properties;
+        }
+
+        /**
+         * Properties of a HoldPolicy.
+         * @deprecated Use raft.v1.HoldPolicy.$Properties instead.
+         */
+        interface IHoldPolicy extends raft.v1.HoldPolicy.$Properties {
+        }
+
+        /** Represents a HoldPolicy. */
+        class HoldPolicy {
+
+            /**
+             * Constructs a new HoldPolicy.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.HoldPolicy.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HoldPolicy maxLagSeconds. */
+            maxLagSeconds: number;
+
+            /** HoldPolicy removedArchiverHost. */
+            removedArchiverHost: string;
+
+            /**
+             * Encodes the specified HoldPolicy message. Does not implicitly {@link raft.v1.HoldPolicy.verify|verify} messages.
+             * @param message HoldPolicy message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.HoldPolicy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HoldPolicy message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.HoldPolicy & raft.v1.HoldPolicy.$Shape} HoldPolicy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HoldPolicy & raft.v1.HoldPolicy.$Shape;
+        }
+
+        namespace HoldPolicy {
+
+            /** Properties of a HoldPolicy. */
+            interface $Properties {
+
+                /** HoldPolicy maxLagSeconds */
+                maxLagSeconds?: (number|null);
+
+                /** HoldPolicy removedArchiverHost */
+                removedArchiverHost?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HoldPolicy. */
+            type $Shape = raft.v1.HoldPolicy.$Properties;
         }
 
         /**
@@ -15713,6 +15782,567 @@ export namespace raft {
 
             /** Shape of a ClientMember. */
             type $Shape = raft.v1.ClientMember.$Properties;
+        }
+
+        /**
+         * Properties of a HoldRequest.
+         * @deprecated Use raft.v1.HoldRequest.$Properties instead.
+         */
+        interface IHoldRequest extends raft.v1.HoldRequest.$Properties {
+        }
+
+        /** Represents a HoldRequest. */
+        class HoldRequest {
+
+            /**
+             * Constructs a new HoldRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.HoldRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HoldRequest name. */
+            name: string;
+
+            /** HoldRequest host. */
+            host: string;
+
+            /** HoldRequest revisions. */
+            revisions: number[];
+
+            /**
+             * Encodes the specified HoldRequest message. Does not implicitly {@link raft.v1.HoldRequest.verify|verify} messages.
+             * @param message HoldRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.HoldRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HoldRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.HoldRequest & raft.v1.HoldRequest.$Shape} HoldRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HoldRequest & raft.v1.HoldRequest.$Shape;
+        }
+
+        namespace HoldRequest {
+
+            /** Properties of a HoldRequest. */
+            interface $Properties {
+
+                /** HoldRequest name */
+                name?: (string|null);
+
+                /** HoldRequest host */
+                host?: (string|null);
+
+                /** HoldRequest revisions */
+                revisions?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HoldRequest. */
+            type $Shape = raft.v1.HoldRequest.$Properties;
+        }
+
+        /**
+         * Properties of a HoldResponse.
+         * @deprecated Use raft.v1.HoldResponse.$Properties instead.
+         */
+        interface IHoldResponse extends raft.v1.HoldResponse.$Properties {
+        }
+
+        /** Represents a HoldResponse. */
+        class HoldResponse {
+
+            /**
+             * Constructs a new HoldResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.HoldResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified HoldResponse message. Does not implicitly {@link raft.v1.HoldResponse.verify|verify} messages.
+             * @param message HoldResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.HoldResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HoldResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.HoldResponse & raft.v1.HoldResponse.$Shape} HoldResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HoldResponse & raft.v1.HoldResponse.$Shape;
+        }
+
+        namespace HoldResponse {
+
+            /** Properties of a HoldResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HoldResponse. */
+            type $Shape = raft.v1.HoldResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ReleaseHoldRequest.
+         * @deprecated Use raft.v1.ReleaseHoldRequest.$Properties instead.
+         */
+        interface IReleaseHoldRequest extends raft.v1.ReleaseHoldRequest.$Properties {
+        }
+
+        /** Represents a ReleaseHoldRequest. */
+        class ReleaseHoldRequest {
+
+            /**
+             * Constructs a new ReleaseHoldRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ReleaseHoldRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReleaseHoldRequest name. */
+            name: string;
+
+            /**
+             * Encodes the specified ReleaseHoldRequest message. Does not implicitly {@link raft.v1.ReleaseHoldRequest.verify|verify} messages.
+             * @param message ReleaseHoldRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ReleaseHoldRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReleaseHoldRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ReleaseHoldRequest & raft.v1.ReleaseHoldRequest.$Shape} ReleaseHoldRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ReleaseHoldRequest & raft.v1.ReleaseHoldRequest.$Shape;
+        }
+
+        namespace ReleaseHoldRequest {
+
+            /** Properties of a ReleaseHoldRequest. */
+            interface $Properties {
+
+                /** ReleaseHoldRequest name */
+                name?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReleaseHoldRequest. */
+            type $Shape = raft.v1.ReleaseHoldRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ReleaseHoldResponse.
+         * @deprecated Use raft.v1.ReleaseHoldResponse.$Properties instead.
+         */
+        interface IReleaseHoldResponse extends raft.v1.ReleaseHoldResponse.$Properties {
+        }
+
+        /** Represents a ReleaseHoldResponse. */
+        class ReleaseHoldResponse {
+
+            /**
+             * Constructs a new ReleaseHoldResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ReleaseHoldResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReleaseHoldResponse wasHeld. */
+            wasHeld: boolean;
+
+            /**
+             * Encodes the specified ReleaseHoldResponse message. Does not implicitly {@link raft.v1.ReleaseHoldResponse.verify|verify} messages.
+             * @param message ReleaseHoldResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ReleaseHoldResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReleaseHoldResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ReleaseHoldResponse & raft.v1.ReleaseHoldResponse.$Shape} ReleaseHoldResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ReleaseHoldResponse & raft.v1.ReleaseHoldResponse.$Shape;
+        }
+
+        namespace ReleaseHoldResponse {
+
+            /** Properties of a ReleaseHoldResponse. */
+            interface $Properties {
+
+                /** ReleaseHoldResponse wasHeld */
+                wasHeld?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReleaseHoldResponse. */
+            type $Shape = raft.v1.ReleaseHoldResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ListHoldsRequest.
+         * @deprecated Use raft.v1.ListHoldsRequest.$Properties instead.
+         */
+        interface IListHoldsRequest extends raft.v1.ListHoldsRequest.$Properties {
+        }
+
+        /** Represents a ListHoldsRequest. */
+        class ListHoldsRequest {
+
+            /**
+             * Constructs a new ListHoldsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ListHoldsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified ListHoldsRequest message. Does not implicitly {@link raft.v1.ListHoldsRequest.verify|verify} messages.
+             * @param message ListHoldsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ListHoldsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListHoldsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ListHoldsRequest & raft.v1.ListHoldsRequest.$Shape} ListHoldsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListHoldsRequest & raft.v1.ListHoldsRequest.$Shape;
+        }
+
+        namespace ListHoldsRequest {
+
+            /** Properties of a ListHoldsRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListHoldsRequest. */
+            type $Shape = raft.v1.ListHoldsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListHoldsResponse.
+         * @deprecated Use raft.v1.ListHoldsResponse.$Properties instead.
+         */
+        interface IListHoldsResponse extends raft.v1.ListHoldsResponse.$Properties {
+        }
+
+        /** Represents a ListHoldsResponse. */
+        class ListHoldsResponse {
+
+            /**
+             * Constructs a new ListHoldsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ListHoldsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListHoldsResponse holds. */
+            holds: raft.v1.SharedHold.$Properties[];
+
+            /** ListHoldsResponse revision. */
+            revision: number;
+
+            /** ListHoldsResponse compactedRevision. */
+            compactedRevision: number;
+
+            /**
+             * Encodes the specified ListHoldsResponse message. Does not implicitly {@link raft.v1.ListHoldsResponse.verify|verify} messages.
+             * @param message ListHoldsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ListHoldsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListHoldsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ListHoldsResponse & raft.v1.ListHoldsResponse.$Shape} ListHoldsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListHoldsResponse & raft.v1.ListHoldsResponse.$Shape;
+        }
+
+        namespace ListHoldsResponse {
+
+            /** Properties of a ListHoldsResponse. */
+            interface $Properties {
+
+                /** ListHoldsResponse holds */
+                holds?: (raft.v1.SharedHold.$Properties[]|null);
+
+                /** ListHoldsResponse revision */
+                revision?: (number|null);
+
+                /** ListHoldsResponse compactedRevision */
+                compactedRevision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListHoldsResponse. */
+            type $Shape = raft.v1.ListHoldsResponse.$Properties;
+        }
+
+        /**
+         * Properties of a SharedHold.
+         * @deprecated Use raft.v1.SharedHold.$Properties instead.
+         */
+        interface ISharedHold extends raft.v1.SharedHold.$Properties {
+        }
+
+        /** Represents a SharedHold. */
+        class SharedHold {
+
+            /**
+             * Constructs a new SharedHold.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.SharedHold.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SharedHold name. */
+            name: string;
+
+            /** SharedHold host. */
+            host: string;
+
+            /** SharedHold revisions. */
+            revisions: number[];
+
+            /** SharedHold version. */
+            version: number;
+
+            /** SharedHold ageMs. */
+            ageMs: number;
+
+            /**
+             * Encodes the specified SharedHold message. Does not implicitly {@link raft.v1.SharedHold.verify|verify} messages.
+             * @param message SharedHold message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.SharedHold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SharedHold message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.SharedHold & raft.v1.SharedHold.$Shape} SharedHold
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SharedHold & raft.v1.SharedHold.$Shape;
+        }
+
+        namespace SharedHold {
+
+            /** Properties of a SharedHold. */
+            interface $Properties {
+
+                /** SharedHold name */
+                name?: (string|null);
+
+                /** SharedHold host */
+                host?: (string|null);
+
+                /** SharedHold revisions */
+                revisions?: (number[]|null);
+
+                /** SharedHold version */
+                version?: (number|null);
+
+                /** SharedHold ageMs */
+                ageMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SharedHold. */
+            type $Shape = raft.v1.SharedHold.$Properties;
+        }
+
+        /**
+         * Properties of an ExchangeHoldsRequest.
+         * @deprecated Use raft.v1.ExchangeHoldsRequest.$Properties instead.
+         */
+        interface IExchangeHoldsRequest extends raft.v1.ExchangeHoldsRequest.$Properties {
+        }
+
+        /** Represents an ExchangeHoldsRequest. */
+        class ExchangeHoldsRequest {
+
+            /**
+             * Constructs a new ExchangeHoldsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ExchangeHoldsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExchangeHoldsRequest clusterId. */
+            clusterId: string;
+
+            /** ExchangeHoldsRequest toNodeId. */
+            toNodeId: number;
+
+            /** ExchangeHoldsRequest holds. */
+            holds: raft.v1.SharedHold.$Properties[];
+
+            /**
+             * Encodes the specified ExchangeHoldsRequest message. Does not implicitly {@link raft.v1.ExchangeHoldsRequest.verify|verify} messages.
+             * @param message ExchangeHoldsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ExchangeHoldsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExchangeHoldsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeHoldsRequest & raft.v1.ExchangeHoldsRequest.$Shape} ExchangeHoldsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ExchangeHoldsRequest & raft.v1.ExchangeHoldsRequest.$Shape;
+        }
+
+        namespace ExchangeHoldsRequest {
+
+            /** Properties of an ExchangeHoldsRequest. */
+            interface $Properties {
+
+                /** ExchangeHoldsRequest clusterId */
+                clusterId?: (string|null);
+
+                /** ExchangeHoldsRequest toNodeId */
+                toNodeId?: (number|null);
+
+                /** ExchangeHoldsRequest holds */
+                holds?: (raft.v1.SharedHold.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExchangeHoldsRequest. */
+            type $Shape = raft.v1.ExchangeHoldsRequest.$Properties;
+        }
+
+        /**
+         * Properties of an ExchangeHoldsResponse.
+         * @deprecated Use raft.v1.ExchangeHoldsResponse.$Properties instead.
+         */
+        interface IExchangeHoldsResponse extends raft.v1.ExchangeHoldsResponse.$Properties {
+        }
+
+        /** Represents an ExchangeHoldsResponse. */
+        class ExchangeHoldsResponse {
+
+            /**
+             * Constructs a new ExchangeHoldsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ExchangeHoldsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ExchangeHoldsResponse holds. */
+            holds: raft.v1.SharedHold.$Properties[];
+
+            /**
+             * Encodes the specified ExchangeHoldsResponse message. Does not implicitly {@link raft.v1.ExchangeHoldsResponse.verify|verify} messages.
+             * @param message ExchangeHoldsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ExchangeHoldsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ExchangeHoldsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeHoldsResponse & raft.v1.ExchangeHoldsResponse.$Shape} ExchangeHoldsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ExchangeHoldsResponse & raft.v1.ExchangeHoldsResponse.$Shape;
+        }
+
+        namespace ExchangeHoldsResponse {
+
+            /** Properties of an ExchangeHoldsResponse. */
+            interface $Properties {
+
+                /** ExchangeHoldsResponse holds */
+                holds?: (raft.v1.SharedHold.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ExchangeHoldsResponse. */
+            type $Shape = raft.v1.ExchangeHoldsResponse.$Properties;
         }
 
         /**

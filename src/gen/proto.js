@@ -22097,6 +22097,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.CheckSchedule.$Properties|null} [checkSchedule] StatusRequest checkSchedule
              * @property {string|null} [replacedClusterId] StatusRequest replacedClusterId
              * @property {string|null} [admittedClusterId] StatusRequest admittedClusterId
+             * @property {raft.v1.HoldPolicy.$Properties|null} [holdPolicy] StatusRequest holdPolicy
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -22210,6 +22211,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.admittedClusterId = "";
 
             /**
+             * StatusRequest holdPolicy.
+             * @member {raft.v1.HoldPolicy.$Properties|null|undefined} holdPolicy
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.holdPolicy = null;
+
+            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusRequest
@@ -22246,6 +22255,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.replacedClusterId);
                 if (message.admittedClusterId != null && $Object.hasOwnProperty.call(message, "admittedClusterId") && message.admittedClusterId !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.admittedClusterId);
+                if (message.holdPolicy != null && $Object.hasOwnProperty.call(message, "holdPolicy"))
+                    $root.raft.v1.HoldPolicy.encode(message.holdPolicy, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22367,6 +22378,12 @@ export const raft = $root.raft = (() => {
                                 delete message.admittedClusterId;
                             continue;
                         }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.holdPolicy = $root.raft.v1.HoldPolicy.decode(reader, reader.size(), $undefined, _depth + 1, message.holdPolicy);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22385,6 +22402,162 @@ export const raft = $root.raft = (() => {
             };
 
             return StatusRequest;
+        })();
+
+        v1.HoldPolicy = (function() {
+
+            /**
+             * Properties of a HoldPolicy.
+             * @typedef {Object} raft.v1.HoldPolicy.$Properties
+             * @property {number|null} [maxLagSeconds] HoldPolicy maxLagSeconds
+             * @property {string|null} [removedArchiverHost] HoldPolicy removedArchiverHost
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a HoldPolicy.
+             * @memberof raft.v1
+             * @interface IHoldPolicy
+             * @augments raft.v1.HoldPolicy.$Properties
+             * @deprecated Use raft.v1.HoldPolicy.$Properties instead.
+             */
+
+            /**
+             * Shape of a HoldPolicy.
+             * @typedef {raft.v1.HoldPolicy.$Properties} raft.v1.HoldPolicy.$Shape
+             */
+
+            /**
+             * Constructs a new HoldPolicy.
+             * @memberof raft.v1
+             * @classdesc Represents a HoldPolicy.
+             * @constructor
+             * @param {raft.v1.HoldPolicy.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const HoldPolicy = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * HoldPolicy maxLagSeconds.
+             * @member {number} maxLagSeconds
+             * @memberof raft.v1.HoldPolicy
+             * @instance
+             */
+            HoldPolicy.prototype.maxLagSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * HoldPolicy removedArchiverHost.
+             * @member {string} removedArchiverHost
+             * @memberof raft.v1.HoldPolicy
+             * @instance
+             */
+            HoldPolicy.prototype.removedArchiverHost = "";
+
+            /**
+             * Encodes the specified HoldPolicy message. Does not implicitly {@link raft.v1.HoldPolicy.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.HoldPolicy
+             * @static
+             * @param {raft.v1.HoldPolicy.$Properties} message HoldPolicy message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            HoldPolicy.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.maxLagSeconds != null && $Object.hasOwnProperty.call(message, "maxLagSeconds") && (typeof message.maxLagSeconds === "object" ? message.maxLagSeconds.low || message.maxLagSeconds.high : message.maxLagSeconds !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.maxLagSeconds);
+                if (message.removedArchiverHost != null && $Object.hasOwnProperty.call(message, "removedArchiverHost") && message.removedArchiverHost !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.removedArchiverHost);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a HoldPolicy message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.HoldPolicy
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.HoldPolicy & raft.v1.HoldPolicy.$Shape} HoldPolicy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            HoldPolicy.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.HoldPolicy();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.maxLagSeconds = value;
+                            else
+                                delete message.maxLagSeconds;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.removedArchiverHost = value;
+                            else
+                                delete message.removedArchiverHost;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HoldPolicy;
         })();
 
         v1.AbandonedClusters = (function() {
@@ -38739,6 +38912,1399 @@ export const raft = $root.raft = (() => {
             };
 
             return ClientMember;
+        })();
+
+        v1.HoldRequest = (function() {
+
+            /**
+             * Properties of a HoldRequest.
+             * @typedef {Object} raft.v1.HoldRequest.$Properties
+             * @property {string|null} [name] HoldRequest name
+             * @property {string|null} [host] HoldRequest host
+             * @property {Array.<number>|null} [revisions] HoldRequest revisions
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a HoldRequest.
+             * @memberof raft.v1
+             * @interface IHoldRequest
+             * @augments raft.v1.HoldRequest.$Properties
+             * @deprecated Use raft.v1.HoldRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a HoldRequest.
+             * @typedef {raft.v1.HoldRequest.$Properties} raft.v1.HoldRequest.$Shape
+             */
+
+            /**
+             * Constructs a new HoldRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a HoldRequest.
+             * @constructor
+             * @param {raft.v1.HoldRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const HoldRequest = function (properties) {
+                this.revisions = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * HoldRequest name.
+             * @member {string} name
+             * @memberof raft.v1.HoldRequest
+             * @instance
+             */
+            HoldRequest.prototype.name = "";
+
+            /**
+             * HoldRequest host.
+             * @member {string} host
+             * @memberof raft.v1.HoldRequest
+             * @instance
+             */
+            HoldRequest.prototype.host = "";
+
+            /**
+             * HoldRequest revisions.
+             * @member {Array.<number>} revisions
+             * @memberof raft.v1.HoldRequest
+             * @instance
+             */
+            HoldRequest.prototype.revisions = $util.emptyArray;
+
+            /**
+             * Encodes the specified HoldRequest message. Does not implicitly {@link raft.v1.HoldRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.HoldRequest
+             * @static
+             * @param {raft.v1.HoldRequest.$Properties} message HoldRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            HoldRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.host != null && $Object.hasOwnProperty.call(message, "host") && message.host !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.host);
+                if (message.revisions != null && message.revisions.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).uint64s(message.revisions);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a HoldRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.HoldRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.HoldRequest & raft.v1.HoldRequest.$Shape} HoldRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            HoldRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.HoldRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.host = value;
+                            else
+                                delete message.host;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.revisions && message.revisions.length))
+                                    message.revisions = [];
+                                reader.uint64s(message.revisions);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.revisions && message.revisions.length))
+                                message.revisions = [];
+                            message.revisions.push(reader.uint64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HoldRequest;
+        })();
+
+        v1.HoldResponse = (function() {
+
+            /**
+             * Properties of a HoldResponse.
+             * @typedef {Object} raft.v1.HoldResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a HoldResponse.
+             * @memberof raft.v1
+             * @interface IHoldResponse
+             * @augments raft.v1.HoldResponse.$Properties
+             * @deprecated Use raft.v1.HoldResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a HoldResponse.
+             * @typedef {raft.v1.HoldResponse.$Properties} raft.v1.HoldResponse.$Shape
+             */
+
+            /**
+             * Constructs a new HoldResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a HoldResponse.
+             * @constructor
+             * @param {raft.v1.HoldResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const HoldResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified HoldResponse message. Does not implicitly {@link raft.v1.HoldResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.HoldResponse
+             * @static
+             * @param {raft.v1.HoldResponse.$Properties} message HoldResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            HoldResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a HoldResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.HoldResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.HoldResponse & raft.v1.HoldResponse.$Shape} HoldResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            HoldResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.HoldResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return HoldResponse;
+        })();
+
+        v1.ReleaseHoldRequest = (function() {
+
+            /**
+             * Properties of a ReleaseHoldRequest.
+             * @typedef {Object} raft.v1.ReleaseHoldRequest.$Properties
+             * @property {string|null} [name] ReleaseHoldRequest name
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ReleaseHoldRequest.
+             * @memberof raft.v1
+             * @interface IReleaseHoldRequest
+             * @augments raft.v1.ReleaseHoldRequest.$Properties
+             * @deprecated Use raft.v1.ReleaseHoldRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ReleaseHoldRequest.
+             * @typedef {raft.v1.ReleaseHoldRequest.$Properties} raft.v1.ReleaseHoldRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ReleaseHoldRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ReleaseHoldRequest.
+             * @constructor
+             * @param {raft.v1.ReleaseHoldRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ReleaseHoldRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ReleaseHoldRequest name.
+             * @member {string} name
+             * @memberof raft.v1.ReleaseHoldRequest
+             * @instance
+             */
+            ReleaseHoldRequest.prototype.name = "";
+
+            /**
+             * Encodes the specified ReleaseHoldRequest message. Does not implicitly {@link raft.v1.ReleaseHoldRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ReleaseHoldRequest
+             * @static
+             * @param {raft.v1.ReleaseHoldRequest.$Properties} message ReleaseHoldRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReleaseHoldRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ReleaseHoldRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ReleaseHoldRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ReleaseHoldRequest & raft.v1.ReleaseHoldRequest.$Shape} ReleaseHoldRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReleaseHoldRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ReleaseHoldRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReleaseHoldRequest;
+        })();
+
+        v1.ReleaseHoldResponse = (function() {
+
+            /**
+             * Properties of a ReleaseHoldResponse.
+             * @typedef {Object} raft.v1.ReleaseHoldResponse.$Properties
+             * @property {boolean|null} [wasHeld] ReleaseHoldResponse wasHeld
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ReleaseHoldResponse.
+             * @memberof raft.v1
+             * @interface IReleaseHoldResponse
+             * @augments raft.v1.ReleaseHoldResponse.$Properties
+             * @deprecated Use raft.v1.ReleaseHoldResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ReleaseHoldResponse.
+             * @typedef {raft.v1.ReleaseHoldResponse.$Properties} raft.v1.ReleaseHoldResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ReleaseHoldResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ReleaseHoldResponse.
+             * @constructor
+             * @param {raft.v1.ReleaseHoldResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ReleaseHoldResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ReleaseHoldResponse wasHeld.
+             * @member {boolean} wasHeld
+             * @memberof raft.v1.ReleaseHoldResponse
+             * @instance
+             */
+            ReleaseHoldResponse.prototype.wasHeld = false;
+
+            /**
+             * Encodes the specified ReleaseHoldResponse message. Does not implicitly {@link raft.v1.ReleaseHoldResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ReleaseHoldResponse
+             * @static
+             * @param {raft.v1.ReleaseHoldResponse.$Properties} message ReleaseHoldResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReleaseHoldResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.wasHeld != null && $Object.hasOwnProperty.call(message, "wasHeld") && message.wasHeld !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.wasHeld);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ReleaseHoldResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ReleaseHoldResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ReleaseHoldResponse & raft.v1.ReleaseHoldResponse.$Shape} ReleaseHoldResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReleaseHoldResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ReleaseHoldResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.wasHeld = value;
+                            else
+                                delete message.wasHeld;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReleaseHoldResponse;
+        })();
+
+        v1.ListHoldsRequest = (function() {
+
+            /**
+             * Properties of a ListHoldsRequest.
+             * @typedef {Object} raft.v1.ListHoldsRequest.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListHoldsRequest.
+             * @memberof raft.v1
+             * @interface IListHoldsRequest
+             * @augments raft.v1.ListHoldsRequest.$Properties
+             * @deprecated Use raft.v1.ListHoldsRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListHoldsRequest.
+             * @typedef {raft.v1.ListHoldsRequest.$Properties} raft.v1.ListHoldsRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ListHoldsRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ListHoldsRequest.
+             * @constructor
+             * @param {raft.v1.ListHoldsRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListHoldsRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified ListHoldsRequest message. Does not implicitly {@link raft.v1.ListHoldsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ListHoldsRequest
+             * @static
+             * @param {raft.v1.ListHoldsRequest.$Properties} message ListHoldsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListHoldsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListHoldsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ListHoldsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ListHoldsRequest & raft.v1.ListHoldsRequest.$Shape} ListHoldsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListHoldsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ListHoldsRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListHoldsRequest;
+        })();
+
+        v1.ListHoldsResponse = (function() {
+
+            /**
+             * Properties of a ListHoldsResponse.
+             * @typedef {Object} raft.v1.ListHoldsResponse.$Properties
+             * @property {Array.<raft.v1.SharedHold.$Properties>|null} [holds] ListHoldsResponse holds
+             * @property {number|null} [revision] ListHoldsResponse revision
+             * @property {number|null} [compactedRevision] ListHoldsResponse compactedRevision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListHoldsResponse.
+             * @memberof raft.v1
+             * @interface IListHoldsResponse
+             * @augments raft.v1.ListHoldsResponse.$Properties
+             * @deprecated Use raft.v1.ListHoldsResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListHoldsResponse.
+             * @typedef {raft.v1.ListHoldsResponse.$Properties} raft.v1.ListHoldsResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ListHoldsResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ListHoldsResponse.
+             * @constructor
+             * @param {raft.v1.ListHoldsResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListHoldsResponse = function (properties) {
+                this.holds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListHoldsResponse holds.
+             * @member {Array.<raft.v1.SharedHold.$Properties>} holds
+             * @memberof raft.v1.ListHoldsResponse
+             * @instance
+             */
+            ListHoldsResponse.prototype.holds = $util.emptyArray;
+
+            /**
+             * ListHoldsResponse revision.
+             * @member {number} revision
+             * @memberof raft.v1.ListHoldsResponse
+             * @instance
+             */
+            ListHoldsResponse.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ListHoldsResponse compactedRevision.
+             * @member {number} compactedRevision
+             * @memberof raft.v1.ListHoldsResponse
+             * @instance
+             */
+            ListHoldsResponse.prototype.compactedRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified ListHoldsResponse message. Does not implicitly {@link raft.v1.ListHoldsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ListHoldsResponse
+             * @static
+             * @param {raft.v1.ListHoldsResponse.$Properties} message ListHoldsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListHoldsResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.holds != null && message.holds.length)
+                    for (let i = 0; i < message.holds.length; ++i)
+                        $root.raft.v1.SharedHold.encode(message.holds[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
+                if (message.compactedRevision != null && $Object.hasOwnProperty.call(message, "compactedRevision") && (typeof message.compactedRevision === "object" ? message.compactedRevision.low || message.compactedRevision.high : message.compactedRevision !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.compactedRevision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListHoldsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ListHoldsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ListHoldsResponse & raft.v1.ListHoldsResponse.$Shape} ListHoldsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListHoldsResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ListHoldsResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.holds && message.holds.length))
+                                message.holds = [];
+                            message.holds.push($root.raft.v1.SharedHold.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.compactedRevision = value;
+                            else
+                                delete message.compactedRevision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListHoldsResponse;
+        })();
+
+        v1.SharedHold = (function() {
+
+            /**
+             * Properties of a SharedHold.
+             * @typedef {Object} raft.v1.SharedHold.$Properties
+             * @property {string|null} [name] SharedHold name
+             * @property {string|null} [host] SharedHold host
+             * @property {Array.<number>|null} [revisions] SharedHold revisions
+             * @property {number|null} [version] SharedHold version
+             * @property {number|null} [ageMs] SharedHold ageMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SharedHold.
+             * @memberof raft.v1
+             * @interface ISharedHold
+             * @augments raft.v1.SharedHold.$Properties
+             * @deprecated Use raft.v1.SharedHold.$Properties instead.
+             */
+
+            /**
+             * Shape of a SharedHold.
+             * @typedef {raft.v1.SharedHold.$Properties} raft.v1.SharedHold.$Shape
+             */
+
+            /**
+             * Constructs a new SharedHold.
+             * @memberof raft.v1
+             * @classdesc Represents a SharedHold.
+             * @constructor
+             * @param {raft.v1.SharedHold.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SharedHold = function (properties) {
+                this.revisions = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SharedHold name.
+             * @member {string} name
+             * @memberof raft.v1.SharedHold
+             * @instance
+             */
+            SharedHold.prototype.name = "";
+
+            /**
+             * SharedHold host.
+             * @member {string} host
+             * @memberof raft.v1.SharedHold
+             * @instance
+             */
+            SharedHold.prototype.host = "";
+
+            /**
+             * SharedHold revisions.
+             * @member {Array.<number>} revisions
+             * @memberof raft.v1.SharedHold
+             * @instance
+             */
+            SharedHold.prototype.revisions = $util.emptyArray;
+
+            /**
+             * SharedHold version.
+             * @member {number} version
+             * @memberof raft.v1.SharedHold
+             * @instance
+             */
+            SharedHold.prototype.version = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SharedHold ageMs.
+             * @member {number} ageMs
+             * @memberof raft.v1.SharedHold
+             * @instance
+             */
+            SharedHold.prototype.ageMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified SharedHold message. Does not implicitly {@link raft.v1.SharedHold.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.SharedHold
+             * @static
+             * @param {raft.v1.SharedHold.$Properties} message SharedHold message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SharedHold.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.host != null && $Object.hasOwnProperty.call(message, "host") && message.host !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.host);
+                if (message.revisions != null && message.revisions.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).uint64s(message.revisions);
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.version);
+                if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs") && (typeof message.ageMs === "object" ? message.ageMs.low || message.ageMs.high : message.ageMs !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.ageMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SharedHold message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.SharedHold
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.SharedHold & raft.v1.SharedHold.$Shape} SharedHold
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SharedHold.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.SharedHold();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.host = value;
+                            else
+                                delete message.host;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.revisions && message.revisions.length))
+                                    message.revisions = [];
+                                reader.uint64s(message.revisions);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.revisions && message.revisions.length))
+                                message.revisions = [];
+                            message.revisions.push(reader.uint64());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.ageMs = value;
+                            else
+                                delete message.ageMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SharedHold;
+        })();
+
+        v1.ExchangeHoldsRequest = (function() {
+
+            /**
+             * Properties of an ExchangeHoldsRequest.
+             * @typedef {Object} raft.v1.ExchangeHoldsRequest.$Properties
+             * @property {string|null} [clusterId] ExchangeHoldsRequest clusterId
+             * @property {number|null} [toNodeId] ExchangeHoldsRequest toNodeId
+             * @property {Array.<raft.v1.SharedHold.$Properties>|null} [holds] ExchangeHoldsRequest holds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an ExchangeHoldsRequest.
+             * @memberof raft.v1
+             * @interface IExchangeHoldsRequest
+             * @augments raft.v1.ExchangeHoldsRequest.$Properties
+             * @deprecated Use raft.v1.ExchangeHoldsRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of an ExchangeHoldsRequest.
+             * @typedef {raft.v1.ExchangeHoldsRequest.$Properties} raft.v1.ExchangeHoldsRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ExchangeHoldsRequest.
+             * @memberof raft.v1
+             * @classdesc Represents an ExchangeHoldsRequest.
+             * @constructor
+             * @param {raft.v1.ExchangeHoldsRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ExchangeHoldsRequest = function (properties) {
+                this.holds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ExchangeHoldsRequest clusterId.
+             * @member {string} clusterId
+             * @memberof raft.v1.ExchangeHoldsRequest
+             * @instance
+             */
+            ExchangeHoldsRequest.prototype.clusterId = "";
+
+            /**
+             * ExchangeHoldsRequest toNodeId.
+             * @member {number} toNodeId
+             * @memberof raft.v1.ExchangeHoldsRequest
+             * @instance
+             */
+            ExchangeHoldsRequest.prototype.toNodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ExchangeHoldsRequest holds.
+             * @member {Array.<raft.v1.SharedHold.$Properties>} holds
+             * @memberof raft.v1.ExchangeHoldsRequest
+             * @instance
+             */
+            ExchangeHoldsRequest.prototype.holds = $util.emptyArray;
+
+            /**
+             * Encodes the specified ExchangeHoldsRequest message. Does not implicitly {@link raft.v1.ExchangeHoldsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ExchangeHoldsRequest
+             * @static
+             * @param {raft.v1.ExchangeHoldsRequest.$Properties} message ExchangeHoldsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ExchangeHoldsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.toNodeId != null && $Object.hasOwnProperty.call(message, "toNodeId") && (typeof message.toNodeId === "object" ? message.toNodeId.low || message.toNodeId.high : message.toNodeId !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.toNodeId);
+                if (message.holds != null && message.holds.length)
+                    for (let i = 0; i < message.holds.length; ++i)
+                        $root.raft.v1.SharedHold.encode(message.holds[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an ExchangeHoldsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ExchangeHoldsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeHoldsRequest & raft.v1.ExchangeHoldsRequest.$Shape} ExchangeHoldsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ExchangeHoldsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ExchangeHoldsRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.toNodeId = value;
+                            else
+                                delete message.toNodeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.holds && message.holds.length))
+                                message.holds = [];
+                            message.holds.push($root.raft.v1.SharedHold.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ExchangeHoldsRequest;
+        })();
+
+        v1.ExchangeHoldsResponse = (function() {
+
+            /**
+             * Properties of an ExchangeHoldsResponse.
+             * @typedef {Object} raft.v1.ExchangeHoldsResponse.$Properties
+             * @property {Array.<raft.v1.SharedHold.$Properties>|null} [holds] ExchangeHoldsResponse holds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an ExchangeHoldsResponse.
+             * @memberof raft.v1
+             * @interface IExchangeHoldsResponse
+             * @augments raft.v1.ExchangeHoldsResponse.$Properties
+             * @deprecated Use raft.v1.ExchangeHoldsResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of an ExchangeHoldsResponse.
+             * @typedef {raft.v1.ExchangeHoldsResponse.$Properties} raft.v1.ExchangeHoldsResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ExchangeHoldsResponse.
+             * @memberof raft.v1
+             * @classdesc Represents an ExchangeHoldsResponse.
+             * @constructor
+             * @param {raft.v1.ExchangeHoldsResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ExchangeHoldsResponse = function (properties) {
+                this.holds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ExchangeHoldsResponse holds.
+             * @member {Array.<raft.v1.SharedHold.$Properties>} holds
+             * @memberof raft.v1.ExchangeHoldsResponse
+             * @instance
+             */
+            ExchangeHoldsResponse.prototype.holds = $util.emptyArray;
+
+            /**
+             * Encodes the specified ExchangeHoldsResponse message. Does not implicitly {@link raft.v1.ExchangeHoldsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ExchangeHoldsResponse
+             * @static
+             * @param {raft.v1.ExchangeHoldsResponse.$Properties} message ExchangeHoldsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ExchangeHoldsResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.holds != null && message.holds.length)
+                    for (let i = 0; i < message.holds.length; ++i)
+                        $root.raft.v1.SharedHold.encode(message.holds[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an ExchangeHoldsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ExchangeHoldsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ExchangeHoldsResponse & raft.v1.ExchangeHoldsResponse.$Shape} ExchangeHoldsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ExchangeHoldsResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ExchangeHoldsResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.holds && message.holds.length))
+                                message.holds = [];
+                            message.holds.push($root.raft.v1.SharedHold.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ExchangeHoldsResponse;
         })();
 
         v1.LeaseTimesRequest = (function() {

@@ -1757,6 +1757,17 @@ export const RESOURCE_SCHEMA = {
          "when": "always"
         }
        ]
+      },
+      "maxReaderLagSeconds": {
+       "type": "integer",
+       "format": "int64",
+       "rules": [
+        {
+         "rule": "self == 0 || (self >= 60 && self <= 604800)",
+         "message": "spec.compaction.maxReaderLagSeconds must be 0, which turns the waiting off, or from 60 to 604800",
+         "when": "always"
+        }
+       ]
       }
      }
     },

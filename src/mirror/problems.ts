@@ -27,7 +27,7 @@ export const MIRROR_PROBLEMS = {
   TargetBusy:
     "Another mirror or a restore has closed the target. Finish that work, or give it up with `reopen --discard`.",
   TargetTooSmall:
-    "The data does not fit into the target. Grow its volumes, or raise the limit that the message names.",
+    "The data and its history do not fit into the target. Grow its volumes, or raise the limit that the message names. If the history takes the space, run `raftctl kv compact` at the target, and keep less of it with `spec.compaction`.",
   TargetLessProtected:
     "The source requires users and the target does not. Give the target the same `spec.auth.mode`.",
   ScratchFailed:

@@ -57,9 +57,21 @@ export interface CopyProgress {
   readonly step: number;
   /** True once a change has got another revision than it had at its source. */
   readonly isShifted: boolean;
-  /** A note by the program that sent the last copy entry. Members do not interpret it. */
+  /** A note by the program that sent the last copy entry. See `isCompleteCopy`. */
   readonly note: string;
 }
+
+/**
+ * Returns true if a mirror's note says that its target has a state that the source once had. That
+ * is not so during a copy of all keys, or between the entries of one large revision.
+ */
+export function isCompleteCopy({ note }: Pick<CopyProgress, "note">): boolean {
+  // The note is JSON, in whose strings all quotes are escaped, so only the field itself can match.
+  return note.includes('"isComplete":true');
+}
+
+export const INCOMPLETE_COPY =
+  "the mirror is in the middle of a copy, so this state never existed at its source: try again when the mirror reports Following";
 
 /** A key's value and metadata. Keys and lease ids are those that the keyspace's clients see. */
 export interface CopiedRecord {

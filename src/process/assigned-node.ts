@@ -34,6 +34,8 @@ import { createObserver, type MachineObserver } from "./hosting/machine-observer
 import { createBackupSource } from "./hosting/machine-backups.ts";
 import { raiseIndex } from "./identity/index-raise.ts";
 import { installOwnStore } from "./identity/restored-start.ts";
+import type { HoldPolicy } from "../model/history-holds.ts";
+import { createNodeHolds, type NodeHolds } from "./holds/node-holds.ts";
 import { KeyCounter } from "./chores/key-counter.ts";
 import { KvCompactor } from "./chores/kv-compactor.ts";
 import { KvSweeper } from "./chores/kv-sweeper.ts";
@@ -70,6 +72,7 @@ export interface AssignedNodeDependencies {
   readonly introduction: () => Introduction;
   /** How much history of the key-value store is kept. */
   readonly historyBounds: () => HistoryBounds;
+  readonly holdPolicy: () => HoldPolicy;
   /**
    * Returns true if the given cluster has lost its quorum and was replaced by a new one in a
    * disaster recovery.
@@ -113,6 +116,8 @@ export class AssignedNode {
   readonly transport: GrpcTransport;
   /** The node's lease handling, or null if the node runs a custom state machine. */
   readonly leases: NodeLeases | null;
+  /** The holds on the history, or null if the node runs a custom state machine. */
+  readonly history: NodeHolds | null;
   /** It is null if the node runs the key-value state machine. */
   readonly observer: MachineObserver | null;
   /** This node as the gRPC services see it. */
@@ -127,12 +132,14 @@ export class AssignedNode {
     readonly application: Application | null;
     readonly transport: GrpcTransport;
     readonly leases: NodeLeases | null;
+    readonly holds: NodeHolds | null;
     readonly observer: MachineObserver | null;
     readonly backups: BackupSource | undefined;
     readonly housekeeping: readonly Disposable[];
   }) {
     this.observer = parts.observer;
     this.leases = parts.leases;
+    this.history = parts.holds;
     this.#housekeeping = parts.housekeeping;
     this.node = parts.node;
     this.transport = parts.transport;
@@ -140,7 +147,8 @@ export class AssignedNode {
     this.kv = parts.kv;
     this.application = parts.application;
     const { node, stateMachine, kv, leases, application, backups } = parts;
-    this.served = { node: servedNodeOf(node), stateMachine, kv, leases, application, backups };
+    const served = { stateMachine, kv, leases, application, backups, holds: parts.holds?.shared };
+    this.served = { node: servedNodeOf(node), ...served };
   }
 
   /**
@@ -254,11 +262,18 @@ export class AssignedNode {
           )
         : null;
     const application = custom?.application ?? null;
+    const holds =
+      kv &&
+      createNodeHolds(
+        { ...options.identity, dataDir: options.dataDir },
+        { ...dependencies, machine: kv, transport },
+      );
+    const readers = holds?.wait;
     const housekeeping: readonly Disposable[] =
       kv === null
         ? (custom?.chores ?? [])
         : [
-            new KvCompactor({ node, machine: kv, bounds, formatVersion, clock, logger }),
+            new KvCompactor({ node, machine: kv, bounds, readers, formatVersion, clock, logger }),
             new KvSweeper({ node, machine: kv, clock, logger }),
             new FormatSwitch(
               { version: FORMAT_VERSION_VALUE_FILES, delayMs: options.newFormatsAfterMs },
@@ -299,6 +314,7 @@ export class AssignedNode {
       application,
       transport,
       leases,
+      holds,
       observer,
       housekeeping,
     });
@@ -312,6 +328,7 @@ export class AssignedNode {
 
   async close(): Promise<void> {
     this.leases?.[Symbol.dispose]();
+    this.history?.shared[Symbol.dispose]();
     for (const keeper of this.#housekeeping) {
       keeper[Symbol.dispose]();
     }

@@ -2,6 +2,7 @@ import { Registry } from "prom-client";
 import { isApplyingRecovery } from "../core/members/cluster-recovery.ts";
 import { DivergedError } from "../raft/index.ts";
 import type { IdentityAssignment, Storage, StoreIdentity } from "../storage/types.ts";
+import type { HoldPolicy } from "../model/history-holds.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
@@ -114,7 +115,8 @@ export class NodeProcess implements ProcessControl {
     this.#hold = new ClientHold(options.dataDir);
     this.#restored = new RestoredStart(options, dependencies);
     const hasTenants = (): boolean => (this.#assigned?.kv?.auth.state.tenants.size ?? 0) > 0;
-    this.#history = new HistorySetting(options.history, { ...dependencies, hasTenants });
+    const history = { ...dependencies, hasTenants, maxLagSeconds: options.readerLagSecondsMax };
+    this.#history = new HistorySetting(options.history, history);
     this.#dependencies = dependencies;
     this.#storage = dependencies.storage;
     this.#outcome = new Promise((resolve) => {
@@ -256,6 +258,10 @@ export class NodeProcess implements ProcessControl {
 
   setHistoryBounds(bounds: HistoryBounds, origin: { readonly areDefault: boolean }): void {
     this.#history.set(bounds, origin);
+  }
+
+  setHoldPolicy(policy: HoldPolicy): void {
+    this.#history.holdPolicy = policy;
   }
 
   setAbandonedClusters(clusterIds: readonly string[]): void {
@@ -577,6 +583,7 @@ export class NodeProcess implements ProcessControl {
         sessionMetrics: this.#sessionMetrics,
         introduction: () => this.#introduction(),
         historyBounds: () => this.#history.bounds,
+        holdPolicy: () => this.#history.holdPolicy,
         isAbandoned: (id) => this.#dependencies.abandoned.isReplaced(id),
         abandoned: () => {
           this.#dependencies.abandoned.add(clusterId);

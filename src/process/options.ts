@@ -16,6 +16,11 @@ import {
   type HistoryBounds,
   isBounded,
 } from "../state-machine/kv/history-window.ts";
+import {
+  READER_LAG_SECONDS_DEFAULT,
+  READER_LAG_SECONDS_MAX,
+  READER_LAG_SECONDS_MIN,
+} from "../model/history-holds.ts";
 import { AUTH_MODES, type AuthMode } from "../state-machine/kv/commands/auth-change.ts";
 import type { CreateStateMachine, StateMachineCore } from "../state-machine/types.ts";
 import type { LogLevel } from "../utils/logger.ts";
@@ -93,6 +98,8 @@ export interface NodeProcessOptions {
   readonly logRetainBytes: number;
   /** The limits beyond which the history of the key-value store is compacted automatically. */
   readonly history: HistoryBounds;
+  /** How far an archiver or a mirror may fall behind before compaction stops waiting for it. */
+  readonly readerLagSecondsMax?: number;
   /** How often an idle watch that asked for progress notifications is sent the current revision. */
   readonly watchProgressMs: number;
   /** A client's call that takes longer than this is logged. 0 turns that log off. */
@@ -324,6 +331,11 @@ const SPECS = {
     default: "0",
     help: "kv state machine only: history beyond this many revisions is compacted automatically; 0 means no limit",
   },
+  "compaction-max-reader-lag-seconds": {
+    placeholder: "SECONDS",
+    default: `${READER_LAG_SECONDS_DEFAULT}`,
+    help: "kv state machine only: automatic compaction waits for an archiver or a mirror until it is this far behind; 0 means no waiting",
+  },
   "watch-progress-seconds": {
     placeholder: "SECONDS",
     default: "10",
@@ -479,6 +491,10 @@ function readOptions(reader: OptionReader, isEmbedded: boolean): NodeProcessOpti
     logRetainEntries: reader.integer("log-retain-entries", { min: 1, max: 10_000_000 }),
     logRetainBytes: reader.integer("log-retain-bytes", { min: 64 * 1024, max: 64 * 1024 * MIB }),
     history: readHistory(reader),
+    readerLagSecondsMax: reader.integerOrZero("compaction-max-reader-lag-seconds", {
+      min: READER_LAG_SECONDS_MIN,
+      max: READER_LAG_SECONDS_MAX,
+    }),
     watchProgressMs: reader.integer("watch-progress-seconds", { min: 1, max: 86_400 }) * 1000,
     slowRequestMs: reader.integer("slow-request-ms", { min: 0, max: 600_000 }),
     auditedPrefixes: readAuditedPrefixes(reader),
@@ -567,6 +583,7 @@ function keyValueOptionsIn(reader: OptionReader): readonly string[] {
   const names = [
     "compaction-max-age-seconds",
     "compaction-max-revisions",
+    "compaction-max-reader-lag-seconds",
     "watch-progress-seconds",
     "audit-write-prefixes",
   ] as const;

@@ -22,6 +22,7 @@ import { SlowLog } from "../api/tracing/slow-log.ts";
 import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
+import { registerHoldMetrics } from "./holds/hold-metrics.ts";
 import type { AssignedNode } from "./assigned-node.ts";
 import { registerMachineMetrics } from "./hosting/machine-metrics.ts";
 import { IntegrityNotes } from "./integrity/integrity-notes.ts";
@@ -144,6 +145,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     watchHubs,
     version,
   });
+  registerHoldMetrics(registry, () => assigned()?.history ?? null);
   const customMachine = (): AssignedNode["observer"] => assigned()?.observer ?? null;
   registerMachineMetrics(registry, () => customMachine()?.status() ?? null);
   const releases = new ReleaseOfAll(() => assigned()?.node.status().formats ?? null);

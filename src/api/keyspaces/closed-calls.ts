@@ -22,6 +22,20 @@ const OF_KEYSPACES: ReadonlySet<string> = new Set([
   ARCHIVE.name,
 ]);
 
+/** These streams return one state, which the server or the caller has found to be complete. */
+const DOWNLOADS: ReadonlySet<string> = new Set([KV.RangeStream.path, MAINTENANCE.Snapshot.path]);
+
+type CallKind = "unary" | "stream" | "download";
+
+export function kindOfCall(
+  method: Readonly<Record<"service" | "name" | "shape", string>>,
+): CallKind {
+  if (method.shape === "unary") {
+    return "unary";
+  }
+  return DOWNLOADS.has(`/${method.service}/${method.name}`) ? "download" : "stream";
+}
+
 export interface KeyspaceCall {
   readonly caller: Caller | null;
   header?(name: string): string | null;
@@ -49,16 +63,12 @@ export function historyFromFor(call: KeyspaceCall, auth: AuthState): number {
  * clients move to their next endpoint after these errors, which differ for unary calls and for
  * streams.
  */
-export function whyNotEnter(
-  call: KeyspaceCall,
-  auth: AuthState,
-  kind: "unary" | "stream",
-): RpcError | null {
+export function whyNotEnter(call: KeyspaceCall, auth: AuthState, kind: CallKind): RpcError | null {
   if (auth.closed === null) {
     return null;
   }
   const whole = auth.gateOf(WHOLE_KEYSPACE);
-  // Nobody may watch a whole cluster or save it while its last revision can still change.
+  // Nobody may watch a whole cluster while its last revision can still change.
   const gate =
     kind === "stream" && whole.state === "target"
       ? whole

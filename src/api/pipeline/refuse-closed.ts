@@ -1,7 +1,7 @@
 import type { RpcContext } from "../../grpc/rpc.ts";
 import type { RpcError } from "../../grpc/rpc-error.ts";
 import { ruleOf } from "../auth/method-rules.ts";
-import { servesKeyspaces, whyNotEnter } from "../keyspaces/closed-calls.ts";
+import { kindOfCall, servesKeyspaces, whyNotEnter } from "../keyspaces/closed-calls.ts";
 import { pauseAtFreshFence } from "../keyspaces/fence-pause.ts";
 import { type AuthDependencies, catchUp, identify } from "./authenticate.ts";
 import type { CallStep } from "./call-step.ts";
@@ -13,7 +13,7 @@ import type { CallStep } from "./call-step.ts";
 export function refuseClosed(dependencies: AuthDependencies): CallStep {
   return {
     before: (method) => {
-      const kind = method.shape === "unary" ? "unary" : "stream";
+      const kind = kindOfCall(method);
       const whyNot = (context: RpcContext): RpcError | null => {
         const auth = dependencies.running().kv?.auth.state;
         return auth === undefined ? null : whyNotEnter(context, auth, kind);

@@ -29,6 +29,11 @@ import {
   HISTORY_REVISIONS_MIN,
   type HistoryBounds,
 } from "../../state-machine/kv/history-window.ts";
+import {
+  type HoldPolicy,
+  READER_LAG_SECONDS_MAX,
+  READER_LAG_SECONDS_MIN,
+} from "../../model/history-holds.ts";
 import type { PeerPlace } from "../../transport/types.ts";
 import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { parseHostPort } from "../../utils/host-port.ts";
@@ -140,6 +145,7 @@ export function createAdminService(
         const places = checkPlaces(peerPlaces);
         const command = checkAdvisedCommand("scale_command", scaleCommand);
         const bounds = checkHistoryBounds(historyBounds);
+        const holdPolicy = request.holdPolicy ? checkHoldPolicy(request.holdPolicy) : null;
         const policy = checkTlsPolicy(tlsPolicy);
         const schedule = checkSchedule(request.checkSchedule);
         if (claimBytes > 0) {
@@ -153,6 +159,9 @@ export function createAdminService(
         }
         if (bounds !== null) {
           control.setHistoryBounds(bounds, { areDefault: request.historyBoundsAreDefault });
+        }
+        if (holdPolicy !== null) {
+          control.setHoldPolicy?.(holdPolicy);
         }
         if (policy !== null) {
           control.setTlsPolicy(policy);
@@ -231,6 +240,16 @@ function checkHistoryBounds(
           max: HISTORY_REVISIONS_MAX,
         }),
       };
+}
+
+function checkHoldPolicy(message: raft.v1.HoldPolicy.$Properties): HoldPolicy {
+  return {
+    maxLagSeconds: checkBound("hold_policy.max_lag_seconds", message.maxLagSeconds, {
+      min: READER_LAG_SECONDS_MIN,
+      max: READER_LAG_SECONDS_MAX,
+    }),
+    removedArchiverHost: message.removedArchiverHost ?? "",
+  };
 }
 
 function checkPlaces(places: readonly raft.v1.PeerPlace.$Properties[]): readonly PeerPlace[] {

@@ -6,6 +6,7 @@ import { registration as checks } from "./checks-service.ts";
 import { registration as client } from "./client-service.ts";
 import { registration as cluster } from "./cluster-service.ts";
 import { registration as election } from "./election-service.ts";
+import { registration as holds } from "./holds-service.ts";
 import { registration as kv } from "./kv-service.ts";
 import { registration as lease } from "./lease-service.ts";
 import { registration as leaseTimes } from "./lease-times-service.ts";
@@ -13,6 +14,7 @@ import { registration as lock } from "./lock-service.ts";
 import { registration as maintenance } from "./maintenance-service.ts";
 import { registration as managedUsers } from "./managed-users-service.ts";
 import { registration as memberChecks } from "./member-checks-service.ts";
+import { registration as memberHolds } from "./member-holds-service.ts";
 import { registration as peer } from "./peer-service.ts";
 import { registration as keyspaces } from "./keyspaces-service.ts";
 import { registration as rows } from "./rows-service.ts";
@@ -31,6 +33,7 @@ export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   client,
   cluster,
   election,
+  holds,
   kv,
   lease,
   leaseTimes,
@@ -38,6 +41,7 @@ export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   maintenance,
   managedUsers,
   memberChecks,
+  memberHolds,
   peer,
   rows,
   spaces: keyspaces,

@@ -3,6 +3,7 @@ import {
   ARCHIVE,
   AUTH,
   CLIENT,
+  HOLDS,
   KV,
   MAINTENANCE,
   MANAGED_USERS,
@@ -20,6 +21,7 @@ import { callerFields, type LogFields, loggedText } from "./log-fields.ts";
 const POLLED: ReadonlySet<string> = new Set([
   ADMIN.Status.path,
   ARCHIVE.Observe.path,
+  HOLDS.Hold.path,
   MANAGED_USERS.ListUsers.path,
   SPACES.Copy.path,
   SPACES.Describe.path,

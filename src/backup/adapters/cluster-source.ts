@@ -20,6 +20,8 @@ import { KvClient, type KvClientOptions, startingAt } from "../../etcd-client/kv
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import { askHash, type BackupNotes, saveBackup } from "./save-backup.ts";
 import { clusterOfSnapshot } from "./snapshot-cluster.ts";
+import { holdHistory, holdName } from "../../etcd-client/history-holds.ts";
+import { ARCHIVER_HOLD_PREFIX } from "../../model/history-holds.ts";
 import { packLeaseIds } from "../../etcd-client/lease-ids.ts";
 
 /** The timeout for listing all leases. It is long enough for millions of leases. */
@@ -55,7 +57,10 @@ export class ClusterSource implements ChangeSource {
 
   async connect(signal: AbortSignal): Promise<SourceConnection> {
     const client = new KvClient(await this.#nextOptions(signal));
-    return new ObservedMember(await asking(this.#cluster, client.open()), this.#cluster, signal);
+    const { destination, key } = this.#folder;
+    const name = holdName(ARCHIVER_HOLD_PREFIX, destination.locationOf(key));
+    const member = await asking(this.#cluster, client.open());
+    return new ObservedMember(member, { ...this.#cluster, holdName: name }, signal);
   }
 
   async saveSnapshot(signal: AbortSignal, begun: (name: string) => Promise<void>): Promise<string> {
@@ -84,15 +89,17 @@ export class ClusterSource implements ChangeSource {
   }
 }
 
+type HeldCluster = Cluster & { readonly holdName: string };
+
 class ObservedMember implements SourceConnection {
   readonly #member: PinnedConnection;
-  readonly #cluster: Cluster;
+  readonly #cluster: HeldCluster;
   readonly #signal: AbortSignal;
   #usersVersion = "";
   #users: readonly KeyValue[] = [];
   #wasInterrupted = false;
 
-  constructor(member: PinnedConnection, cluster: Cluster, signal: AbortSignal) {
+  constructor(member: PinnedConnection, cluster: HeldCluster, signal: AbortSignal) {
     this.#member = member;
     this.#cluster = cluster;
     this.#signal = signal;
@@ -131,6 +138,11 @@ class ObservedMember implements SourceConnection {
     return await this.#asking(() =>
       unless([RPC_CODE.OUT_OF_RANGE], askHash(this.#member, revision)),
     );
+  }
+
+  async hold(revisions: readonly number[]): Promise<string | null> {
+    const name = this.#cluster.holdName;
+    return await this.#asking(() => holdHistory(this.#member, { name, revisions }));
   }
 
   watch(firstRevision: number): ChangeWatch {

@@ -1,4 +1,5 @@
 import { TIME_HEADER } from "../../model/member-time.ts";
+import { CLOSED_KEYSPACE_HEADER } from "../../model/keyspaces.ts";
 import { BACKUPS, KV, MAINTENANCE } from "../../gen/methods.ts";
 import { failedCall } from "../../etcd-client/call-failure.ts";
 import { EtcdError } from "../../etcd-client/etcd-error.ts";
@@ -13,6 +14,8 @@ export interface SnapshotRequest
    * first applies all entries that the cluster has committed.
    */
   readonly serializable: boolean;
+  /** If true, a cluster that a mirror has closed is saved too, unless its copy is incomplete. */
+  readonly entersClosed?: boolean;
 }
 
 /** The member that a snapshot comes from. */
@@ -30,12 +33,15 @@ export interface SnapshotSender {
  * @throws EtcdError, and the errors of `save`.
  */
 export async function saveFromAnyMember<Saved>(
-  { serializable, ...request }: SnapshotRequest,
+  { serializable, entersClosed = false, ...request }: SnapshotRequest,
   save: (pieces: AsyncIterable<Uint8Array>, sender: SnapshotSender) => Promise<Saved>,
 ): Promise<Saved> {
   return await readFromAnyMember({
     ...request,
     prepare: async (member, limit) => {
+      if (entersClosed) {
+        member.metadata.set(CLOSED_KEYSPACE_HEADER, "target");
+      }
       if (!serializable) {
         await catchUp(member, limit);
       }

@@ -11,6 +11,7 @@ import {
 } from "./change-source.ts";
 import { type FileBuffer, writeOnce } from "./file-buffer.ts";
 import { ChangeRecorder } from "./change-recorder.ts";
+import { HistoryHolder } from "./history-hold.ts";
 import { findStart } from "./recorder-start.ts";
 import { KnownIndex, type OwnHistory } from "./known-index.ts";
 import { outdatedNames } from "./outdated.ts";
@@ -263,6 +264,9 @@ export class Archiver {
     const index = this.#known.indexWith(buffered);
     this.#lastTimeline = lastTimelineOf(index.files);
     const start = await findStart(index, this.#dependencies);
+    const holder = new HistoryHolder(clock, (message) =>
+      this.#dependencies.report({ event: "problem", message }),
+    );
     this.#recorder = new ChangeRecorder(
       { ...this.#options, ...start },
       {
@@ -271,6 +275,10 @@ export class Archiver {
         observed: (revision) => {
           this.#clusterRevision = revision;
           this.#succeed("record");
+          if (this.#recorder?.proved) {
+            const { proved, continuation } = this.#recorder;
+            holder.renewIfDue(proved.connection, continuation, buffer.oldest?.first ?? null);
+          }
         },
         beginTimeline: (why) => this.#beginTimeline(why),
       },

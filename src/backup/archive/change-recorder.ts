@@ -10,6 +10,7 @@ import {
   type WallClock,
 } from "./change-source.ts";
 import { type Continuity, Fingerprints } from "./fingerprints.ts";
+import type { Continuation } from "./history-hold.ts";
 import { LeaseReader, type Reading } from "./lease-reader.ts";
 import { OpenFile } from "./open-file.ts";
 import { RevisionReader } from "./revision-reader.ts";
@@ -183,6 +184,13 @@ export class ChangeRecorder {
   get firstUnstored(): number | null {
     const reported = this.#latest?.mark.revision ?? 0;
     return reported > this.#storedRevision ? this.#storedRevision + 1 : null;
+  }
+
+  /** What another archiver would need to continue after the last stored change file. */
+  get continuation(): Continuation {
+    const last = this.#storedRevision;
+    const hashed = this.#run?.closedHashRevision ?? this.#run?.fingerprints.current?.revision;
+    return { last, compared: Math.min(hashed ?? last, last) };
   }
 
   /**

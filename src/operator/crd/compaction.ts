@@ -1,4 +1,5 @@
 import type { RaftCluster, RaftClusterSpec } from "./api-types.ts";
+import { archiveName } from "./names.ts";
 import { quantityValue } from "./schema.ts";
 
 /** How much key history the nodes keep. A value of 0 means no limit. */
@@ -6,6 +7,15 @@ export interface HistoryBounds {
   readonly maxAgeSeconds: number;
   readonly maxRevisions: number;
 }
+
+/** Which archivers and mirrors the automatic compaction of the nodes waits for. */
+export interface HoldPolicy {
+  readonly maxLagSeconds: number;
+  readonly removedArchiverHost: string;
+}
+
+/** This is well above the ten minutes within which the alerts report a reader that is behind. */
+const READER_LAG_SECONDS_DEFAULT = 3600;
 
 /**
  * A new cluster keeps one day of history, so that watchers which were stopped overnight can
@@ -47,6 +57,21 @@ export function historyBoundsOf({
   return isCompactionAsked(spec)
     ? { maxAgeSeconds, maxRevisions }
     : (status?.compaction ?? { maxAgeSeconds: 0, maxRevisions: 0 });
+}
+
+/**
+ * An archiver that is stopped cannot tell whether it will come back, so the operator tells the
+ * nodes when the pods of the continuous backup are gone for good.
+ */
+export function holdPolicyOf({
+  metadata,
+  spec,
+}: Pick<RaftCluster, "metadata" | "spec">): HoldPolicy {
+  return {
+    maxLagSeconds: spec.compaction?.maxReaderLagSeconds ?? READER_LAG_SECONDS_DEFAULT,
+    removedArchiverHost:
+      spec.backup?.continuous === undefined ? `${archiveName(metadata.name)}-` : "",
+  };
 }
 
 /**

@@ -12,6 +12,7 @@ export function isAuthConfirmed({ metadata }: RaftCluster): boolean {
 export const KEY_VALUE_FIELDS: readonly string[] = [
   "compaction.maxAgeSeconds",
   "compaction.maxRevisions",
+  "compaction.maxReaderLagSeconds",
   "backup.continuous",
   "bootstrap.restore.toTime",
   "bootstrap.restore.toRevision",

@@ -13,7 +13,7 @@ import { decodePolicy, encodePolicy, UnknownPolicyError } from "../../tls/policy
 import type { TlsPolicy } from "../../tls/policy.ts";
 import type { AuthMode } from "../crd/api-types.ts";
 import type { ClosedAs } from "../crd/closed-cluster.ts";
-import type { HistoryBounds } from "../crd/compaction.ts";
+import type { HistoryBounds, HoldPolicy } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 import {
   decodeAuth,
@@ -227,6 +227,7 @@ export interface StatusCallOptions extends AdminCallOptions {
    * cluster with tenants (users that each have their own keyspace) then keeps fewer old revisions.
    */
   readonly historyBoundsAreDefault?: boolean;
+  readonly holdPolicy?: HoldPolicy | undefined;
   /** The TLS policy that the node must enforce on its connections. */
   readonly tlsPolicy?: TlsPolicy;
   /**
@@ -489,6 +490,7 @@ export class AdminClient implements AdminApi {
       scaleCommand,
       historyBounds,
       historyBoundsAreDefault: options.historyBoundsAreDefault ?? false,
+      holdPolicy: options.holdPolicy ?? null,
       tlsPolicy,
       checkSchedule: options.checkSchedule ?? null,
       replacedClusterId: options.replacedClusterId ?? "",

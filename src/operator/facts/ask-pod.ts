@@ -101,6 +101,7 @@ export interface PodRequest {
   readonly scaleCommand: string;
   readonly historyBounds: HistoryBounds | undefined;
   readonly historyBoundsAreDefault: boolean;
+  readonly holdPolicy?: StatusCallOptions["holdPolicy"];
   readonly tlsPolicy: TlsPolicy | undefined;
   readonly abandonedClusterIds: readonly string[] | undefined;
   readonly checkSchedule?: CheckSchedule | undefined;
@@ -115,7 +116,7 @@ async function askPod(
   options: PodRequest & { readonly security: ChannelSecurity | null },
 ): Promise<NodeReport> {
   const { token, deadlineMs, claimBytes, peerPlaces, scaleCommand, signal } = options;
-  const { historyBounds, historyBoundsAreDefault, tlsPolicy } = options;
+  const { historyBounds, historyBoundsAreDefault, holdPolicy, tlsPolicy } = options;
   const { abandonedClusterIds, checkSchedule, security } = options;
   const { replacedClusterId, admittedClusterId } = options;
   if (token === null) {
@@ -132,6 +133,7 @@ async function askPod(
         : { claimBytes }),
       scaleCommand,
       ...(historyBounds === undefined ? {} : { historyBounds, historyBoundsAreDefault }),
+      ...(holdPolicy === undefined ? {} : { holdPolicy }),
       ...(tlsPolicy === undefined ? {} : { tlsPolicy }),
       ...(abandonedClusterIds === undefined ? {} : { abandonedClusterIds }),
       ...(checkSchedule === undefined ? {} : { checkSchedule }),

@@ -5,7 +5,7 @@ import { type Credentials, credentialsOf } from "../../tls/certificate-folder.ts
 import type { AdminApi } from "./admin-client.ts";
 import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { askSecurely, notDialled, type PodAnswer, type PodRequest } from "./ask-pod.ts";
-import { historyBoundsOf, isCompactionAsked } from "../crd/compaction.ts";
+import { historyBoundsOf, holdPolicyOf, isCompactionAsked } from "../crd/compaction.ts";
 import type { CompleteBackup, HostObservation, PodObservation } from "./host.ts";
 import type { RestoreObservation } from "./restore-host.ts";
 import { activeRestore, isIrreversible } from "../crd/restore.ts";
@@ -156,6 +156,7 @@ function settingsOf(
     scaleCommand,
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
+    holdPolicy: spec.paused ? undefined : holdPolicyOf(cluster),
     historyBoundsAreDefault: !isCompactionAsked(spec),
     // The schedule of data integrity checks is sent to the nodes even if `spec.integrityChecks` is
     // unset, so that removing the field restores the defaults.

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { type HoldPolicy, READER_LAG_SECONDS_DEFAULT } from "../../model/history-holds.ts";
 import { type HistoryBounds, isBounded } from "../../state-machine/kv/history-window.ts";
 import type { Logger } from "../../utils/logger.ts";
 
@@ -10,6 +11,8 @@ const TENANTS_AGE_SECONDS = 300;
 
 export interface HistorySettingDependencies {
   readonly hasTenants: () => boolean;
+  /** The value of `--compaction-max-reader-lag-seconds`. */
+  readonly maxLagSeconds?: number | undefined;
   readonly logger: Logger;
 }
 
@@ -27,11 +30,15 @@ export class HistorySetting {
    * until the operator says otherwise, because a user may have chosen a longer history.
    */
   #areDefault = false;
+  /** Says which archivers and mirrors automatic compaction waits for. */
+  holdPolicy: HoldPolicy;
 
   constructor(ofOptions: HistoryBounds, dependencies: HistorySettingDependencies) {
     this.#ofOptions = ofOptions;
     this.#bounds = ofOptions;
     this.#dependencies = dependencies;
+    const { maxLagSeconds = READER_LAG_SECONDS_DEFAULT } = dependencies;
+    this.holdPolicy = { maxLagSeconds, removedArchiverHost: "" };
   }
 
   /**

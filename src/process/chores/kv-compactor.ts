@@ -19,6 +19,7 @@ import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import { isBeingRestored, RESTORE_HOLD_MINUTES } from "../../model/restore-gate.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import type { ReaderWait } from "../holds/reader-wait.ts";
 import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
 const POLL_INTERVAL_MS = 1000;
@@ -48,6 +49,8 @@ export interface KvCompactorDependencies {
    * because they can change at run time.
    */
   readonly bounds: () => HistoryBounds;
+  /** Makes compaction wait for archivers and mirrors that are behind. */
+  readonly readers?: Pick<ReaderWait, "limit" | "preparation"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -90,7 +93,7 @@ export class KvCompactor implements Disposable {
   }
 
   #poll(atMs: number): ChoreProposal | null {
-    const { machine } = this.#dependencies;
+    const { machine, readers } = this.#dependencies;
     const bounds = this.#dependencies.bounds();
     const compaction = machine.compaction();
     const compacted = Math.max(compaction.revision, FIRST_REVISION);
@@ -99,8 +102,13 @@ export class KvCompactor implements Disposable {
     // A restore never suspends `maxRevisions`, because that limit protects the volumes.
     const held = Math.max(this.#heldForRestores(atMs), beyondRevisions(ruler, bounds));
     const beyond = this.#window.look({ atMs, revision }, bounds, ruler);
-    const next = Math.min(beyond, held, ruler.afterFirst(STEP_REVISIONS_MAX));
-    return next > compacted && compaction.isSwept ? (call) => this.#compact(next, call) : null;
+    const due = Math.min(beyond, held);
+    const allowed = readers?.limit({ atMs, revision, compacted, due }) ?? due;
+    const next = Math.min(allowed, ruler.afterFirst(STEP_REVISIONS_MAX));
+    if (next <= compacted || !compaction.isSwept) {
+      return null;
+    }
+    return readers?.preparation() ?? ((call) => this.#compact(next, call));
   }
 
   #ruler(

@@ -100,7 +100,7 @@ export class KvMemory {
     return this.#state;
   }
 
-  get storedBytes(): Pick<StoredBytes, "of" | "keysOf"> {
+  get storedBytes(): Pick<StoredBytes, "freedBy" | "of" | "keysOf"> {
     return this.#storedBytes;
   }
 

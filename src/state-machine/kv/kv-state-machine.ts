@@ -1,4 +1,5 @@
 import type { KeyValueWrite } from "../../model/key-value.ts";
+import { INCOMPLETE_COPY } from "../../model/keyspaces.ts";
 import type { LogIndex } from "../../raft/types.ts";
 import { yieldToIo } from "../../utils/clock.ts";
 import { StateMachineError } from "../errors.ts";
@@ -49,6 +50,7 @@ import { PAGE_BYTES_MAX } from "./rows/pages.ts";
 import { decodeHead } from "./rows/stored-record.ts";
 import { storedRevision } from "./rows/stored-state.ts";
 import { findValue, type ValueVersion } from "./rows/value-copies.ts";
+import { hasIncompleteCopy } from "./snapshots/incomplete-copy.ts";
 import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
 import { snapshotInSlices } from "./snapshots/snapshot-slices.ts";
 import { countedBounds, toRefusal } from "./writing/apply-commands.ts";
@@ -178,6 +180,13 @@ export class KvStateMachine implements StateMachine {
    */
   storedBytes(prefix: string): number | null {
     return this.#memory.storedBytes.of(prefix, this.#memory.progress.compaction.revision);
+  }
+
+  /** Returns how many of a tenant's `storedBytes` a compaction at `revision` would free. */
+  bytesFreedBy(prefix: string, revision: number): number {
+    return this.storedBytes(prefix) === null
+      ? 0
+      : this.#memory.storedBytes.freedBy(prefix, revision);
   }
 
   storedKeys(prefix: string): number | null {
@@ -547,6 +556,8 @@ export class KvStateMachine implements StateMachine {
   /**
    * Like `createSnapshot`, and also returns the revision and log index of the snapshot's state.
    * They can be one batch of log entries ahead of what was reported as applied.
+   *
+   * @throws StateMachineError REJECTED if a client asks for a state that a mirror has half written.
    */
   openSnapshot(options: SnapshotOptions): {
     readonly chunks: AsyncIterableIterator<Uint8Array>;
@@ -555,6 +566,11 @@ export class KvStateMachine implements StateMachine {
   } {
     options.signal.throwIfAborted();
     const { view, release } = this.#views.keep();
+    if (options.reader?.kind === "client" && hasIncompleteCopy(view)) {
+      release();
+      const facts = { code: "REJECTED", rejection: "FAILED_PRECONDITION" } as const;
+      throw new StateMachineError(INCOMPLETE_COPY, facts);
+    }
     const chunks = new HeldChunks({
       chunks: snapshotInSlices(view, options, this.#views),
       release,

@@ -254,6 +254,11 @@ export const REFUSED: readonly RefusedCase[] = [
     says: "spec.compaction.maxRevisions must be 0, which is no limit, or from 1000",
   },
   {
+    what: "a reader's lag of one second",
+    spec: { compaction: { maxReaderLagSeconds: 1 } },
+    says: "spec.compaction.maxReaderLagSeconds must be 0, which turns the waiting off, or from 60",
+  },
+  {
     what: "deletionProtection as text",
     spec: { deletionProtection: "always" },
     says: "spec.deletionProtection",

@@ -23,6 +23,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   "shutdown-grace-ms": "terminationGracePeriodSeconds",
   "compaction-max-age-seconds": "compaction.maxAgeSeconds",
   "compaction-max-revisions": "compaction.maxRevisions",
+  "compaction-max-reader-lag-seconds": "compaction.maxReaderLagSeconds",
   "check-interval-seconds": "integrityChecks.intervalSeconds",
   "check-bytes-per-second": "integrityChecks.bytesPerSecond",
 };

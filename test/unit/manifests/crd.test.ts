@@ -122,7 +122,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   terminationGracePeriodSeconds: 1,
   logLevel: "info",
   connectionsMax: 100,
-  compaction: { maxAgeSeconds: 60, maxRevisions: 1000 },
+  compaction: { maxAgeSeconds: 60, maxRevisions: 1000, maxReaderLagSeconds: 7200 },
   integrityChecks: { intervalSeconds: 60, bytesPerSecond: 1_048_576 },
   deletionProtection: true,
   paused: false,
@@ -507,6 +507,7 @@ describe("the definition of RaftCluster", () => {
       // No release has stored this field without them.
       "spec.compaction.maxAgeSeconds must be 0, which is ",
       "spec.compaction.maxRevisions must be 0, which is n",
+      "spec.compaction.maxReaderLagSeconds must be 0, whi",
       "spec.integrityChecks.intervalSeconds must be 0, wh",
       "spec.integrityChecks.bytesPerSecond must be from 1",
       "spec.backup.continuous needs destination.s3: a vol",

@@ -43,6 +43,7 @@ it.each([192, 256, 512, 640, 1024])(
         transportMetrics: new TransportMetrics({ registry: new Registry() }),
         peersChanged: () => undefined,
         introduction: () => ({ name: "", clientAddress: "" }),
+        holdPolicy: () => ({ maxLagSeconds: 0, removedArchiverHost: "" }),
         historyBounds: () => UNBOUNDED_HISTORY,
         isAbandoned: () => false,
         abandoned: () => undefined,

@@ -89,20 +89,6 @@ export async function kvDelete(context: CommandContext): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
-/** Frees the disk space of old versions; revisions below the given one can no longer be read. */
-export async function kvCompact(context: CommandContext): Promise<ExitCode> {
-  const { command, terminal } = context;
-  const [given] = command.arguments;
-  if (given !== undefined && !/^[1-9]\d{0,14}$/.test(given)) {
-    throw usage(`REVISION must be a whole number from 1, found ${JSON.stringify(given)}`);
-  }
-  const client = await kvClient(context);
-  const revision = given === undefined ? await client.revision() : Number(given);
-  await client.compact(revision);
-  terminal.out(command.flags.has("json") ? JSON.stringify({ revision }) : String(revision));
-  return EXIT_CODE.ok;
-}
-
 /** @throws CliError if it is not clear which cluster is meant, or if it is not running. */
 export async function kvClient(context: CommandContext): Promise<KvClient> {
   return (await kvTarget(context)).client;

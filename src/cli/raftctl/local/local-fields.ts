@@ -49,7 +49,7 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec.raft", "tickMs electionTicks heartbeatTicks"),
   ...applying("spec.membership", "promotionMaxLagEntries joinTimeoutSeconds"),
   ...applying("spec.membership.autoReplace", "failingDisks unreachableAfterSeconds"),
-  ...applying("spec.compaction", "maxAgeSeconds maxRevisions"),
+  ...applying("spec.compaction", "maxAgeSeconds maxRevisions maxReaderLagSeconds"),
   ...applying("spec.integrityChecks", "intervalSeconds bytesPerSecond"),
   ...applying("spec.tls", "secretName additionalNames peers.enabled"),
   ...applying("spec.tls.client", "mode certificates authoritySecretName"),

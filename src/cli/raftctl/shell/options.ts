@@ -34,6 +34,7 @@ export type OptionName =
   | "sort"
   | "tenant"
   | "serializable"
+  | "release"
   | "encryption-key"
   | "recipient"
   | "s3-endpoint"
@@ -225,6 +226,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     placeholder: "TENANT",
     help: "the name or key prefix of one tenant, instead of the whole cluster",
   },
+  release: { placeholder: "NAME", help: "end the hold with this name" },
   serializable: { help: "read the member's own state, which may be outdated" },
   "encryption-key": {
     placeholder: "PATH",

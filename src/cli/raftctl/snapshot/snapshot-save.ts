@@ -4,6 +4,7 @@ import type { BackupDestination } from "../../../backup/backup-destination.ts";
 import { pruneFolder, type PruneRequest } from "../../../backup/retention.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { SKEW_MAX_MS } from "../../../backup/wrong-clocks.ts";
+import { EtcdError, type EtcdFailure } from "../../../etcd-client/etcd-error.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { notesOf } from "../connect/failure-texts.ts";
@@ -28,24 +29,37 @@ const DELETED_NAMES_MAX = 20;
 export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
   const [path = ""] = context.command.arguments;
   const retention = retentionOf(context);
+  let isForFolder = false;
   try {
     const found = await folderAt(context, path);
+    isForFolder = found !== null;
     if (found === null) {
       if (retention !== null) {
         throw usage("--keep and --keep-days are for a folder: end its name with a slash");
       }
       using output = await SnapshotOutput.open(context, path, { replaces: true });
-      const saved = await saveFromAnyMember(await requestOf(context), (pieces) =>
-        output.save(pieces),
-      );
+      // A standby is never saved to a folder, where its state could push out newer backups.
+      const request = { ...(await requestOf(context)), entersClosed: true };
+      const saved = await saveFromAnyMember(request, (pieces) => output.save(pieces));
       describeSnapshot(context, { path, saved, print: output.print });
       return EXIT_CODE.ok;
     }
     await saveToFolder(context, found, retention);
     return EXIT_CODE.ok;
   } catch (error) {
+    if (isForFolder && error instanceof EtcdError && isAtStandby(error.failure)) {
+      context.terminal.note("to save a standby, name a file instead of a folder");
+    }
     throw asCliError(error, path);
   }
+}
+
+function isAtStandby(failure: EtcdFailure | null): boolean {
+  return failure?.kind === "everyMember"
+    ? failure.members.some((member) => isAtStandby(member.failure))
+    : failure?.kind === "call" &&
+        failure.problem.kind === "closed" &&
+        failure.problem.state === "target";
 }
 
 async function saveToFolder(

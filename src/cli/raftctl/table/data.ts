@@ -85,7 +85,19 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
       "Afterwards, the history before REVISION cannot be read or watched. The default is the latest revision.",
     examples: { "Keep only the current values": "raftctl kv compact" },
     synonyms: "clean compaction defrag prune",
-    run: async (context) => (await import("../kv/kv.ts")).kvCompact(context),
+    run: async (context) => (await import("../kv/kv-compact.ts")).kvCompact(context),
+  },
+  {
+    name: "kv holds",
+    usage: "",
+    arguments: { min: 0, kinds: [] },
+    options: ["release", ...CLIENT],
+    summary: "list the archivers and mirrors that compaction waits for",
+    details:
+      "Release the hold of a reader that is gone for good. A reader that still runs renews its hold.",
+    examples: { "See which reader is behind": "raftctl kv holds" },
+    synonyms: "readers slots",
+    run: async (context) => (await import("../kv/kv-holds.ts")).kvHolds(context),
   },
   {
     name: "kv restore",

@@ -22,6 +22,7 @@ import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KvClient } from "../../../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
+import { copiedRevision } from "./standby-tenant.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
@@ -63,6 +64,8 @@ export class TenantClient implements Disposable {
   readonly name: string;
   readonly prefix: string;
   readonly #member: PinnedConnection;
+  /** The revision to read if a mirror is writing to the tenant, and otherwise null. */
+  #copiedRevision: number | null = null;
 
   private constructor(member: PinnedConnection, tenant: { name: string; prefix: string }) {
     this.#member = member;
@@ -150,7 +153,24 @@ export class TenantClient implements Disposable {
     return await readFromAnyMember({
       options: (await clientTarget(context)).options,
       startingOver: notesOf(context).startingOver,
-      prepare: (member, limit) => TenantClient.#on(member, name, limit),
+      prepare: async (member, limit) => {
+        try {
+          return await TenantClient.#on(member, name, limit);
+        } catch (error) {
+          if (!(error instanceof EtcdError) || error.failure.kind !== "closedTenant") {
+            throw error;
+          }
+          member.metadata.remove(TENANT_HEADER);
+          const revision = await copiedRevision(member, name, context.signal);
+          if (revision === null) {
+            throw error;
+          }
+          member.metadata.set(CLOSED_KEYSPACE_HEADER, "target");
+          const client = await TenantClient.#on(member, name);
+          client.#copiedRevision = revision;
+          return client;
+        }
+      },
       read,
     });
   }
@@ -238,7 +258,7 @@ export class TenantClient implements Disposable {
    */
   async state(progress: (keys: number) => void): Promise<TenantState> {
     const member = this.#member;
-    const revision = await this.revision();
+    const revision = this.#copiedRevision ?? (await this.revision());
     const leases = new Map<Int64, number>();
     await inGroups(await this.#leaseIds(), async (ID) => {
       const { TTL, grantedTTL } = await member.call(LEASE.LeaseTimeToLive, { ID });

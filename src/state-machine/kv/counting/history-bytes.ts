@@ -63,6 +63,11 @@ export class HistoryBytes {
     return this.#bytes;
   }
 
+  /** Returns how many bytes a compaction at `revision` would free. */
+  upTo(revision: number): number {
+    return this.#parts.reduce((sum, part) => sum + (part.through <= revision ? part.bytes : 0), 0);
+  }
+
   #release(compacted: number): void {
     while (this.#parts[0] !== undefined && this.#parts[0].through <= compacted) {
       this.#bytes -= this.#parts[0].bytes;

@@ -100,6 +100,12 @@ export class StoredBytes {
       : account.latestBytes + account.earlier.after(compacted) + account.later.after(compacted);
   }
 
+  /** Returns how many of the bytes from the last `of` a compaction at `revision` would free. */
+  freedBy(prefix: string, revision: number): number {
+    const account = this.#accountOf(prefix);
+    return account === null ? 0 : account.earlier.upTo(revision) + account.later.upTo(revision);
+  }
+
   /** Returns the number of a tenant's keys, or null if they are not counted yet. */
   keysOf(prefix: string): number | null {
     const account = this.#accountOf(prefix);

@@ -148,6 +148,7 @@ describe("the services of a node", () => {
       "etcdserverpb.Watch",
       "raft.v1.Archive",
       "raft.v1.Client",
+      "raft.v1.Holds",
       "raft.v1.Spaces",
       "v3electionpb.Election",
       "v3lockpb.Lock",
@@ -164,6 +165,7 @@ describe("the services of a node", () => {
     expect(namesOf(peer)).toEqual([
       "raft.v1.Leases",
       "raft.v1.MemberChecks",
+      "raft.v1.MemberHolds",
       "raft.v1.Transport",
       "raft.v1.Volumes",
     ]);
@@ -280,6 +282,7 @@ describe("a method of the client port", () => {
       ...["LiveQuery", "OpenSession", "Propose", "ProposeStream", "Query"].map(
         (name) => `raft.v1.Client/${name}`,
       ),
+      ...["Hold", "List", "Release"].map((name) => `raft.v1.Holds/${name}`),
       ...["Close", "Copy", "Describe", "Open"].map((name) => `raft.v1.Spaces/${name}`),
     ]);
   });

@@ -94,7 +94,7 @@ async function addCluster(root: string, name: string): Promise<void> {
 
 describe("a wrong command line", () => {
   it.each([
-    [["kv"], 64, /^raftctl: kv needs one of: put, get, del, watch, compact, restore; see/],
+    [["kv"], 64, /^raftctl: kv needs one of: put, get, del, watch, compact, holds, restore; see/],
     [["local"], 64, /^raftctl: local needs one of: up, get, env, logs, scale, stop, delete; see/],
     [["kv", "set"], 64, /unknown command "kv set": did you mean kv \w+\? See raftctl kv --help/],
     [["local", "up", "demo.yaml"], 64, /did you mean -f demo.yaml\?/],

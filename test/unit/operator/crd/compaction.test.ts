@@ -4,8 +4,10 @@ import type {
   StatusCallOptions,
 } from "../../../../src/operator/facts/admin-client.ts";
 import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
-import { historyBoundsOf } from "../../../../src/operator/crd/compaction.ts";
+import { historyBoundsOf, holdPolicyOf } from "../../../../src/operator/crd/compaction.ts";
 import { HISTORY_REVISIONS_MAX } from "../../../../src/state-machine/kv/history-window.ts";
+import { READER_LAG_SECONDS_DEFAULT } from "../../../../src/model/history-holds.ts";
+import { sampleCluster } from "./sample-cluster.ts";
 import { FakeWorld, makeSpec } from "../reconcile/fake-world.ts";
 import { look, settle, startCluster, observe } from "../reconcile/scaling-world.ts";
 
@@ -15,12 +17,15 @@ const storage = (size: string): Partial<RaftClusterSpec> => ({
 });
 
 /** What the operator tells the nodes at its next look. */
-async function told(world: FakeWorld): Promise<readonly StatusCallOptions["historyBounds"][]> {
-  const bounds: StatusCallOptions["historyBounds"][] = [];
+async function told(
+  world: FakeWorld,
+  setting: "historyBounds" | "holdPolicy" = "historyBounds",
+): Promise<readonly unknown[]> {
+  const bounds: unknown[] = [];
   const admin = Object.create(world, {
     status: {
       value: (target: AdminTarget, options: StatusCallOptions) => {
-        bounds.push(options.historyBounds);
+        bounds.push(options[setting]);
         return world.status(target, options);
       },
     },
@@ -47,6 +52,27 @@ describe("compaction of a RaftCluster by itself", () => {
     const world = await startCluster(1, storage("8Ei"));
 
     expect(world.current().status?.compaction?.maxRevisions).toBe(HISTORY_REVISIONS_MAX);
+  });
+
+  it("waits for readers as long as the spec says, which leaves the default limits", async () => {
+    const world = await startCluster(1, storage("10Gi"));
+    const limits = await told(world);
+    expect(await told(world, "holdPolicy")).toEqual([
+      { maxLagSeconds: READER_LAG_SECONDS_DEFAULT, removedArchiverHost: "demo-archive-" },
+    ]);
+
+    world.changeSpec({ compaction: { maxReaderLagSeconds: 0 } });
+    expect(await told(world, "holdPolicy")).toMatchObject([{ maxLagSeconds: 0 }]);
+    expect(await told(world)).toEqual(limits);
+    const destination = { s3: { bucket: "b" } };
+    const backup = {
+      schedule: "@daily",
+      destination,
+      continuous: { days: 7 },
+      keep: 7,
+      suspend: false,
+    };
+    expect(holdPolicyOf(sampleCluster({ backup })).removedArchiverHost).toBe("");
   });
 
   it("stays off for a cluster that was there before", async () => {

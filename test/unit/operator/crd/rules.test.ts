@@ -65,6 +65,7 @@ const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unkno
   [`${CLUSTER}.auxiliaryPods.resources.limits`, { cpu: 1 }, { "example.com/gpu": 1 }],
   [`${CLUSTER}.compaction.maxAgeSeconds`, 60, 59],
   [`${CLUSTER}.compaction.maxRevisions`, 1000, 999],
+  [`${CLUSTER}.compaction.maxReaderLagSeconds`, 60, 59],
   [`${CLUSTER}.integrityChecks.intervalSeconds`, 60, 59],
   [`${CLUSTER}.integrityChecks.bytesPerSecond`, 2 ** 20, 2 ** 20 - 1],
   [

@@ -60,7 +60,7 @@ describe("what was meant is named", () => {
       "raftctl reopen takes no argument, found 1 argument: name a cluster with --cluster",
     ],
     ["constructor", 'unknown command "constructor"; see raftctl --help'],
-    ["kv", "kv needs one of: put, get, del, watch, compact, restore; see raftctl kv --help"],
+    ["kv", "kv needs one of: put, get, del, watch, compact, holds, restore; see raftctl kv --help"],
     [
       "kv get a --prefx",
       "unknown option --prefx: did you mean --prefix? See raftctl kv get --help",

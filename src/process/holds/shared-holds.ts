@@ -1,0 +1,144 @@
+import type { HoldsPort } from "../../api/node-access.ts";
+import type { HistoryHold, SharedHold } from "../../model/history-holds.ts";
+import type { NodeId } from "../../raft/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { type HoldPlace, readHolds, writeHolds } from "./hold-file.ts";
+import { HoldTable, type HoldTableDependencies } from "./hold-table.ts";
+
+/** Members that were down or are new learn the hold of a dead reader within this time. */
+const EXCHANGE_MS = 30_000;
+
+export interface SharedHoldsDependencies extends HoldTableDependencies {
+  readonly clock: Pick<Clock, "now" | "every">;
+  readonly logger: Pick<Logger, "warn">;
+  readonly peers: () => readonly NodeId[];
+  /** Sends holds to a member. Returns its holds, or null if it does not respond. */
+  readonly ask: (
+    nodeId: NodeId,
+    holds: readonly SharedHold[],
+    signal: AbortSignal,
+  ) => Promise<readonly SharedHold[] | null>;
+}
+
+/**
+ * Keeps the holds on history at every member and on its volume, so that they outlast elections and
+ * restarts. They are not in the log, because a new kind of entry would end downgrades, and because
+ * backups and mirrors must not copy them. A lost hold only means that compaction does not wait.
+ */
+export class SharedHolds implements HoldsPort, Disposable {
+  readonly #place: HoldPlace;
+  readonly #dependencies: SharedHoldsDependencies;
+  readonly #table: HoldTable;
+  readonly #closing = new AbortController();
+  readonly #timer: Disposable;
+  readonly #store = this.#oneAtATime("stored", () => this.#write());
+  /** Merges the holds of this member and of all others that respond. It never rejects. */
+  readonly exchange: () => Promise<void> = this.#oneAtATime("exchanged", () => this.#askAll());
+  #exchangedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(place: HoldPlace, dependencies: SharedHoldsDependencies) {
+    this.#place = place;
+    this.#dependencies = dependencies;
+    this.#table = new HoldTable(dependencies);
+    try {
+      this.#table.merge(readHolds(place, dependencies.wallMs()));
+    } catch (err) {
+      dependencies.logger.warn("the stored holds on the history cannot be read", { err });
+    }
+    this.#timer = dependencies.clock.every(EXCHANGE_MS, () => {
+      if (this.inForce().length > 0) {
+        void this.exchange();
+      }
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#timer[Symbol.dispose]();
+    this.#closing.abort();
+  }
+
+  /** False if the other members may know a hold that this member has missed. */
+  get isCurrent(): boolean {
+    const { clock, peers } = this.#dependencies;
+    return clock.now() - this.#exchangedAtMs < 2 * EXCHANGE_MS || peers().length === 0;
+  }
+
+  inForce(): readonly SharedHold[] {
+    return this.#table.inForce();
+  }
+
+  async hold(hold: HistoryHold): Promise<boolean> {
+    if (!this.#table.put(hold)) {
+      return false;
+    }
+    void this.exchange();
+    await this.#store();
+    return true;
+  }
+
+  async release(name: string): Promise<boolean> {
+    await this.exchange();
+    const hold = this.inForce().find((one) => one.name === name);
+    if (hold !== undefined) {
+      this.#table.put({ name, host: hold.host, revisions: [] });
+      await Promise.all([this.exchange(), this.#store()]);
+    }
+    return hold !== undefined;
+  }
+
+  async merge(holds: readonly SharedHold[]): Promise<readonly SharedHold[]> {
+    if (this.#table.merge(holds)) {
+      await this.#store();
+    }
+    return this.#table.all();
+  }
+
+  async #askAll(): Promise<void> {
+    const { peers, ask, clock } = this.#dependencies;
+    const askOne = async (nodeId: NodeId): Promise<void> => {
+      // A slow disk must not delay the compaction that waits for this exchange.
+      void this.merge((await ask(nodeId, this.#table.all(), this.#closing.signal)) ?? []);
+    };
+    try {
+      await Promise.all(peers().map(askOne));
+    } finally {
+      this.#exchangedAtMs = clock.now();
+    }
+  }
+
+  async #write(): Promise<void> {
+    const writtenMs = this.#dependencies.wallMs();
+    await writeHolds(this.#place, { holds: this.#table.all(), writtenMs });
+  }
+
+  /**
+   * Returns a function that resolves after a run of `work` that began after its call. Calls during
+   * a run share the next one. A failure is only logged, because the holds in memory stay in force.
+   */
+  #oneAtATime(done: string, work: () => Promise<void>): () => Promise<void> {
+    let running = Promise.resolve();
+    let isQueued = false;
+    let hasFailed = false;
+    const runAfter = async (before: Promise<void>): Promise<void> => {
+      await before;
+      isQueued = false;
+      try {
+        await (this.#closing.signal.aborted ? undefined : work());
+        hasFailed = false;
+      } catch (err) {
+        if (!hasFailed) {
+          this.#dependencies.logger.warn(`the holds on the history cannot be ${done}`, { err });
+        }
+        hasFailed = true;
+      }
+    };
+    return () => {
+      if (!isQueued) {
+        isQueued = true;
+        running = runAfter(running);
+      }
+      return running;
+    };
+  }
+}
