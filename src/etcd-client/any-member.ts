@@ -2,7 +2,7 @@ import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { codeOf } from "./call-failure.ts";
 import { EtcdError, type EtcdFailure } from "./etcd-error.ts";
 import { KvClient, type KvClientOptions } from "./kv-client.ts";
-import type { PinnedConnection } from "./pinned-connection.ts";
+import type { CallLimit, PinnedConnection } from "./pinned-connection.ts";
 import { pause } from "../utils/pause.ts";
 
 /**
@@ -51,10 +51,7 @@ export interface LongRead<Prepared, Result> {
    * Checks that a member can serve a long read, such as a backup, before the read begins. A member
    * that fails this check is not tried again.
    */
-  readonly prepare: (
-    member: PinnedConnection,
-    limit: { readonly timeoutMs: number },
-  ) => Promise<Prepared>;
+  readonly prepare: (member: PinnedConnection, limit: Required<CallLimit>) => Promise<Prepared>;
   /**
    * Performs the long-running read, such as a snapshot download, with the result of `prepare`.
    * After a failure it may be called again for another member, so it must not leave partial output
@@ -144,7 +141,7 @@ async function attemptAt<Prepared, Result>(
     if (member === null) {
       return { kind: "unreachable" };
     }
-    const prepared = await prepare(member, { timeoutMs: deadline - Date.now() });
+    const prepared = await prepare(member, { timeoutMs: deadline - Date.now(), delayMaxMs: 0 });
     kind = "broken";
     return { kind: "done", result: await read(prepared) };
   } catch (error) {

@@ -1,6 +1,7 @@
 import type { Client, Metadata } from "@grpc/grpc-js";
 import { AUTH, KV, MAINTENANCE } from "../gen/methods.ts";
 import { etcdserverpb } from "../gen/proto.js";
+import { ConnectionTraffic } from "../grpc/connection-traffic.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import {
   type ClientMethod,
@@ -179,13 +180,13 @@ export class KvClient {
 
   /** Connects to the first member that accepts a connection, and logs in. @throws EtcdError */
   async open(): Promise<PinnedConnection> {
-    const { endpoints, timeoutMs } = this.#options;
+    const { endpoints, timeoutMs, silenceMaxMs = SILENCE_MAX_MS } = this.#options;
     const deadline = Date.now() + timeoutMs;
-    const connection = await this.#connect(endpoints, deadline, { isShared: false });
+    const connection = await this.#pin(endpoints, { connectBy: deadline, deadline, silenceMaxMs });
     if (connection === null) {
       throw await this.unreachable();
     }
-    return await this.#loggedIn(connection, deadline);
+    return connection;
   }
 
   /**
@@ -201,22 +202,25 @@ export class KvClient {
   ): Promise<PinnedConnection | null> {
     const { endpoints, timeoutMs } = this.#options;
     const connectBy = Math.min(deadline, Date.now() + timeoutMs / endpoints.length);
-    const connection = await this.#connect([endpoint], connectBy, {
-      silenceMaxMs,
-      isShared: false,
-    });
-    return connection === null ? null : await this.#loggedIn(connection, deadline);
+    return await this.#pin([endpoint], { connectBy, deadline, silenceMaxMs });
   }
 
-  async #loggedIn(
-    connection: { readonly client: Client; readonly endpoint: string },
-    deadline: number,
-  ): Promise<PinnedConnection> {
+  /** Opens a connection of its own, for bulk data. Returns null if no endpoint accepts it. */
+  async #pin(
+    endpoints: readonly string[],
+    limits: Readonly<Record<"connectBy" | "deadline" | "silenceMaxMs", number>>,
+  ): Promise<PinnedConnection | null> {
     const { timeoutMs, signal } = this.#options;
+    const { connectBy, deadline, silenceMaxMs } = limits;
+    const traffic = new ConnectionTraffic({ silenceMaxMs });
+    const connection = await this.#connect(endpoints, connectBy, { silenceMaxMs, traffic });
+    if (connection === null) {
+      return null;
+    }
     const { client, endpoint } = connection;
     try {
       const metadata = (await this.#logIn(client, deadline)).clone();
-      return new PinnedConnection({ client, endpoint, metadata, timeoutMs, signal });
+      return new PinnedConnection({ client, traffic, endpoint, metadata, timeoutMs, signal });
     } catch (error) {
       client.close();
       throw isCallError(error)
@@ -286,10 +290,10 @@ export class KvClient {
   async #connect(
     endpoints: readonly string[],
     deadline: number,
-    channel: { readonly silenceMaxMs?: number; readonly isShared?: boolean } = {},
+    channel: { readonly silenceMaxMs?: number; readonly traffic?: ConnectionTraffic } = {},
   ): Promise<{ readonly client: Client; readonly endpoint: string } | null> {
-    const { silenceMaxMs = this.#options.silenceMaxMs ?? SILENCE_MAX_MS, isShared = true } =
-      channel;
+    const { silenceMaxMs = this.#options.silenceMaxMs ?? SILENCE_MAX_MS, traffic } = channel;
+    const isShared = traffic === undefined;
     const {
       signal,
       connectMaxMs = Infinity,
@@ -301,7 +305,7 @@ export class KvClient {
       const left = endpoints.length - at;
       const share = Math.max(CONNECT_SHARE_MIN_MS, (deadline - Date.now()) / left);
       const connectMs = Math.min(connectMaxMs, share);
-      const options = { isShared, isBulk: true, answerBytesMax, security, silenceMaxMs };
+      const options = { isShared, traffic, answerBytesMax, security, silenceMaxMs };
       const client = openChannel(endpoint, options);
       if (await connected(client, { deadline: Date.now() + connectMs, signal })) {
         return { client, endpoint };

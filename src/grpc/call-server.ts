@@ -333,6 +333,8 @@ export class CallServer {
     const { request, served, method } = called;
     const { clock } = this.#dependencies;
     const startedAtMs = clock.now();
+    // The time that a large request has needed on a thin link is not the server's.
+    call.restartTimeout(startedAtMs + this.#options.requestTimeoutMs);
     this.#begin(served);
     call.trace = served.trace?.(call, startedAtMs);
     let code: number = RPC_CODE.INTERNAL;

@@ -64,7 +64,8 @@ export interface Http2CallDependencies {
  */
 export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   readonly path: string;
-  readonly deadlineMs: number;
+  deadlineMs: number;
+  #clientDeadlineMs = Number.POSITIVE_INFINITY;
   readonly stopping: AbortSignal;
   readonly identity: Identity | null;
   caller: Caller | null = null;
@@ -187,10 +188,16 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     if (clientDeadlineMs === Number.POSITIVE_INFINITY) {
       return;
     }
+    this.#clientDeadlineMs = clientDeadlineMs;
     this.#clientTimer = this.timers.add(clientDeadlineMs, () => {
       this.#expire();
       this.stream.reset(ERROR_CODE.CANCEL);
     });
+  }
+
+  /** Replaces the server's own deadline. This must happen before the call's method begins. */
+  restartTimeout(ownDeadlineMs: number): void {
+    this.deadlineMs = Math.min(this.#clientDeadlineMs, ownDeadlineMs);
   }
 
   /** Sends the single answer of a unary call, with its status. */
@@ -244,6 +251,10 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   giveUp(error: RpcError): void {
     this.#releaseMemory();
     this.fail(error);
+  }
+
+  get takenBytes(): number {
+    return this.stream.sentBytes ?? 0;
   }
 
   disconnectUnread(rule: UnreadRule): void {

@@ -22,6 +22,12 @@ export function messageUnits(bytes: number): number {
  */
 export const STREAM_WINDOW_BYTES: number = 512 * KIB;
 export const CONNECTION_WINDOW_BYTES: number = 8 * STREAM_WINDOW_BYTES;
+/**
+ * The stream window of a connection that has sent a request larger than its window. Later requests
+ * of the default size limit then need one round trip instead of several. Other connections keep the
+ * small window, which holds back a stream that sends faster than the member works.
+ */
+export const UPLOAD_WINDOW_BYTES: number = CONNECTION_WINDOW_BYTES / 2;
 
 /** The default memory limit for all unary requests of a port together. */
 export const REQUESTS_BYTES_MAX: number = 64 * MIB;

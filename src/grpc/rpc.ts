@@ -80,6 +80,8 @@ export interface RpcContext extends UnreadCall {
    * `take` returns false, the method receives the request as usual. `take` must not throw.
    */
   offerRequests?(take: (request: Uint8Array) => boolean): void;
+  /** Calls `callback` whenever a part of a stream's next request arrives that does not end it. */
+  onRequestPart?(callback: () => void): void;
   /** True if a unary method may produce its response in parts (as a `DividedAnswer`). */
   readonly takesParts?: boolean;
   /** Collects what the call does. It is missing if the service is not traced. */
@@ -272,6 +274,9 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
     setTrailer: (name, value) => context.setTrailer(name, value),
     onEnd: (callback) => context.onEnd(callback),
     disconnectUnread: (rule) => context.disconnectUnread(rule),
+    get takenBytes() {
+      return context.takenBytes;
+    },
     takesParts: context.takesParts === true,
     trace: context.trace,
     write: context.write,

@@ -51,6 +51,7 @@ export class StreamCall extends Http2Call {
   #isWhole = false;
   #isWaitingForRequest = false;
   #take: ((request: Uint8Array) => boolean) | null = null;
+  #onPart: (() => void) | null = null;
   /**
    * True once the streaming call's remaining request messages will never be read, so that they can
    * be discarded.
@@ -98,6 +99,9 @@ export class StreamCall extends Http2Call {
           }
           this.#messagesBytes = 0;
           this.#count();
+          if (this.#reader.heldBytes > 0) {
+            this.#onPart?.();
+          }
         } else if (this.#isWhole) {
           return;
         } else if (this.isClosed || this.#isAbandoned) {
@@ -155,6 +159,10 @@ export class StreamCall extends Http2Call {
 
   offerRequests(take: (request: Uint8Array) => boolean): void {
     this.#take = take;
+  }
+
+  onRequestPart(callback: () => void): void {
+    this.#onPart = callback;
   }
 
   /** Returns true if the bytes are exactly the next request, and the method has taken it. */

@@ -11,13 +11,16 @@ import { expectOneOf } from "../tls/certificate-hosts.ts";
 import { MIB } from "../utils/byte-units.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { onAbort } from "../utils/on-abort.ts";
+import type { ConnectionTraffic } from "./connection-traffic.ts";
 import type { RpcShape } from "./rpc.ts";
 
 /**
  * The HTTP/2 window of a stream and of a connection for bulk data. It is reopened by halves, so a
  * round trip of 200 ms still allows 10 MB/s. The default of 64 KiB would allow 0.3 MB/s.
  */
-export const BULK_WINDOW_BYTES: number = 4 * MIB;
+const BULK_WINDOW_BYTES = 4 * MIB;
+/** The longest that a response or the reply to a ping may be delayed by a busy connection. */
+export const BULK_DELAY_MAX_MS = 3_600_000;
 
 /** The error of a failed client call. It has the shape of grpc-js's ServiceError. */
 export interface CallError extends Error {
@@ -84,10 +87,10 @@ export function openChannel(
     readonly isShared: boolean;
     readonly answerBytesMax?: number;
     /**
-     * If true, the channel has large flow control windows, which bulk data needs on a distant link.
-     * Each stream that is not read can then hold BULK_WINDOW_BYTES of this process's memory.
+     * Makes this a channel for bulk data, whose silence `traffic` judges. Each of its streams that
+     * is not read can hold BULK_WINDOW_BYTES of this process's memory.
      */
-    readonly isBulk?: boolean;
+    readonly traffic?: ConnectionTraffic | undefined;
     /**
      * Calls fail once the server has been silent for this long. Calls without a deadline need this,
      * because a machine that has died does not close its connections.
@@ -97,12 +100,13 @@ export function openChannel(
     readonly security?: ChannelSecurity | null;
   },
 ): Client {
-  const { isShared, answerBytesMax, isBulk = false, silenceMaxMs, security = null } = options;
+  const { isShared, answerBytesMax, traffic, silenceMaxMs, security = null } = options;
   const host = parseHostPort(address)?.host ?? address;
   // Choose the server name for the TLS handshake (SNI). It must be a host name, because SNI does
   // not allow IP addresses.
   const serverName = [host, ...(security?.hosts ?? [])].find((one) => isIP(one) === 0);
-  return new Client(address, credentialsOf(security, host), {
+  const own = credentialsOf(security, host);
+  return new Client(address, traffic?.observe(own) ?? own, {
     ...(security === null ? {} : { "grpc.ssl_target_name_override": serverName ?? "localhost" }),
     "grpc.use_local_subchannel_pool": isShared ? 0 : 1,
     "grpc.enable_http_proxy": 0,
@@ -110,13 +114,19 @@ export function openChannel(
     // host name. A DNS server that is slow to say that there is none would keep a finished program
     // alive for seconds.
     "grpc.service_config_disable_resolution": 1,
-    ...(isBulk ? { "grpc-node.flow_control_window": BULK_WINDOW_BYTES } : {}),
     ...(answerBytesMax === undefined ? {} : { "grpc.max_receive_message_length": answerBytesMax }),
     ...(silenceMaxMs === undefined
       ? {}
       : {
           "grpc.keepalive_time_ms": silenceMaxMs / 2,
           "grpc.keepalive_timeout_ms": silenceMaxMs / 2,
+        }),
+    ...(traffic === undefined
+      ? {}
+      : {
+          "grpc-node.flow_control_window": BULK_WINDOW_BYTES,
+          "grpc.keepalive_timeout_ms": BULK_DELAY_MAX_MS,
+          interceptors: [traffic.interceptor],
         }),
   });
 }

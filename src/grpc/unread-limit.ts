@@ -1,12 +1,15 @@
 import { PATIENCE_MS } from "../fairness/fair-budget.ts";
 import type { Hold } from "../fairness/holds.ts";
 import { assert } from "../utils/assert.ts";
+import { MIB } from "../utils/byte-units.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 
 const SHORT_MS = 30_000;
 const LONG_MS = 5 * 60_000;
 const CHECK_INTERVAL_MS = 5000;
+/** A client that reads this much in a rule's time is on a thin link, and gets that time again. */
+const STEADY_BYTES = MIB;
 
 export type UnreadRule =
   | "idle"
@@ -53,13 +56,29 @@ export interface UnreadCall {
    * of a response that the client does not read.
    */
   disconnectUnread(rule: UnreadRule): void;
+  /** The bytes of the call's responses that the client has made room for, if that is known. */
+  readonly takenBytes?: number | undefined;
 }
 
 type Timers = Pick<Clock, "after">;
 
-/** Disconnects the call's client after the rule's time, unless the result is disposed of before. */
+/**
+ * Disconnects the call's client after the rule's time, unless it reads steadily or the result is
+ * disposed of before.
+ */
 export function disconnectIfUnread(call: UnreadCall, rule: UnreadRule, timers: Timers): Disposable {
-  return timers.after(UNREAD_MS[rule], () => call.disconnectUnread(rule));
+  const wait = (): Disposable => {
+    const bytesBefore = call.takenBytes ?? 0;
+    return timers.after(UNREAD_MS[rule], () => {
+      if ((call.takenBytes ?? 0) - bytesBefore >= STEADY_BYTES) {
+        timer = wait();
+      } else {
+        call.disconnectUnread(rule);
+      }
+    });
+  };
+  let timer = wait();
+  return { [Symbol.dispose]: () => timer[Symbol.dispose]() };
 }
 
 /** Lets a budget evict the memory of an unread response, until the result is disposed of. */
@@ -81,6 +100,8 @@ export interface ResponseReader {
   readonly peerName: string;
   /** A number that changes whenever the client has made room for more of the response. */
   readonly progress: number;
+  /** The bytes of this response that have been put into HTTP/2 frames. */
+  readonly sentBytes?: number;
   /** Closes the whole connection. */
   destroyConnection(): void;
 }

@@ -3,9 +3,13 @@ import type { CopiedChange, CopyContents } from "../model/keyspaces.ts";
 import { keyText } from "./differences.ts";
 import { MirrorProblem } from "./problems.ts";
 
-/** Entries are small, because the writes of a tenant's neighbours wait behind them. */
+/** An entry has few items, because the writes of a tenant's neighbours wait behind each one. */
 const ENTRY_ITEMS = 500;
-const ENTRY_BYTES = 512 * 1024;
+/**
+ * An entry may be as large as a client's put, because only one is sent in each round trip. With 80
+ * ms to the target or between its members, that allows up to 19 MB/s.
+ */
+const ENTRY_BYTES = 1536 * 1024;
 /** The most that the metadata and the lease of one change add to a request. */
 const ITEM_OVERHEAD_BYTES = 100;
 /** The room that a request keeps for its note, its keyspace and its caller. */

@@ -326,7 +326,7 @@ export class GrpcTransport implements Transport {
     requests: AsyncIterable<Uint8Array>,
     context: PeerCallContext,
   ): AsyncIterable<Uint8Array> {
-    const source = new PeerRequests(requests, this.#dependencies);
+    const source = new PeerRequests(requests, { clock: this.#dependencies.clock, context });
     const hello = await this.#readHello(source, decodeMessagesHello);
     const stream = this.#admit(this.#messageStreams, { hello, source, context });
     try {
@@ -373,7 +373,7 @@ export class GrpcTransport implements Transport {
     requests: AsyncIterable<Uint8Array>,
     context: PeerCallContext,
   ): AsyncIterable<Uint8Array> {
-    const source = new PeerRequests(requests, this.#dependencies);
+    const source = new PeerRequests(requests, { clock: this.#dependencies.clock, context });
     const hello = await this.#readHello(source, decodeSnapshotHello);
     const receiver = this.#running();
     const stream = this.#admit(this.#snapshotStreams, { hello, source, context });

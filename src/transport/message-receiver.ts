@@ -75,7 +75,32 @@ export async function* receiveMessages(
     receiveFrame(bytes);
     return true;
   });
-  for (let bytes = await requests.next(); bytes !== null; bytes = await requests.next()) {
+  // A frame may take longer to arrive than the sender waits for a response. Responses with number 0
+  // tell it that the connection works, without acknowledging a frame.
+  let reassuredAtMs = answeredAtMs;
+  let reassure: (() => void) | null = null;
+  requests.onPart((nowMs) => {
+    if (isAnswerDue(nowMs) && nowMs - reassuredAtMs >= options.answerIntervalMs) {
+      reassuredAtMs = nowMs;
+      reassure?.();
+    }
+  });
+  const orIncomplete = (
+    next: Promise<Uint8Array | null>,
+  ): Promise<Uint8Array | null | "incomplete"> =>
+    new Promise((resolve, reject) => {
+      reassure = () => resolve("incomplete");
+      next.then(resolve, reject);
+    });
+  for (;;) {
+    const next = requests.next();
+    let bytes = await orIncomplete(next);
+    for (; bytes === "incomplete"; bytes = await orIncomplete(next)) {
+      yield encodeReceived(0);
+    }
+    if (bytes === null) {
+      return;
+    }
     receiveFrame(bytes);
     const now = clock.now();
     if (isAnswerDue(now)) {

@@ -14,6 +14,8 @@ export interface PeerCallContext {
   setTrailer(name: string, value: string): void;
   /** Offers requests to `take` while the handler waits for one; see `RpcContext`. */
   offerRequests?(take: (request: Uint8Array) => boolean): void;
+  /** Reports each part of a request that has not arrived completely; see `RpcContext`. */
+  onRequestPart?(callback: () => void): void;
 }
 
 /**
@@ -26,15 +28,26 @@ export class PeerRequests {
   #waitingSinceMs: number | null = null;
   #failure: Error | null = null;
   #rejectWait: ((error: Error) => void) | null = null;
+  #onPart: ((nowMs: number) => void) | null = null;
 
-  constructor(requests: AsyncIterable<Uint8Array>, dependencies: { readonly clock: Clock }) {
+  constructor(
+    requests: AsyncIterable<Uint8Array>,
+    dependencies: { readonly clock: Clock; readonly context: PeerCallContext },
+  ) {
     this.#iterator = requests[Symbol.asyncIterator]();
     this.#clock = dependencies.clock;
+    // On a thin link, one request can take longer than a peer may be silent.
+    dependencies.context.onRequestPart?.(() => {
+      if (this.#waitingSinceMs !== null) {
+        this.#waitingSinceMs = this.#clock.now();
+        this.#onPart?.(this.#waitingSinceMs);
+      }
+    });
   }
 
   /**
-   * The time at which the pending call of `next` began to wait for the peer's next request on this
-   * stream, or null if no call is waiting.
+   * The time since which the pending call of `next` has heard nothing from the peer on this stream,
+   * or null if no call is waiting.
    */
   get waitingSinceMs(): number | null {
     return this.#waitingSinceMs;
@@ -58,6 +71,11 @@ export class PeerRequests {
       this.#waitingSinceMs = null;
       this.#rejectWait = null;
     }
+  }
+
+  /** Calls `callback` for each part of a request that arrives while `next` waits for the rest. */
+  onPart(callback: (nowMs: number) => void): void {
+    this.#onPart = callback;
   }
 
   /**

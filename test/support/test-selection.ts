@@ -37,6 +37,7 @@ export const SLOW: readonly string[] = [
   "test/unit/bench/calls.test.ts",
   "test/unit/cli/raftctl/check/check.test.ts",
   "test/unit/etcd-client/any-member.test.ts",
+  "test/unit/etcd-client/distance.test.ts",
   "test/unit/etcd-client/kv-client.test.ts",
   "test/unit/cli/raftctl/snapshot/saved-folder.test.ts",
   "test/unit/cli/raftctl/status/status.test.ts",

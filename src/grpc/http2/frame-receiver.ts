@@ -1,5 +1,10 @@
 import type { TokenBucket } from "../../utils/token-bucket.ts";
-import { CONNECTION_WINDOW_BYTES, HEADER_LIST_BYTES_MAX, STREAM_WINDOW_BYTES } from "../limits.ts";
+import {
+  CONNECTION_WINDOW_BYTES,
+  HEADER_LIST_BYTES_MAX,
+  STREAM_WINDOW_BYTES,
+  UPLOAD_WINDOW_BYTES,
+} from "../limits.ts";
 import { FrameReader } from "./frame-reader.ts";
 import type { FrameSender } from "./frame-sender.ts";
 import { HeaderAssembly, type HeaderSection } from "./header-assembly.ts";
@@ -16,6 +21,7 @@ import {
   FRAME,
   type Http2ErrorCode,
   PREFACE,
+  SETTING,
 } from "./protocol.ts";
 import { type RequestHeaders, RequestHeadersReader, trailersFault } from "./request-headers.ts";
 import type { ClosedBy, StreamTable } from "./stream-table.ts";
@@ -98,6 +104,8 @@ export class FrameReceiver {
    */
   #resettableCount = 0;
   #window: number;
+  /** The window with which a new stream begins. */
+  #streamWindow: number;
   #consumedBytes = 0;
   /** True when no new requests are accepted. */
   #isDraining = false;
@@ -106,6 +114,7 @@ export class FrameReceiver {
     this.#streamsMax = options.streamsMax;
     this.#windows = options.windows;
     this.#window = options.windows.connectionBytes;
+    this.#streamWindow = options.windows.streamBytes;
     this.#ofStreams = dependencies;
     this.#sender = dependencies.sender;
     this.#streams = dependencies.streams;
@@ -299,7 +308,19 @@ export class FrameReceiver {
       throw ofStream(stream, ERROR_CODE.PROTOCOL_ERROR, text);
     }
     stream.isRemoteEnded = true;
+    if (stream.bodyBytes > this.#streamWindow && this.#streamWindow < UPLOAD_WINDOW_BYTES) {
+      this.#widenForUploads();
+    }
     stream.listener?.receiveEnd();
+  }
+
+  /** The setting also widens the windows of the open streams (RFC 9113 section 6.9.2). */
+  #widenForUploads(): void {
+    for (const stream of this.#streams.open) {
+      stream.receiveWindow += UPLOAD_WINDOW_BYTES - this.#streamWindow;
+    }
+    this.#streamWindow = UPLOAD_WINDOW_BYTES;
+    this.#sender.settings([[SETTING.INITIAL_WINDOW_SIZE, UPLOAD_WINDOW_BYTES]]);
   }
 
   /** Ignores or rejects a frame for a stream that is not open (RFC 9113 section 5.1). */
@@ -397,7 +418,7 @@ export class FrameReceiver {
     const stream = new Http2Stream(
       {
         id: streamId,
-        receiveWindow: this.#windows.streamBytes,
+        receiveWindow: this.#streamWindow,
         sendWindow: this.#sender.initialWindow,
         contentLength: request.kind === "request" ? request.headers.contentLength : null,
       },

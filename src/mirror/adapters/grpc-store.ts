@@ -1,7 +1,7 @@
 import { toCopiedChange, toKeyspaceFacts } from "../../api/keyspaces/keyspace-messages.ts";
 import { unless } from "../../etcd-client/call-failure.ts";
 import { ARCHIVE, KV, LEASE, SPACES } from "../../gen/methods.ts";
-import { raft } from "../../gen/proto.js";
+import { type etcdserverpb, raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { bytesOf } from "../entries.ts";
 import type { Target } from "../ports.ts";
@@ -12,12 +12,25 @@ import type { Int64 } from "../../utils/bytes.ts";
 import { prefixRange } from "../../etcd-client/kv-client.ts";
 import { packLeaseIds } from "../../etcd-client/lease-ids.ts";
 import { applyToKeyspace } from "../../etcd-client/keyspace-port.ts";
-import type { MemberLink } from "./member-link.ts";
+import type { Member, MemberLink } from "./member-link.ts";
 
 /** etcd limits a page only by its keys, so their number is adjusted to reach about this size. */
 const PAGE_BYTES = 4 * MIB;
+/**
+ * On a thin link, pages shrink until each takes about this long. Members of earlier releases
+ * disconnect a client that needs 30 seconds for a response, and a broken call loses its whole page.
+ */
+const PAGE_MS = 10_000;
+/** A source may be slow with pages of any size, and tiny pages would then only be more of them. */
+const SLOW_PAGE_BYTES_MIN = MIB / 2;
 const FIRST_PAGE_KEYS = 16;
 const PAGE_KEYS_MAX = 5000;
+
+interface PageRequest {
+  readonly key: Uint8Array;
+  readonly revision: number;
+  readonly limit: number;
+}
 
 /** Reads the keys of an etcd, a RaftCluster or a tenant. A RaftCluster can also be a target. */
 export class GrpcStore implements Target {
@@ -52,24 +65,57 @@ export class GrpcStore implements Target {
     revision: number,
     after?: Uint8Array,
   ): AsyncGenerator<readonly CopiedChange[], void, void> {
-    let key = after === undefined ? this.range.key : Buffer.concat([after, Uint8Array.of(0)]);
-    for (let limit = FIRST_PAGE_KEYS; ; ) {
-      const reading = this.link.read("keys", KV.Range, { ...this.range, key, revision, limit });
-      const response = await unless(limit > 1 ? [RPC_CODE.RESOURCE_EXHAUSTED] : [], reading);
-      if (response === null) {
-        limit = Math.ceil(limit / 8);
-        continue;
-      }
-      const page = response.kvs.map((kv) => toCopiedChange({ kv }));
-      yield page;
-      const last = page.at(-1);
-      if (!response.more || last === undefined) {
+    const key = after === undefined ? this.range.key : keyAfter(after);
+    let reading = this.#page({ key, revision, limit: FIRST_PAGE_KEYS });
+    for (;;) {
+      const { changes, next } = await reading;
+      if (next === null) {
+        yield changes;
         return;
       }
-      key = Buffer.concat([last.key, Uint8Array.of(0)]);
-      const bytes = page.reduce((sum, change) => sum + bytesOf(change), 0);
-      limit = Math.min(PAGE_KEYS_MAX, 4 * limit, Math.ceil((page.length * PAGE_BYTES) / bytes));
+      // The next page travels while the caller works on this one. The latest revision is not read
+      // ahead, because the caller may write to it meanwhile.
+      const ahead = revision === 0 ? null : this.#page(next);
+      // A failure is thrown when its page is due, and does not matter to a caller that stops here.
+      void Promise.allSettled([ahead]);
+      yield changes;
+      reading = ahead ?? this.#page(next);
     }
+  }
+
+  /** Reads at most the requested keys, and returns the request for the page after them. */
+  async #page(
+    request: PageRequest,
+  ): Promise<{ readonly changes: readonly CopiedChange[]; readonly next: PageRequest | null }> {
+    let { limit } = request;
+    let sentMs: number | null = null;
+    const ask = ({ keys }: Member): Promise<etcdserverpb.RangeResponse> => {
+      // The size of the page may be the reason why the attempt before this one has failed.
+      limit = sentMs === null ? limit : Math.ceil(limit / 8);
+      sentMs = performance.now();
+      return keys.call(KV.Range, { ...this.range, ...request, limit });
+    };
+    let response: etcdserverpb.RangeResponse | null = null;
+    while (response === null) {
+      response = await unless(
+        limit > 1 ? [RPC_CODE.RESOURCE_EXHAUSTED] : [],
+        this.link.repeat(ask),
+      );
+    }
+    const tookMs = performance.now() - (sentMs ?? 0);
+    const changes = response.kvs.map((kv) => toCopiedChange({ kv }));
+    const last = changes.at(-1);
+    if (!response.more || last === undefined) {
+      return { changes, next: null };
+    }
+    const bytes = changes.reduce((sum, change) => sum + bytesOf(change), 0);
+    const timelyBytes = Math.max(SLOW_PAGE_BYTES_MIN, (bytes * PAGE_MS) / tookMs);
+    const fitting = Math.ceil((changes.length * Math.min(PAGE_BYTES, timelyBytes)) / bytes);
+    const key = keyAfter(last.key);
+    return {
+      changes,
+      next: { ...request, key, limit: Math.min(PAGE_KEYS_MAX, 4 * limit, fitting) },
+    };
   }
 
   async leaseIds(): Promise<readonly Int64[]> {
@@ -107,4 +153,8 @@ export class GrpcStore implements Target {
   async apply(command: KeyspaceCommand): Promise<number | null> {
     return await this.link.once(({ root }) => applyToKeyspace(root, command));
   }
+}
+
+function keyAfter(key: Uint8Array): Uint8Array {
+  return Buffer.concat([key, Uint8Array.of(0)]);
 }

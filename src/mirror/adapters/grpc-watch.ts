@@ -5,7 +5,7 @@ import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import type { GrpcStore } from "./grpc-store.ts";
 
-/** A watch that brings nothing for this long, although the source is ahead, is given up. */
+/** A watch that brings no data for this long, although the source is ahead, is given up. */
 const STALLED_MS = 120_000;
 
 /** This watch of a mirror's source continues when its connection moves to another member. */
@@ -28,31 +28,29 @@ export class GrpcSourceWatch implements SourceWatch {
 
   async next(): Promise<WatchNews> {
     const { link, range } = this.#store;
-    const stalled = setTimeout(() => this[Symbol.dispose](), STALLED_MS);
-    try {
-      return await link.once(async ({ keys }) => {
-        // After another call has failed, the link has closed the connection of the last watch.
-        if (keys !== this.#connection) {
-          this[Symbol.dispose]();
-          [this.#watch, this.#connection] = [null, keys];
+    return await link.once(async ({ keys }) => {
+      using _limit = keys.traffic.whenStalled({ timeoutMs: STALLED_MS }, () =>
+        this[Symbol.dispose](),
+      );
+      // After another call has failed, the link has closed the connection of the last watch.
+      if (keys !== this.#connection) {
+        this[Symbol.dispose]();
+        [this.#watch, this.#connection] = [null, keys];
+      }
+      for (;;) {
+        this.#watch ??= new GrpcChangeWatch(keys, {
+          firstRevision: this.#firstRevision,
+          signal: link.signal,
+          range,
+          isFragmented: this.#isFragmented,
+        });
+        try {
+          return this.#newsOf(await this.#watch.next(), this.#watch);
+        } catch (error) {
+          this.#recover(error);
         }
-        for (;;) {
-          this.#watch ??= new GrpcChangeWatch(keys, {
-            firstRevision: this.#firstRevision,
-            signal: link.signal,
-            range,
-            isFragmented: this.#isFragmented,
-          });
-          try {
-            return this.#newsOf(await this.#watch.next(), this.#watch);
-          } catch (error) {
-            this.#recover(error);
-          }
-        }
-      });
-    } finally {
-      clearTimeout(stalled);
-    }
+      }
+    });
   }
 
   [Symbol.dispose](): void {

@@ -13,7 +13,7 @@ const UNANSWERED_BYTES_MIN = MIB;
 const ENTRY_BYTES = 64 * 1024;
 const ENTRIES = 128;
 
-function append(index: number): PeerMessage {
+function append(index: number, bytes = ENTRY_BYTES): PeerMessage {
   return {
     type: "append",
     from: 1,
@@ -27,7 +27,7 @@ function append(index: number): PeerMessage {
         type: "normal",
         term: 1,
         index,
-        data: new Uint8Array(ENTRY_BYTES).fill(index),
+        data: new Uint8Array(bytes).fill(index),
         context: new Uint8Array(0),
       },
     ],
@@ -43,14 +43,18 @@ describe("a link whose answers take long", () => {
     }
   });
 
-  async function connect(): Promise<{
+  /** By default, nobody takes the other for dead during a test. */
+  async function connect(
+    timeouts: { electionTimeoutMs: number; snapshotSilenceMaxMs?: number } = {
+      electionTimeoutMs: 150_000,
+    },
+  ): Promise<{
     one: GrpcPeer;
     atOne: RecordingReceiver;
     atTwo: RecordingReceiver;
     proxy: TcpProxy;
   }> {
-    // Nobody takes the other for dead meanwhile.
-    const transport = { queueBytesMax: 64 * MIB, electionTimeoutMs: 150_000 };
+    const transport = { queueBytesMax: 64 * MIB, ...timeouts };
     const two = await createGrpcPeer({ nodeId: 2, transport });
     const one = await createGrpcPeer({ nodeId: 1, transport });
     const proxy = await TcpProxy.start(() => ({ host: "127.0.0.1", port: two.port }));
@@ -102,5 +106,23 @@ describe("a link whose answers take long", () => {
     proxy.heal();
     await untilReal(() => atOne.snapshots.length === 1);
     expect(atOne.snapshots).toEqual([[2, "finished"]]);
+  });
+
+  it("carries an entry and a chunk that each take longer than a peer may be silent", async () => {
+    const { one, atOne, atTwo, proxy } = await connect({
+      electionTimeoutMs: 1000,
+      snapshotSilenceMaxMs: 2000,
+    });
+    proxy.setDistance({ roundTripMs: 200, bytesPerSecond: 400_000 });
+    const acceptedBefore = proxy.accepted;
+
+    one.transport.send(append(1, MIB));
+    const chunks = new TestChunks([new Uint8Array(MIB)]);
+    one.transport.sendSnapshot({ message: snapshotMessage(), chunks });
+    await untilReal(() => atOne.snapshots.length === 1);
+
+    expect(atOne.snapshots).toEqual([[2, "finished"]]);
+    expect(proxy.accepted).toBe(acceptedBefore + 1);
+    await untilReal(() => atTwo.received.length === 1);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { UnreadLimit } from "../../../src/grpc/unread-limit.ts";
+import { disconnectIfUnread, UnreadLimit } from "../../../src/grpc/unread-limit.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
@@ -41,4 +41,22 @@ it("logs a connection once when many of its responses time out together", () => 
       { path: "/s/m", peer, timeoutMs: 30_000 },
     ]),
   );
+});
+
+it("lets a client on a thin link finish a held response, but not one that reads a trickle", () => {
+  const clock = new ManualClock();
+  const [thin, trickle] = [0, 1].map(() => ({ takenBytes: 0, disconnectUnread: vi.fn() }));
+  disconnectIfUnread(thin!, "heldResponse", clock);
+  disconnectIfUnread(trickle!, "heldResponse", clock);
+
+  for (let second = 1; second <= 90; second += 1) {
+    thin!.takenBytes += 100_000;
+    trickle!.takenBytes += 10_000;
+    clock.advance(1000);
+    expect(trickle!.disconnectUnread).toHaveBeenCalledTimes(second < 30 ? 0 : 1);
+  }
+  expect(thin!.disconnectUnread).not.toHaveBeenCalled();
+
+  clock.advance(30_000);
+  expect(thin!.disconnectUnread).toHaveBeenCalledExactlyOnceWith("heldResponse");
 });

@@ -14,7 +14,9 @@ function stream(
   epoch: number,
   clock: ManualClock = new ManualClock(),
 ): IncomingStream {
-  return { from, epoch, formatVersion: 1, requests: new PeerRequests(silence(), { clock }) };
+  const context = { signal: new AbortController().signal, setTrailer: () => undefined };
+  const requests = new PeerRequests(silence(), { clock, context });
+  return { from, epoch, formatVersion: 1, requests };
 }
 
 describe("the registry of incoming streams", () => {
