@@ -5,12 +5,19 @@
  */
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { type FencePlan, fencePlanOf, type MirrorPlan, textOf } from "./plans.ts";
-import type { AlarmPort, Source, SourceControl, KeyspacePort } from "./ports.ts";
+import type { Alarm, AlarmPort, Source, SourceControl, KeyspacePort } from "./ports.ts";
 import { MirrorProblem, Overtaken } from "./problems.ts";
 
 /** An alarm's invented member id consists of the mirror's mark and the number of the fence. */
 const FENCES_MAX: number = 2 ** 24;
 export const MARKS_MAX: number = 2 ** 28;
+
+/** A proxy hides etcd's errors and the progress of watches, and may show only some of the keys. */
+export const BEHIND_PROXY =
+  "the mirror reaches etcd through etcd grpc-proxy, which can hide keys and the fence. Give the mirror the addresses of etcd's members, and a prefix instead of the proxy's namespace";
+const FENCED_BY_OTHERS = "another mirror has fenced";
+const OTHERS_ADVICE =
+  "Its clients may already use that mirror's target. Disarm the alarm only if that target was never opened, or has been given up";
 
 type Owner = Pick<MirrorPlan, "name" | "mark">;
 
@@ -23,8 +30,10 @@ export interface Fence {
    */
   raise(number: number, seen?: KeyspaceFacts): Promise<number>;
   isRaised(number: number): Promise<boolean>;
-  /** Raises the fence again unless the source refuses writes. Returns true if it had to. */
-  restore(number: number, seen?: KeyspaceFacts): Promise<boolean>;
+  /** Returns true if the fence is raised, and the source refuses writes. */
+  stopsWrites(number: number): Promise<boolean>;
+  /** Raises a fence that was lifted, or that has lost its effect. */
+  raiseAgain(number: number, seen?: KeyspaceFacts): Promise<void>;
   /** Returns true if this fence stops the writes, and no other mirror has fenced the source too. */
   holdsAlone(number: number): Promise<boolean>;
   liftBelow(number: number): Promise<void>;
@@ -46,11 +55,21 @@ export async function describeGate(control: SourceControl): Promise<KeyspaceFact
 }
 
 /** @throws MirrorProblem if the source's clients may have moved to another copy than this one. */
-export async function checkServing({ control, text }: Source, { mark }: Owner): Promise<void> {
+export async function checkServing(source: Source, { mark }: Owner): Promise<void> {
+  const { control, etcd, text } = source;
+  if ((await etcd?.corruptMembers())?.some((id) => isFenceOfOthers(id, mark)) === true) {
+    throw new MirrorProblem("SourceClosed", `${FENCED_BY_OTHERS} ${text}. ${OTHERS_ADVICE}`);
+  }
   const facts = await describeGate(control);
   if (facts !== undefined && isClosedByOthers(facts, mark)) {
     throw new MirrorProblem("SourceClosed", `another mirror or a restore has closed ${text}`);
   }
+}
+
+/** The ids of real members are random numbers of 64 bits, so they are nearly always larger. */
+function isFenceOfOthers(memberId: number, mark: number): boolean {
+  const owner = Math.floor(memberId / FENCES_MAX);
+  return owner > 0 && owner < MARKS_MAX && owner !== mark;
 }
 
 function isClosedByOthers({ space, gate, isClusterClosed }: KeyspaceFacts, mark: number): boolean {
@@ -73,10 +92,14 @@ class AlarmFence implements Fence {
   async whyNotRaise(): Promise<string | null> {
     // No fence has the number 0, so this only tests the permission to change alarms.
     await this.#alarms.disarm(this.#firstId);
-    const [other] = (await this.#list()).others;
+    const { others } = await this.#list();
+    const [other] = others;
+    if (others.some(({ memberId }) => isFenceOfOthers(memberId, this.#firstId / FENCES_MAX))) {
+      return `${FENCED_BY_OTHERS} it. ${OTHERS_ADVICE}`;
+    }
     return other === undefined
       ? null
-      : `the source already has a ${other} alarm. Remove its cause, and run etcdctl alarm disarm`;
+      : `the source already has a ${other.type} alarm. Remove its cause, and run etcdctl alarm disarm`;
   }
 
   async raise(number: number): Promise<number> {
@@ -88,16 +111,16 @@ class AlarmFence implements Fence {
     return (await this.#list()).own.includes(number);
   }
 
-  async restore(number: number): Promise<boolean> {
-    if (await this.isRaised(number)) {
-      if (await this.#alarms.refusesWrites()) {
-        return false;
-      }
-      // In etcd 3.5, a NOSPACE alarm ends the effect of a listed fence until that is raised anew.
+  async stopsWrites(number: number): Promise<boolean> {
+    return (await this.isRaised(number)) && (await this.#alarms.refusesWrites());
+  }
+
+  async raiseAgain(number: number): Promise<void> {
+    // In etcd 3.5, a NOSPACE alarm ends the effect of a listed fence until that is raised anew.
+    if ((await this.isRaised(number)) && !(await this.#alarms.refusesWrites())) {
       await this.liftBelow(number + 1);
     }
     await this.raise(number);
-    return true;
   }
 
   async holdsAlone(number: number): Promise<boolean> {
@@ -114,16 +137,16 @@ class AlarmFence implements Fence {
     }
   }
 
-  /** Returns the numbers of this mirror's fences, and the types of all other alarms. */
-  async #list(): Promise<{ readonly own: number[]; readonly others: string[] }> {
+  /** Returns the numbers of this mirror's fences, and all other alarms. */
+  async #list(): Promise<{ readonly own: number[]; readonly others: Alarm[] }> {
     const own: number[] = [];
-    const others: string[] = [];
+    const others: Alarm[] = [];
     for (const { memberId, type } of await this.#alarms.list()) {
       const number = memberId - this.#firstId;
       if (type === "CORRUPT" && number >= 0 && number < FENCES_MAX) {
         own.push(number);
       } else {
-        others.push(type);
+        others.push({ memberId, type });
       }
     }
     return { own, others };
@@ -174,12 +197,12 @@ class GateFence implements Fence {
     return this.#ownPlan(await this.#port.describe())?.fence === number;
   }
 
-  async restore(number: number, seen?: KeyspaceFacts): Promise<boolean> {
-    if (await this.isRaised(number)) {
-      return false;
-    }
+  async stopsWrites(number: number): Promise<boolean> {
+    return await this.isRaised(number);
+  }
+
+  async raiseAgain(number: number, seen?: KeyspaceFacts): Promise<void> {
     await this.raise(number, seen);
-    return true;
   }
 
   async holdsAlone(number: number): Promise<boolean> {

@@ -1,22 +1,44 @@
-import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
-import { describeGate, fenceOf } from "./fences.ts";
-import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
-import type { Source, SourceWatch } from "./ports.ts";
+import { isDeepStrictEqual } from "node:util";
+import { type CopiedChange, type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
+import { differences } from "./differences.ts";
+import { describeGate, fenceOf } from "./fences.ts";
+import { landmarkOf } from "./forks.ts";
+import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
+import type { MirrorClock, Source, SourceWatch, Target } from "./ports.ts";
+import { hasReason } from "./problems.ts";
+import { revisionAfterLoss } from "./requests.ts";
 
 /** What a guard has found: the source is fenced, was fenced again, or is no longer its concern. */
-export type GuardFinding = "fenced" | "fencedAgain" | "unfenced" | "restoring" | "superseded";
+export type GuardFinding =
+  | "fenced"
+  | "fencedAgain"
+  | "unfenced"
+  | "restoring"
+  | "superseded"
+  | "exported";
+
+interface GuardParts {
+  readonly source: Source;
+  readonly target: Target;
+  readonly clock: MirrorClock;
+}
 
 /** After a promotion, keeps the fence in place and looks for writes that the target lacks. */
 export class Guard implements Disposable {
   readonly #source: Source;
+  readonly #target: Target;
   readonly #plan: MirrorPlan;
   readonly #promoted: Promoted;
+  /** Up to this revision, the source is known to have no write that the target lacks. */
   #position: number;
+  #isHistoryChecked = false;
   #watch: SourceWatch | null = null;
 
-  constructor(source: Source, plan: MirrorPlan, promoted: Promoted) {
+  constructor(parts: GuardParts, plan: MirrorPlan, promoted: Promoted) {
+    const { source, target } = parts;
     this.#source = source;
+    this.#target = target;
     this.#plan = plan;
     this.#promoted = promoted;
     this.#position = promoted.position;
@@ -33,15 +55,30 @@ export class Guard implements Disposable {
     if (fence === null || mode === "clientsStopped") {
       return "unfenced";
     }
-    return (await fence.restore(number, seen)) ? "fencedAgain" : "fenced";
+    if (await fence.stopsWrites(number)) {
+      return "fenced";
+    }
+    if (await this.#isExport()) {
+      return "exported";
+    }
+    await fence.raiseAgain(number, seen);
+    return "fencedAgain";
   }
 
-  /** Returns true if the source has been written since the promotion. */
+  /** Returns true if the source has, or after a rollback may have, writes that the target lacks. */
   async findsWrites(): Promise<boolean> {
     const source = this.#source;
     // Without a fence, leases go on deleting their keys, which is harmless.
     const countsDeletions = this.#promoted.mode !== "clientsStopped";
     const revision = await source.revision();
+    if (revision < this.#position || (!this.#isHistoryChecked && (await this.#hasForked()))) {
+      if (await this.#differs(revision)) {
+        return true;
+      }
+      this[Symbol.dispose]();
+      this.#position = revision;
+    }
+    this.#isHistoryChecked = true;
     if (countsDeletions && source.id.space === WHOLE_KEYSPACE && source.id.prefix === "") {
       return revision > this.#position;
     }
@@ -50,8 +87,9 @@ export class Guard implements Disposable {
       const news = await this.#watch.next();
       if (news.kind === "lost") {
         this[Symbol.dispose]();
+        const isWritten = await this.#hasNewerRecord();
         this.#position = revision;
-        return await this.#hasNewerRecord();
+        return isWritten;
       }
       if (news.changes.some(({ record }) => countsDeletions || record !== null)) {
         return true;
@@ -66,13 +104,48 @@ export class Guard implements Disposable {
     this.#watch = null;
   }
 
+  /** Returns true if the source's revisions up to the position are not those that were copied. */
+  async #hasForked(): Promise<boolean> {
+    const { isForked = false, landmark } = this.#promoted;
+    if (isForked || landmark === undefined) {
+      return isForked;
+    }
+    try {
+      const put = await this.#source.record(Buffer.from(landmark.key, "base64"), landmark.revision);
+      const changes = put === null ? [] : [put];
+      return !isDeepStrictEqual(landmarkOf({ changes, part: "whole" }), { landmark });
+    } catch (error) {
+      if (!hasReason(error, "SourceCompacted")) {
+        throw error;
+      }
+      return false;
+    }
+  }
+
+  /**
+   * After a rollback, revisions no longer tell which writes are new. The source is harmless only if
+   * it equals the target, apart from the keys that were created after the source's revision.
+   */
+  async #differs(revision: number): Promise<boolean> {
+    const lists = { source: this.#source.pages(0), target: createdUpTo(this.#target, revision) };
+    return (await differences(lists, { isExact: false }).next()).done !== true;
+  }
+
   async #hasNewerRecord(): Promise<boolean> {
     for await (const page of this.#source.pages(0)) {
-      if (page.some(({ revision }) => revision > this.#promoted.position)) {
+      if (page.some(({ revision }) => revision > this.#position)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Returns true if the source is an etcd that was restored from an export of the open target. */
+  async #isExport(): Promise<boolean> {
+    const { mode, position, earlierExport } = this.#promoted;
+    const exported = (await this.#source.etcd?.exportedRevision()) ?? null;
+    const opened = mode === "sourceIsGone" ? revisionAfterLoss(position) : position;
+    return exported !== null && exported >= opened && exported !== earlierExport;
   }
 
   /** Returns true if the source no longer has the data that this mirror has moved away. */
@@ -86,5 +159,14 @@ export class Guard implements Disposable {
       (later?.kind === "promoted" && later.fence > sourceAttempt) ||
       isNewTenant
     );
+  }
+}
+
+async function* createdUpTo(
+  target: Target,
+  revision: number,
+): AsyncGenerator<readonly CopiedChange[], void, void> {
+  for await (const page of target.pages(0)) {
+    yield page.filter(({ record }) => record !== null && record.createRevision <= revision);
   }
 }

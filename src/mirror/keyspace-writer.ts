@@ -1,6 +1,7 @@
 import {
   type CloseKeyspace,
   type CopyContents,
+  type Gate,
   NO_CONTENTS,
   type OpenKeyspace,
   type KeyspaceCommand,
@@ -31,6 +32,7 @@ export class KeyspaceWriter {
   readonly #keyspace: string;
   #attempt: number;
   #step: number;
+  #isTolerated: ((gate: Gate) => boolean) | null = null;
 
   constructor({ space, gate, progress }: KeyspaceFacts, dependencies: KeyspaceWriterDependencies) {
     this.#dependencies = dependencies;
@@ -41,6 +43,11 @@ export class KeyspaceWriter {
 
   get attempt(): number {
     return this.#attempt;
+  }
+
+  /** Lets the writer continue in the next attempt if somebody else writes the expected plan. */
+  tolerate(isExpected: (gate: Gate) => boolean): void {
+    this.#isTolerated = isExpected;
   }
 
   async close(fields: Pick<CloseKeyspace, "state" | "copiesUsers" | "plan">): Promise<number> {
@@ -73,7 +80,12 @@ export class KeyspaceWriter {
         if (revision !== null) {
           return revision;
         }
-        const facts = tries === 1 ? null : await port.describe();
+        const facts = tries === 1 && this.#isTolerated === null ? null : await port.describe();
+        if (facts?.gate.attempt === this.#attempt + 1 && this.#isTolerated?.(facts.gate) === true) {
+          this.#attempt += 1;
+          const next = { ...command, attempt: this.#attempt };
+          return isLastApplied(next, facts) ? facts.revision : await this.#send(next);
+        }
         if (facts !== null && isLastApplied(command, facts)) {
           return facts.revision;
         }

@@ -41,7 +41,10 @@ export class StatusBoard {
     const { phase, detail, position, caughtUpAtMs } = this.#note;
     const { sourceRevision, isSourceWritten } = this;
     const problem = isSourceWritten
-      ? new MirrorProblem("SourceWritten", `the source has changes after revision ${position}`)
+      ? new MirrorProblem(
+          "SourceWritten",
+          `the source differs from its copy of revision ${position}`,
+        )
       : this.problem;
     const hasLag = caughtUpAtMs !== null && phase !== "Promoted";
     return {

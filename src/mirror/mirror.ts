@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import type { KeyspaceFacts } from "../model/keyspaces.ts";
+import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
-import { claimTarget, hasOwnKeys } from "./claim.ts";
+import { type Claim, claimTarget, hasOwnKeys } from "./claim.ts";
 import { fenceOf, MARKS_MAX } from "./fences.ts";
 import { Guard, type GuardFinding } from "./guard.ts";
 import { keepUp, liftOldFences } from "./keep-up.ts";
@@ -17,6 +17,9 @@ import {
 } from "./plans.ts";
 import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
 import { hasReason, MirrorProblem, Overtaken, type ProblemReason } from "./problems.ts";
+import { sitOutPause } from "./requests.ts";
+import { probeSource } from "./source-probe.ts";
+import { sourceRevision } from "./source-reads.ts";
 import { RunLife } from "./run-life.ts";
 import type { Run } from "./run.ts";
 import { KeyspaceWriter } from "./keyspace-writer.ts";
@@ -42,6 +45,7 @@ const FINDINGS: Readonly<Record<GuardFinding, string>> = {
   fencedAgain: "the source was open for writes, so the mirror has fenced it",
   unfenced: "the target is open, and the source is not fenced",
   superseded: "a later mirror has taken over, so this mirror can be deleted",
+  exported: "the source was restored from an export of the target, so this mirror can be deleted",
   restoring: "a tenant restore is in progress, after which the mirror checks the fence again",
 };
 
@@ -75,7 +79,11 @@ export class Mirror {
   #foreignMark: number | null = null;
   /** The promotion that this process has guarded. Afterwards it never starts another copy. */
   #promoted: Promoted | null = null;
-  #failedCopy: { readonly facts: KeyspaceFacts; readonly atMs: number } | null = null;
+  #failedCopy: {
+    readonly facts: KeyspaceFacts;
+    readonly atMs: number;
+    readonly problem: MirrorProblem;
+  } | null = null;
 
   constructor(options: MirrorOptions, dependencies: MirrorDependencies) {
     this.#options = options;
@@ -124,8 +132,8 @@ export class Mirror {
       this.#board.isSourceWritten = false;
       const finding = isBeingRestored(facts.gate) ? "restoring" : "superseded";
       await this.#showPromoted(this.#promoted, FINDINGS[finding], signal);
-    } else if (this.#sparesSource(facts)) {
-      await clock.sleep(RETRY_MS, signal);
+    } else if (plan?.name === this.#options.name && isPaused(plan)) {
+      await sitOutPause({ facts, plan }, { port: target, clock, signal });
     } else {
       await this.#work(target, facts, life);
     }
@@ -169,24 +177,54 @@ export class Mirror {
     }
   }
 
-  #sparesSource({ limitBytes, spareBytes, requestBytesMax, gate }: KeyspaceFacts): boolean {
+  /** @throws the problem of the last copy, if another copy would meet it again. */
+  async #spareSource(run: Run): Promise<void> {
+    const { limitBytes, spareBytes, requestBytesMax, gate } = run.facts;
     const failed = this.#failedCopy;
-    return (
+    const isUnchanged =
       failed !== null &&
       Math.abs(this.#dependencies.clock.now() - failed.atMs) < COPY_RETRY_MS &&
       gate.attempt === failed.facts.gate.attempt &&
       limitBytes === failed.facts.limitBytes &&
       requestBytesMax === failed.facts.requestBytesMax &&
-      (spareBytes ?? 0) <= 1.1 * (failed.facts.spareBytes ?? 0)
-    );
+      (spareBytes ?? 0) <= 1.1 * (failed.facts.spareBytes ?? 0);
+    if (isUnchanged && run.log.note.fork === undefined) {
+      // The note must go on showing that the source responds.
+      await sourceRevision(run);
+      await run.log.write({});
+      throw failed.problem;
+    }
+  }
+
+  async #claim(
+    source: Source,
+    target: Target,
+    facts: KeyspaceFacts,
+    signal: AbortSignal,
+  ): Promise<Claim> {
+    const { clock, random } = this.#dependencies;
+    const { name, process } = this.#options;
+    const newMark = 1 + Math.floor(random() * (MARKS_MAX - 1));
+    try {
+      return await claimTarget({ ...this.#options, newMark, source, target, facts });
+    } catch (error) {
+      const [plan, note] = [mirrorPlanOf(facts.gate), noteOf(facts)];
+      const isOwn = plan?.name === name && isDeepStrictEqual(plan.source, source.id);
+      if (hasReason(error, "TargetLessProtected") && isOwn && note !== null) {
+        // The mirror has stopped following, but a failover must learn that the source responds.
+        const lastRead = { revision: await source.revision(), atMs: clock.now() };
+        const writer = new KeyspaceWriter(facts, { port: target, clock, signal });
+        await writer.copy({}, textOf({ ...note, process, lastRead }));
+      }
+      throw error;
+    }
   }
 
   async #work(target: Target, found: KeyspaceFacts, life: RunLife): Promise<void> {
     const { signal } = life;
-    const { connectSource, clock, random } = this.#dependencies;
+    const { connectSource, clock } = this.#dependencies;
     const source = await connectSource(signal);
-    const newMark = 1 + Math.floor(random() * (MARKS_MAX - 1));
-    const claim = await claimTarget({ ...this.#options, newMark, source, target, facts: found });
+    const claim = await this.#claim(source, target, found, signal);
     const { plan, copiesUsers } = claim;
     const closing = { state: "target", copiesUsers, plan: textOf(plan) } as const;
     const writer = new KeyspaceWriter(found, { port: target, clock, signal });
@@ -213,17 +251,25 @@ export class Mirror {
       process: this.#options.process,
       run: `${this.#options.process}/${this.#runs}`,
       attempt: writer.attempt,
+      // Whether an etcd logs clients in by their certificates is only found out by a promotion.
+      requiresLogin:
+        source.authMode === "Require" ||
+        source.id.space !== WHOLE_KEYSPACE ||
+        (source.etcd !== null && stored?.requiresLogin === true),
     };
     const run = this.#newRun({ source, target, facts, signal }, note);
     await liftOldFences(run, plan);
+    await this.#spareSource(run);
     await run.log.write({});
     run.log.beat().catch((error: unknown) => life.end(error));
+    probeSource(run, connectSource).catch((error: unknown) => life.end(error));
     try {
       await keepUp(run, plan, () => life.hold());
     } catch (error) {
       const isTooLarge = hasReason(error, "TargetTooSmall") || hasReason(error, "ScratchFailed");
       const wasCopying = run.log.note.phase === "Copying";
-      this.#failedCopy = isTooLarge && wasCopying ? { facts, atMs: clock.now() } : null;
+      this.#failedCopy =
+        isTooLarge && wasCopying ? { facts, atMs: clock.now(), problem: error } : null;
       throw error;
     }
   }
@@ -237,10 +283,11 @@ export class Mirror {
       board.problem = null;
     }
     const noted = (note: MirrorNote): void => board.noted(note);
+    const log = new TargetLog(facts, first, { port: target, clock, signal, noted });
     return {
       ...parts,
       clock,
-      log: new TargetLog(facts, first, { port: target, clock, signal, noted }),
+      log,
       bytesPerSecond: this.#options.bytesPerSecond,
       newSpool: () => newSpool(signal),
       observer: {
@@ -254,6 +301,7 @@ export class Mirror {
         },
         sourceRevision: (revision) => {
           board.sourceRevision = revision;
+          log.update({ lastRead: { atMs: clock.now(), revision } });
         },
       },
     };
@@ -299,7 +347,7 @@ export class Mirror {
     readonly signal: AbortSignal;
   }): Promise<void> {
     const { plan, promoted, target, facts, signal } = parts;
-    const { connectSource, event } = this.#dependencies;
+    const { connectSource, event, clock } = this.#dependencies;
     const board = this.#board;
     const show = (detail: string): Promise<void> => this.#showPromoted(promoted, detail, signal);
     try {
@@ -307,7 +355,7 @@ export class Mirror {
       if (!isDeepStrictEqual(source.id, plan.source)) {
         return await show("the target is open, and the source's endpoints lead to another cluster");
       }
-      using guard = new Guard(source, plan, promoted);
+      using guard = new Guard({ source, target, clock }, plan, promoted);
       while ((await target.describe()).gate.attempt === facts.gate.attempt) {
         const finding = await guard.holdFence();
         if (finding === "fencedAgain") {
@@ -316,6 +364,7 @@ export class Mirror {
         board.isSourceWritten =
           finding !== "superseded" &&
           finding !== "restoring" &&
+          finding !== "exported" &&
           (board.isSourceWritten || (await guard.findsWrites()));
         await show(FINDINGS[finding]);
       }
@@ -326,4 +375,8 @@ export class Mirror {
       await show("the target is open, and the source does not respond");
     }
   }
+}
+
+function isPaused({ stage }: MirrorPlan): boolean {
+  return stage.kind === "mirroring" && stage.isPaused === true;
 }

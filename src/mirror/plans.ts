@@ -22,6 +22,8 @@ export interface PromotionRequest {
   readonly mode: "planned" | "clientsStopped";
   readonly isDryRun: boolean;
   readonly atMs: number;
+  /** Older releases of `promote` do not set this, and older mirrors ignore it. */
+  readonly needsConfirmation?: true;
 }
 
 /** How a request ended that did not open the target. Only a dry run can be a success. */
@@ -42,11 +44,23 @@ export interface Promoted {
   readonly hidesHistory: boolean;
   /** The time from raising the fence until the target was asked to open. */
   readonly fencedMs: number;
+  /** True if the source had been set back before a failover. */
+  readonly isForked?: boolean;
+  /** After a failover, this tells whether a source that returns has been set back meanwhile. */
+  readonly landmark?: NonNullable<MirrorNote["landmark"]>;
+  /** The revision of the export from which the fenced etcd had itself been restored. */
+  readonly earlierExport?: number | null;
 }
 
 export type Stage =
-  | { readonly kind: "mirroring"; readonly outcome: Outcome | null }
-  | { readonly kind: "requested"; readonly request: PromotionRequest }
+  /** A paused mirror writes nothing for some seconds, so that a failover can open the target. */
+  | { readonly kind: "mirroring"; readonly outcome: Outcome | null; readonly isPaused?: true }
+  /** A confirmation holds only for the run that has asked for it. */
+  | {
+      readonly kind: "requested";
+      readonly request: PromotionRequest;
+      readonly confirmedRun?: string;
+    }
   /** Only the run that is named here may open the target in this attempt. */
   | { readonly kind: "fencing"; readonly request: PromotionRequest; readonly run: string }
   | Promoted;
@@ -106,6 +120,12 @@ export interface MirrorNote {
   readonly landmark?: { readonly key: string; readonly revision: number; readonly digest: string };
   /** Says how the mirror has noticed that its source was set back to older data. */
   readonly fork?: string;
+  /** The source's revision when the mirror last read it, which shows that the source responds. */
+  readonly lastRead?: { readonly atMs: number; readonly revision: number };
+  /** Asks the command that has sent this request to confirm it for this run. */
+  readonly question?: { readonly requestId: string; readonly run: string };
+  /** True if the source is known to refuse anonymous clients. */
+  readonly requiresLogin?: boolean;
 }
 
 type Written = MirrorPlan | FencePlan | MirrorNote;

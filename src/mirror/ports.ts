@@ -33,9 +33,26 @@ export interface KeyspacePort {
 
 export interface Target extends Store, KeyspacePort {}
 
+export interface Alarm {
+  readonly memberId: number;
+  readonly type: string;
+}
+
+/** What a mirror asks only an etcd. */
+export interface EtcdPort {
+  /** True if the endpoints belong to `etcd grpc-proxy`. */
+  readonly isBehindProxy: boolean;
+  /** Returns the member ids of the CORRUPT alarms, as one member knows them. */
+  corruptMembers(): Promise<readonly number[]>;
+  /** This call may add an entry to etcd's log, so it is only made for a promotion. */
+  requiresLogin(): Promise<boolean>;
+  /** Returns the revision of the export that the etcd was restored from, or null. */
+  exportedRevision(): Promise<number | null>;
+}
+
 /** The alarms of an etcd cluster. `raise` and `disarm` concern the alarm CORRUPT. */
 export interface AlarmPort {
-  list(): Promise<readonly { readonly memberId: number; readonly type: string }[]>;
+  list(): Promise<readonly Alarm[]>;
   raise(memberId: number): Promise<void>;
   disarm(memberId: number): Promise<void>;
   /** Sends a write that changes nothing, and returns true if an alarm makes etcd refuse it. */
@@ -62,9 +79,11 @@ export interface Source extends Store {
   /** Names the source for people, such as "etcd 3.6.6 at 10.0.0.1:2379". */
   readonly text: string;
   readonly control: SourceControl;
+  /** This is null for a RaftCluster. */
+  readonly etcd: EtcdPort | null;
   /** True for a whole RaftCluster, whose users can be copied. */
   readonly hasUsers: boolean;
-  /** The authentication mode of a source whose users can be copied. */
+  /** The source's authentication mode, as far as the mirror can tell from its own login. */
   readonly authMode: string;
   /** True for a whole etcd, where each revision has a change, so a jump means lost events. */
   readonly isConsecutive: boolean;

@@ -1,7 +1,8 @@
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { errorText } from "../utils/thrown.ts";
 import { HistoryLost } from "./change-feed.ts";
-import { checkServing, describeGate, type Fence, fenceOf } from "./fences.ts";
+import { CONFIRMATION_MAX_MS, isConfirmed } from "./confirmation.ts";
+import { BEHIND_PROXY, checkServing, describeGate, type Fence, fenceOf } from "./fences.ts";
 import type { Follower } from "./follower.ts";
 import { type MirrorPlan, mirrorPlanOf, type PromotionRequest, withOutcome } from "./plans.ts";
 import { hasReason, MirrorProblem, Overtaken } from "./problems.ts";
@@ -36,6 +37,7 @@ export class Promotion {
   readonly #parts: PromotionParts;
   #plan: MirrorPlan;
   #hidesHistory = true;
+  #earlierExport: number | null = null;
 
   constructor(run: Run, parts: PromotionParts) {
     this.#run = run;
@@ -61,19 +63,31 @@ export class Promotion {
   }
 
   async #promote(): Promise<void> {
-    const { log, clock } = this.#run;
-    const { request } = this.#parts;
+    const { source, log, clock } = this.#run;
+    const { request, follower } = this.#parts;
     if (clock.now() - request.atMs > REQUEST_AGE_MAX_MS) {
       throw new Refusal("the request is more than ten minutes old by the mirror's clock");
     }
-    await log.write({}, { phase: "Verifying", detail: "catching up" });
+    if (source.etcd?.isBehindProxy === true) {
+      throw new Refusal(BEHIND_PROXY);
+    }
+    const login = source.etcd === null ? {} : { requiresLogin: await source.etcd.requiresLogin() };
+    await log.write({}, { phase: "Verifying", detail: "catching up", ...login });
     const fence = request.mode === "planned" ? await this.#checkedFence() : null;
-    await checkServing(this.#run.source, this.#plan);
+    await checkServing(source, this.#plan);
     await this.#verify();
     await (fence === null ? this.#checkQuiet() : this.#comeClose());
     if ((await this.#run.target.describe()).spareBytes === 0) {
       throw new Refusal("the target's volumes are nearly full. Grow them first");
     }
+    const asks = request.needsConfirmation === true && !request.isDryRun;
+    if (asks && !(await isConfirmed(this.#run, { requestId: request.id, follower }))) {
+      throw new Refusal(
+        `the request has expired, because promote did not confirm it within ${CONFIRMATION_MAX_MS / 1000} seconds after the comparison`,
+      );
+    }
+    // Another mirror may have taken the source's clients during the comparison.
+    await checkServing(source, this.#plan);
     if (request.isDryRun) {
       await this.#end(true, "all records are equal, and the mirror can be promoted");
     } else if (fence === null) {
@@ -90,6 +104,7 @@ export class Promotion {
     if (fence === null || reason !== null) {
       throw new Refusal(`the source cannot be fenced, because ${reason}`);
     }
+    this.#earlierExport = (await this.#run.source.etcd?.exportedRevision()) ?? null;
     return fence;
   }
 
@@ -224,6 +239,7 @@ export class Promotion {
       caughtUpAtMs: clock.now(),
       hidesHistory,
       fencedMs,
+      earlierExport: this.#earlierExport,
     } as const;
     await log.open({ ...this.#plan, stage }, { revision: position, hidesHistory });
   }

@@ -11,6 +11,9 @@ import {
 } from "./plans.ts";
 import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
 
+const PAUSE_MAX_MS = 10_000;
+const PAUSE_LOOK_MS = 100;
+
 /** A mirror that has not been promoted, as its target has described it. */
 export interface FoundMirror {
   readonly facts: KeyspaceFacts;
@@ -23,6 +26,50 @@ export async function requestPromotion(
   dependencies: KeyspaceWriterDependencies,
 ): Promise<void> {
   await replan({ facts, plan: { ...plan, stage: { kind: "requested", request } } }, dependencies);
+}
+
+/** Confirms the request if the mirror has finished comparing, and waits for that. */
+export async function confirmIfAsked(
+  { facts, plan }: FoundMirror,
+  requestId: string,
+  dependencies: KeyspaceWriterDependencies,
+): Promise<void> {
+  const { stage } = plan;
+  const { question, run } = noteOf(facts) ?? {};
+  const isAsked = question?.requestId === requestId && question.run === run;
+  if (isAsked && stage.kind === "requested" && stage.request.id === requestId) {
+    const confirmed = { ...plan, stage: { ...stage, confirmedRun: question.run } };
+    if (stage.confirmedRun !== question.run) {
+      await replan({ facts, plan: confirmed }, dependencies);
+    }
+  }
+}
+
+/** Makes the mirror stop writing for a moment, so that a distant command can open the target. */
+export async function pauseMirror(
+  { facts, plan }: FoundMirror,
+  dependencies: KeyspaceWriterDependencies,
+): Promise<void> {
+  if (plan.stage.kind !== "promoted") {
+    const stage = { kind: "mirroring", outcome: null, isPaused: true } as const;
+    await replan({ facts, plan: { ...plan, stage } }, dependencies);
+  }
+}
+
+/** Waits for the command that has paused the mirror, and ends the pause if that has died. */
+export async function sitOutPause(
+  { facts, plan }: FoundMirror,
+  dependencies: KeyspaceWriterDependencies,
+): Promise<void> {
+  const { port, clock, signal } = dependencies;
+  for (let waitedMs = 0; waitedMs < PAUSE_MAX_MS; waitedMs += PAUSE_LOOK_MS) {
+    await clock.sleep(PAUSE_LOOK_MS, signal);
+    if ((await port.describe()).gate.attempt !== facts.gate.attempt) {
+      return;
+    }
+  }
+  const stage = { kind: "mirroring", outcome: null } as const;
+  await replan({ facts, plan: { ...plan, stage } }, dependencies);
 }
 
 /** Afterwards the request can no longer open the target, and the mirror lifts its fence. */
@@ -43,7 +90,7 @@ export function stateWithoutSource({ facts, plan }: FoundMirror): Promoted | nul
   if (note?.mark !== plan.mark || !note.isComplete) {
     return null;
   }
-  const { position, caughtUpAtMs } = note;
+  const { position, caughtUpAtMs, fork, landmark } = note;
   return position === null || caughtUpAtMs === null
     ? null
     : {
@@ -54,6 +101,8 @@ export function stateWithoutSource({ facts, plan }: FoundMirror): Promoted | nul
         caughtUpAtMs,
         hidesHistory: true,
         fencedMs: 0,
+        isForked: fork !== undefined,
+        ...(landmark === undefined ? {} : { landmark }),
       };
 }
 

@@ -1,4 +1,4 @@
-import type { CopyContents, OpenKeyspace, KeyspaceFacts } from "../model/keyspaces.ts";
+import type { CopyContents, Gate, OpenKeyspace, KeyspaceFacts } from "../model/keyspaces.ts";
 import { type MirrorNote, type MirrorPlan, textOf } from "./plans.ts";
 import type { MirrorClock } from "./ports.ts";
 import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
@@ -40,6 +40,11 @@ export class TargetLog {
 
   get attempt(): number {
     return this.#writer.attempt;
+  }
+
+  /** Lets the run continue if somebody else writes the expected plan. */
+  tolerate(isExpected: (gate: Gate) => boolean): void {
+    this.#writer.tolerate(isExpected);
   }
 
   /** Changes the note without writing it. The next entry stores it. */

@@ -2,12 +2,14 @@ import { AUTH, KV, LEASE, MAINTENANCE } from "../../gen/methods.ts";
 import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
 import { codeOf, unless } from "../../etcd-client/call-failure.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { BEHIND_PROXY } from "../fences.ts";
 import { leaseOfRow } from "../lease-rows.ts";
 import type { Source, SourceControl } from "../ports.ts";
 import { MirrorProblem } from "../problems.ts";
 import { type CopiedLease, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { etcdAlarms } from "./etcd-alarms.ts";
+import { examineEtcd, hasLoggedIn } from "./etcd-port.ts";
 import { GrpcStore } from "./grpc-store.ts";
 import { GrpcSourceWatch } from "./grpc-watch.ts";
 import type { MemberLink } from "./member-link.ts";
@@ -31,20 +33,24 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
   const { tenant } = link.side;
   const { header, version } = await link.read("root", MAINTENANCE.Status, {});
   const server = await examine(store, version);
+  const etcd = server.isEtcd ? await examineEtcd(store) : null;
+  const isBehindProxy = etcd?.isBehindProxy === true;
   const { endpoints } = await link.side.options();
   const text = [
     ...(prefix === "" ? [] : [`the prefix ${JSON.stringify(prefix)}`]),
     ...(tenant === "" ? [] : [`the tenant ${tenant}`]),
-    `${server.isEtcd ? `etcd ${version}` : "the RaftCluster"} at ${endpoints[0]}`,
+    `${server.isEtcd ? `etcd ${version}` : "the RaftCluster"} ${isBehindProxy ? "behind a gRPC proxy " : ""}at ${endpoints[0]}`,
   ].join(" of ");
+  const control =
+    prefix === ""
+      ? server.control
+      : unfenced("a fence would also stop the keys outside the prefix");
   const hasUsers = server.hasUsers && prefix === "";
   return {
     id: { clusterId: header?.clusterId ?? 0, space: server.space, prefix },
     text,
-    control:
-      prefix === ""
-        ? server.control
-        : unfenced("a fence would also stop the keys outside the prefix"),
+    control: isBehindProxy ? unfenced(BEHIND_PROXY) : control,
+    etcd,
     hasUsers,
     authMode: server.authMode,
     isConsecutive: server.isEtcd && prefix === "",
@@ -72,7 +78,7 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
   const plain = {
     isEtcd: false,
     space: await tenantPrefix(store),
-    authMode: "Off",
+    authMode: (await hasLoggedIn(link)) ? "Require" : "Off",
     hasUsers: false,
   };
   try {

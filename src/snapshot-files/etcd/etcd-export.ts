@@ -81,7 +81,7 @@ async function writeDatabase(
   const revision = machine.revision();
   const keys = await writer.writeBucket(entriesOf(past, { revision, compactedRevision, signal }));
   const leases = await writer.writeBucket(Readable.from(leaseEntries(view)));
-  const auth = etcdUserBuckets(machine.auth.state);
+  const auth = etcdUserBuckets(machine.auth.state, revision);
   const buckets: readonly (readonly [string, Buffer])[] = [
     ...EMPTY_BUCKETS.map((name) => [name, emptyBucket()] as const),
     ["auth", inlineBucket(auth.auth)],

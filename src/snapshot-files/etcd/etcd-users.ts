@@ -1,3 +1,4 @@
+import { markedAuthRevision } from "../../model/export-mark.ts";
 import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
 import { type Permission, PERMISSION_TYPES } from "../../state-machine/kv/commands/auth-change.ts";
 import {
@@ -15,6 +16,8 @@ import type { BboltEntry } from "./bbolt-format.ts";
 
 const ENABLED = "authEnabled";
 const REVISION = "authRevision";
+/** An export raises the auth revision by this amount as its mark, which an import undoes. */
+const RAISED_BY = "authRevisionRaisedByExport";
 
 /**
  * Reads the users and roles from an etcd database, including the password hashes.
@@ -27,8 +30,11 @@ export async function readEtcdUsers(
 ): Promise<AuthState> {
   const users = new Map<string, User>();
   const roles = new Map<string, Role>();
-  const stored = await file.get("auth", REVISION);
-  const revision = stored?.length === 8 ? Number(stored.readBigUInt64BE()) : 1;
+  const numberAt = async (key: string): Promise<number> => {
+    const stored = await file.get("auth", key);
+    return stored?.length === 8 ? Number(stored.readBigUInt64BE()) : 0;
+  };
+  const revision = Math.max(1, (await numberAt(REVISION)) - (await numberAt(RAISED_BY)));
   for await (const { key, value } of file.entriesReversed("authUsers")) {
     users.set(key.toString(), { ...readUser(new ByteReader(value, { fail })), since: revision });
   }
@@ -63,14 +69,15 @@ export function lostFromEtcd({ users }: AuthState): readonly string[] {
 /** Encodes the users, roles and authentication settings as the entries of etcd's buckets. */
 export function etcdUserBuckets(
   auth: AuthState,
+  keysRevision: number,
 ): Readonly<Record<"auth" | "authUsers" | "authRoles", readonly BboltEntry[]>> {
   const { settings, users, roles } = auth;
-  const revision = Buffer.alloc(8);
-  revision.writeBigUInt64BE(BigInt(settings.revision));
+  const marked = markedAuthRevision(keysRevision);
   return {
     auth: [
       { key: Buffer.from(ENABLED), value: Buffer.of(isEnabledInEtcd(auth) ? 1 : 0) },
-      { key: Buffer.from(REVISION), value: revision },
+      numberEntry(REVISION, marked),
+      numberEntry(RAISED_BY, Math.max(0, marked - settings.revision)),
     ],
     authUsers: entriesOf(users, writeUser),
     authRoles: entriesOf(roles, writeRole),
@@ -100,6 +107,12 @@ export function lostInEtcd(auth: AuthState): readonly string[] {
     );
   }
   return lost;
+}
+
+function numberEntry(key: string, number: number): BboltEntry {
+  const value = Buffer.alloc(8);
+  value.writeBigUInt64BE(BigInt(number));
+  return { key: Buffer.from(key), value };
 }
 
 function entriesOf<Item>(

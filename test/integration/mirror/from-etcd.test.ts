@@ -48,7 +48,7 @@ describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
     await eventually(() => expect(client.delete("absent")).rejects.toThrow("corrupt cluster"));
     expect(await mirror.page("/metrics")).toContain('raft_mirror_phase{phase="Promoted"} 1');
 
-    await mirror.stop();
+    expect(await mirror.stop()).toContain("Promoted: the source was open for writes");
     await disarm(client);
     await (await target.mirror("--from", endpoint)).shows({ reason: "TargetNotEmpty" });
     expect((await target.run("promote", "--yes")).stdout).toContain("was already promoted");

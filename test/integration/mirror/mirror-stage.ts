@@ -10,10 +10,12 @@ import { UserClient } from "../../support/user-client.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
 
 export interface RunningMirror {
+  readonly child: RaftctlChild["child"];
   /** Waits until `/status` has these fields. */
   shows(fields: object): Promise<void>;
   page(path: string): Promise<string>;
-  stop(): Promise<void>;
+  /** Returns the events and changes of the status that the mirror has printed. */
+  stop(): Promise<string>;
 }
 
 /** A member, and raftctl as its owner. Everything ends with the test. */
@@ -43,7 +45,7 @@ export class OwnedCluster {
   }
 
   async run(...args: readonly string[]): Promise<RaftctlEnd> {
-    return await this.#start(args).ended;
+    return await this.start(args).ended;
   }
 
   /** On a busy machine the fencing may exceed its time limit, and is then asked for again. */
@@ -56,13 +58,14 @@ export class OwnedCluster {
   }
 
   async mirror(...args: readonly string[]): Promise<RunningMirror> {
-    const { child, ended } = this.#start(["mirror", "--listen=127.0.0.1:0", ...args]);
+    const { child, ended } = this.start(["mirror", "--listen=127.0.0.1:0", ...args]);
     let printed = "";
     child.stderr?.on("data", (text: string) => (printed += text));
     await eventually(() => expect(printed).toContain("/status"));
     const page = async (path: string): Promise<string> =>
       await (await fetch(`${/see (http:\S+)\/status/.exec(printed)?.[1]}${path}`)).text();
     return {
+      child,
       page,
       shows: (fields) =>
         eventually(async () => {
@@ -73,11 +76,12 @@ export class OwnedCluster {
       stop: async () => {
         child.kill("SIGTERM");
         expect(await ended).toMatchObject({ code: 0 });
+        return (await ended).stdout;
       },
     };
   }
 
-  #start(args: readonly string[]): RaftctlChild {
+  start(args: readonly string[]): RaftctlChild {
     const { folder, shared } = this;
     const all = [...args, "--endpoint", shared.node.addresses.client, "--timeout=120"];
     const running = startRaftctl(all, { folder, tokenFile: join(folder, "token") });
@@ -86,14 +90,16 @@ export class OwnedCluster {
   }
 }
 
-export async function startEtcd(path: string): Promise<{ endpoint: string; client: UserClient }> {
+export async function startEtcd(
+  path: string,
+): Promise<{ etcd: EtcdProcess; endpoint: string; client: UserClient }> {
   const etcd = await EtcdProcess.start(path);
   onTestFinished(() => etcd.stop());
   (await etcd.connect()).close();
   const client = new UserClient(etcd.endpoint);
   onTestFinished(() => client.close());
   await eventually(() => client.list());
-  return { endpoint: etcd.endpoint, client };
+  return { etcd, endpoint: etcd.endpoint, client };
 }
 
 /** Returns all records as one text each, with their revisions and leases. */

@@ -64,7 +64,11 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
     newSpool: (signal) => new FileSpool({ parent, signal }),
     clock: WALL_CLOCK,
     random: Math.random,
-    event: (message) => print(context, { ...running.status(), message }),
+    event: (message) => {
+      // The status may still have the problem that this event has ended.
+      const { phase } = running.status();
+      print(context, { phase, reason: phase, message });
+    },
     copied: (bytes) => metrics.copiedBytesTotal.inc(bytes),
   });
   await using pages = await serveStatusPages(address, {
@@ -121,8 +125,10 @@ function changePrinter(context: CommandContext, running: Mirror): () => void {
   };
 }
 
-function print({ command, terminal }: CommandContext, status: MirrorStatus): void {
-  const { phase, reason, message } = status;
+function print(
+  { command, terminal }: CommandContext,
+  { phase, reason, message }: Pick<MirrorStatus, "phase" | "reason" | "message">,
+): void {
   const time = new Date().toISOString();
   terminal.out(
     command.flags.has("json")

@@ -1,16 +1,17 @@
 import { randomUUID } from "node:crypto";
-import { isDeepStrictEqual } from "node:util";
 import {
   mirrorPlanOf,
   noteOf,
   type Outcome,
-  type Promoted,
   type PromotionRequest,
 } from "../../../mirror/plans.ts";
+import { BEHIND_PROXY } from "../../../mirror/fences.ts";
 import { hasReason, Overtaken } from "../../../mirror/problems.ts";
 import {
   cancelPromotion,
+  confirmIfAsked,
   type FoundMirror,
+  pauseMirror,
   promoteWithoutSource,
   requestPromotion,
   stateWithoutSource,
@@ -24,14 +25,25 @@ import type { CommandContext } from "../shell/context.ts";
 import { pause } from "../../../utils/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
+import { onAbort } from "../../../utils/on-abort.ts";
+import { hasReadSource, MIRROR_ALIVE_MS, observeMirror } from "./failover.ts";
 import { withNamedTarget } from "./named-mirror.ts";
-import { lossOf, nextStepOf, previewOf, promotedBefore, undoCommand } from "./promotion-texts.ts";
+import {
+  incompleteCopy,
+  lossOf,
+  nextStepOf,
+  previewOf,
+  promotedBefore,
+  sourceIsThere,
+  undoCommand,
+  warningsOf,
+} from "./promotion-texts.ts";
 import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
 
 /** Writes are paused until the user switches the clients, so the outcome is polled often. */
 const POLL_MS = 25;
-/** A mirror that reaches its source catches up and says so several times within this time. */
-const SOURCE_ALIVE_MS = 3000;
+/** A mirror of an older release cannot be paused, so its entries may keep overtaking a failover. */
+const OPEN_TRIES_MAX = 60;
 
 const EXCLUSIVE = [
   ["clients-stopped", "source-is-gone"],
@@ -47,6 +59,9 @@ export async function promote(given: CommandContext): Promise<ExitCode> {
       throw usage(`--${one} and --${other} cannot be used together`);
     }
   }
+  if (given.command.flags.has("accept-data-loss") && !given.command.flags.has("source-is-gone")) {
+    throw usage("--accept-data-loss can only be used with --source-is-gone");
+  }
   const context = await withNamedTarget(given);
   return await withKeyspace(context, (keyspace) => new PromoteCommand(context, keyspace).run());
 }
@@ -54,6 +69,7 @@ export async function promote(given: CommandContext): Promise<ExitCode> {
 class PromoteCommand {
   readonly #context: CommandContext;
   readonly #writing: KeyspaceWriterDependencies;
+  readonly #warnings: string[] = [];
 
   constructor(context: CommandContext, keyspace: GrpcStore) {
     this.#context = context;
@@ -100,21 +116,28 @@ class PromoteCommand {
   }
 
   async #planned(found: FoundMirror): Promise<ExitCode> {
-    const { command, invocation, signal } = this.#context;
+    const { command, invocation, signal, terminal } = this.#context;
     const isFenced = !command.flags.has("clients-stopped");
     const isDryRun = command.flags.has("dry-run");
     const reason = whyNotRequest(found, isFenced);
     if (reason !== null) {
       return this.#report(found, "refused", reason);
     }
+    this.#warn(found);
     if (!(await this.#agrees(previewOf(found, { isFenced, invocation })))) {
       return this.#report(found, "refused", "nothing was changed");
     }
     signal.throwIfAborted();
     const id = randomUUID();
     const mode = isFenced ? "planned" : "clientsStopped";
+    const request = { id, mode, isDryRun, atMs: Date.now(), needsConfirmation: true } as const;
+    using _cancelling = onAbort(signal, () =>
+      terminal.note(
+        "cancelling. If you interrupt again, run this command with --cancel to make sure that the promotion does not go ahead",
+      ),
+    );
     try {
-      return await this.#follow(found, { id, mode, isDryRun, atMs: Date.now() });
+      return await this.#follow(found, request);
     } catch (error) {
       throw hasReason(error, "TargetUnreachable")
         ? new CliError(
@@ -139,7 +162,11 @@ class PromoteCommand {
         throw error;
       }
     }
-    const ended = await this.#await((now) => !isPending(now), signal);
+    const ended = await this.#await(async (now) => {
+      this.#warn(now);
+      await this.#confirmIfAsked(now, request);
+      return !isPending(now);
+    }, signal);
     const last = ended ?? (await this.#takeBack());
     const { stage } = last.plan;
     if (stage.kind === "promoted") {
@@ -157,6 +184,18 @@ class PromoteCommand {
     const message = outcome?.message ?? "another request has replaced this one";
     const code = this.#report(last, outcome?.isSuccess === true ? "checked" : "refused", message);
     return signal.aborted ? EXIT_CODE.interrupted : code;
+  }
+
+  async #confirmIfAsked(found: FoundMirror, { id }: PromotionRequest): Promise<void> {
+    const { signal } = this.#context;
+    try {
+      // After Ctrl-C, a confirmation is neither sent nor repeated.
+      await unlessOvertaken(confirmIfAsked(found, id, { ...this.#writing, signal }));
+    } catch (error) {
+      if (!signal.aborted || error !== signal.reason) {
+        throw error;
+      }
+    }
   }
 
   async #cancel(): Promise<ExitCode> {
@@ -203,7 +242,7 @@ class PromoteCommand {
 
   /** Waits as long as the mirror is at work. Returns null once it is not, or `stop` is aborted. */
   async #await(
-    isReached: (found: FoundMirror) => boolean,
+    isReached: (found: FoundMirror) => boolean | Promise<boolean>,
     stop: AbortSignal,
   ): Promise<FoundMirror | null> {
     const { clock, command } = this.#context;
@@ -211,14 +250,14 @@ class PromoteCommand {
     let [step, movedMs] = [-1, clock.now()];
     while (!stop.aborted && clock.now() - movedMs < timeoutSeconds(command) * 1000) {
       const found = await this.#find();
-      if (isReached(found)) {
+      if (await isReached(found)) {
         return found;
       }
       if (found.facts.progress.step !== step) {
         [step, movedMs] = [found.facts.progress.step, clock.now()];
       }
       const note = noteOf(found.facts);
-      const isSilent = note === null || clock.now() - movedMs > SOURCE_ALIVE_MS;
+      const isSilent = note === null || clock.now() - movedMs > MIRROR_ALIVE_MS;
       progress(isSilent ? "waiting for the mirror" : `${note.phase}: ${note.detail}`);
       await pause(POLL_MS, stop);
     }
@@ -227,45 +266,54 @@ class PromoteCommand {
 
   async #withoutSource(first: FoundMirror): Promise<ExitCode> {
     const { command, signal, invocation } = this.#context;
-    await pause(SOURCE_ALIVE_MS, signal);
-    signal.throwIfAborted();
-    const found = await this.#find();
-    const stage = stateWithoutSource(found);
-    if (stage === null) {
-      const message = `the copy is incomplete, so the source never had this state. Restore a backup instead, or open the copy as it is with "${invocation} reopen"`;
-      return this.#report(found, "refused", message);
+    const acceptsLoss = command.flags.has("accept-data-loss");
+    const { found, readsSource } = await observeMirror(first, { find: () => this.#find(), signal });
+    if (found.plan.stage.kind === "promoted") {
+      return this.#report(found, "promoted", promotedBefore(found.plan.stage));
     }
-    // The mirror may store its last success a moment after the source has disappeared.
-    if (stage.caughtUpAtMs !== noteOf(first.facts)?.caughtUpAtMs && (await this.#isAlive(stage))) {
-      const message = "the mirror still reaches the source, so promote it without --source-is-gone";
-      return this.#report(found, "refused", message);
+    const shown = stateWithoutSource(found);
+    if (readsSource && !acceptsLoss) {
+      return this.#report(found, "refused", sourceIsThere(found));
     }
-    if (noteOf(found.facts)?.run !== noteOf(first.facts)?.run) {
-      this.#context.terminal.note(
-        "WARNING: The mirror has just connected to the source, so the source is not gone. Read the mirror's status to see why it does not catch up.",
-      );
+    if (shown === null) {
+      return this.#report(found, "refused", incompleteCopy(invocation));
     }
-    if (!(await this.#agrees(lossOf(found.plan, stage, Date.now())))) {
+    this.#warn(found);
+    if (!(await this.#agrees(lossOf(found, shown, { nowMs: Date.now(), readsSource })))) {
       return this.#report(found, "refused", "nothing was changed");
     }
     if (command.flags.has("dry-run")) {
       return this.#report(found, "checked", "the copy is complete, and can be promoted");
     }
-    // The mirror may go on writing its note, which outdates the entry but not the user's answer.
-    for (;;) {
+    // Each further entry of the mirror outdates the attempt to open, but not the answer.
+    for (let tries = 0; ; tries += 1) {
       const latest = await this.#find();
-      if (!isDeepStrictEqual(stateWithoutSource(latest), stage)) {
+      const stage = stateWithoutSource(latest);
+      const isOver = latest.plan.stage.kind === "promoted" || latest.plan.mark !== found.plan.mark;
+      if (isOver || tries === OPEN_TRIES_MAX) {
         return this.#promoted(latest);
       }
-      await unlessOvertaken(promoteWithoutSource(latest, stage, this.#writing));
+      if (!acceptsLoss && hasReadSource(found, latest)) {
+        return this.#report(latest, "refused", sourceIsThere(latest));
+      }
+      if (stage === null) {
+        return this.#report(latest, "refused", incompleteCopy(invocation));
+      }
+      signal.throwIfAborted();
+      await unlessOvertaken(
+        tries % 3 === 1
+          ? pauseMirror(latest, this.#writing)
+          : promoteWithoutSource(latest, stage, this.#writing),
+      );
     }
   }
 
-  async #isAlive({ caughtUpAtMs }: Promoted): Promise<boolean> {
-    const { signal } = this.#context;
-    await pause(SOURCE_ALIVE_MS, signal);
-    signal.throwIfAborted();
-    return noteOf((await this.#find()).facts)?.caughtUpAtMs !== caughtUpAtMs;
+  /** Prints each warning once, as soon as the mirror has found its reason. */
+  #warn(found: FoundMirror): void {
+    for (const warning of warningsOf(found).filter((one) => !this.#warnings.includes(one))) {
+      this.#warnings.push(warning);
+      this.#context.terminal.note(`WARNING: ${warning}`);
+    }
   }
 
   async #agrees(lines: readonly string[]): Promise<boolean> {
@@ -295,6 +343,7 @@ class PromoteCommand {
     const result = {
       outcome,
       message,
+      warnings: this.#warnings,
       position,
       revision: facts.revision,
       fencedMs: promoted?.fencedMs ?? null,
@@ -310,6 +359,9 @@ function whyNotRequest({ plan, facts }: FoundMirror, isFenced: boolean): string 
   const note = noteOf(facts);
   if ("request" in plan.stage) {
     return "another promotion or dry run is in progress. Wait for it, or end it with --cancel";
+  }
+  if (plan.whyNotFence === BEHIND_PROXY) {
+    return BEHIND_PROXY;
   }
   if (note === null || note.position === null || note.phase === "Copying") {
     return "the mirror has not finished copying. Wait for the phase Following";

@@ -1,5 +1,5 @@
 /** What `promote` tells its user before and after it changes anything. */
-import type { MirrorPlan, Promoted } from "../../../mirror/plans.ts";
+import { type MirrorPlan, noteOf, type Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
 import { WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
@@ -35,6 +35,15 @@ export function previewOf(
   ];
 }
 
+export function warningsOf({ facts }: FoundMirror): readonly string[] {
+  const admitsAll = facts.space === WHOLE_KEYSPACE && facts.authMode !== "Require";
+  return admitsAll && noteOf(facts)?.requiresLogin === true
+    ? [
+        `The source requires a login, but the target's authentication mode is ${facts.authMode}, so clients can read and write all keys without one. Create the users, and set spec.auth.mode to Require.`,
+      ]
+    : [];
+}
+
 /** Returns the command that lifts a fence by hand. */
 export function undoCommand({ control, source }: MirrorPlan, invocation: string): string {
   const tenant = source.space === WHOLE_KEYSPACE ? "" : ` --tenant ${quoteWord(source.space)}`;
@@ -47,7 +56,7 @@ function fenceNotes(plan: MirrorPlan, invocation: string): readonly string[] {
   return [
     ...(isEtcd
       ? [
-          "While the alarm is raised, etcd's /health and /readyz fail, and /livez passes. A liveness probe on /health, as kubeadm before 1.31 sets it, restarts etcd. The alarm survives that.",
+          "While the alarm is raised, etcd's /health and /readyz fail, and /livez passes. A liveness probe on /health restarts etcd, and a startup probe on /health or /readyz, as kubeadm sets it, then keeps restarting it. The alarm survives that.",
         ]
       : []),
     `Until the target opens, Ctrl-C or --cancel lifts the fence. The mirror does so itself if step 3 takes more than ${FENCED_MAX_MS / 1000} seconds.`,
@@ -55,11 +64,32 @@ function fenceNotes(plan: MirrorPlan, invocation: string): readonly string[] {
   ];
 }
 
-export function lossOf(plan: MirrorPlan, stage: Promoted, nowMs: number): readonly string[] {
+export function sourceIsThere({ facts }: FoundMirror): string {
+  const { phase = "Pending", detail = "" } = noteOf(facts) ?? {};
+  return `the mirror still reaches the source (${phase}: ${detail}). Once it is Following, promote it without --source-is-gone, which loses nothing. To see what a failover would lose instead, add --accept-data-loss --dry-run`;
+}
+
+export function incompleteCopy(invocation: string): string {
+  return `the copy is incomplete, so the source never had this state. Restore a backup instead, or open the copy as it is with "${invocation} reopen"`;
+}
+
+export function lossOf(
+  found: FoundMirror,
+  stage: Promoted,
+  { nowMs, readsSource }: { readonly nowMs: number; readonly readsSource: boolean },
+): readonly string[] {
+  const { plan, facts } = found;
+  const { fork } = noteOf(facts) ?? {};
   const seconds = Math.max(0, Math.round((nowMs - stage.caughtUpAtMs) / 1000));
   return [
     `The target has ${plan.sourceText} up to revision ${stage.position}.`,
     `WARNING: Every write that the source accepted after ${new Date(stage.caughtUpAtMs).toISOString()} (${seconds} s ago) may be LOST.`,
+    ...(readsSource ? [lossAtRunningSource(found, stage)] : []),
+    ...(fork === undefined
+      ? []
+      : [
+          `WARNING: The source has been set back (${fork}). The target lacks every write that it has accepted since.`,
+        ]),
     plan.control === "none"
       ? "If the source still runs or returns, both copies accept writes. This source cannot be fenced."
       : "If the source still runs or returns, both copies accept writes until the mirror reaches the source and fences it.",
@@ -67,10 +97,19 @@ export function lossOf(plan: MirrorPlan, stage: Promoted, nowMs: number): readon
   ];
 }
 
+function lossAtRunningSource({ facts }: FoundMirror, { position }: Promoted): string {
+  const revision = noteOf(facts)?.lastRead?.revision;
+  const lost =
+    revision === undefined || revision <= position
+      ? `Whatever it accepts after revision ${position} is LOST.`
+      : `It is at revision ${revision}, so its last ${revision - position} revisions are LOST, and all that follow.`;
+  return `WARNING: The source is NOT gone. ${lost}`;
+}
+
 export function nextStepOf({ control }: MirrorPlan, { mode, position }: Promoted): string {
   const opened = `the target is open, with the source's data up to revision ${position}`;
   return mode === "planned" && control === "alarm"
-    ? `${opened}. Stop the old etcd now, because it still serves stale reads, and switch the clients`
+    ? `${opened}. Stop the old etcd now, because it still serves stale reads and renews leases, and switch the clients`
     : `${opened}. Switch the clients to it`;
 }
 

@@ -40,8 +40,19 @@ export const MIRROR_COMMANDS: readonly CommandRow[] = forTask("Migrate and fail 
     name: "promote",
     usage: "[MIRROR]",
     arguments: { min: 0, kinds: ["text"] },
-    options: ["dry-run", "clients-stopped", "source-is-gone", "cancel", "tenant", "yes", ...CLIENT],
+    options: [
+      "dry-run",
+      "clients-stopped",
+      "source-is-gone",
+      "accept-data-loss",
+      "cancel",
+      "tenant",
+      "yes",
+      ...CLIENT,
+    ],
     explains: {
+      "accept-data-loss":
+        "with --source-is-gone, fail over even if the mirror still reaches the source",
       cancel: "undo an unfinished promotion",
       tenant: "the tenant that is the mirror's target, instead of the whole cluster",
       timeout: "how long to wait for progress",

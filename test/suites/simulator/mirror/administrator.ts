@@ -1,8 +1,15 @@
-import { mirrorPlanOf, noteOf, type PromotionRequest } from "../../../../src/mirror/plans.ts";
+import {
+  type MirrorPlan,
+  mirrorPlanOf,
+  noteOf,
+  type PromotionRequest,
+} from "../../../../src/mirror/plans.ts";
 import { MirrorProblem, Overtaken } from "../../../../src/mirror/problems.ts";
 import {
   cancelPromotion,
+  confirmIfAsked,
   type FoundMirror,
+  pauseMirror,
   promoteWithoutSource,
   requestPromotion,
   stateWithoutSource,
@@ -12,6 +19,15 @@ import { Connection } from "./connection.ts";
 import type { Route } from "./pods.ts";
 import { SimProcess } from "./process.ts";
 import type { World } from "./world.ts";
+
+const POLL_MS = 40;
+
+/**
+ * How a `promote` command behaves. A "released" command never confirms, and its requests do not ask
+ * for that. A "dead" command ends right after its request. With faults, a "current" command may be
+ * paused, be cut off or die at any of its calls.
+ */
+export type CommandKind = "current" | "released" | "dead";
 
 /** Sends the requests of `promote`. They meet faults too, so any of them may have no effect. */
 export class Administrator {
@@ -44,22 +60,86 @@ export class Administrator {
     );
   }
 
-  async request(mode: PromotionRequest["mode"], isDryRun = false): Promise<void> {
+  async request(
+    mode: PromotionRequest["mode"],
+    isDryRun = false,
+    kind: CommandKind = this.#drawKind(),
+  ): Promise<void> {
     this.#requests += 1;
     const request = {
       id: `request ${this.#requests}`,
       mode,
       isDryRun,
       atMs: this.#world.time.now(),
+      ...(kind === "released" ? {} : ({ needsConfirmation: true } as const)),
     };
     await this.#send((found) => requestPromotion(found, request, this.#link));
+    if (kind !== "released") {
+      this.#checkConfirmed(
+        request.id,
+        kind === "current" ? this.#startWaiting(request.id) : () => false,
+      );
+    }
+  }
+
+  #drawKind(): CommandKind {
+    const world = this.#world;
+    return world.hasFault(10) ? "dead" : world.random.chance(20) ? "released" : "current";
+  }
+
+  /** Starts the waiting command. The result says whether it has sent a confirmation. */
+  #startWaiting(id: string): () => boolean {
+    const world = this.#world;
+    const { target } = this.#route;
+    const clock = new SimProcess(world, { name: `promote of ${id}`, mayHalt: true });
+    const { signal } = new AbortController();
+    const link = { port: new Connection(clock, target, { side: "Target", signal }), clock, signal };
+    let hasConfirmed = false;
+    clock.beforeCall = ({ kind }) => {
+      clock.isDead ||= world.hasFault(0.5);
+      hasConfirmed ||= kind === "change" && !clock.isDead;
+    };
+    const wait = async (): Promise<void> => {
+      while (requestOf(target.plan)?.id === id) {
+        await this.#send((found) => confirmIfAsked(found, id, link), link);
+        await clock.sleep(POLL_MS, signal);
+      }
+    };
+    world.spawn(wait());
+    return () => hasConfirmed;
+  }
+
+  /** Checks that the request leads to no fence and no open target before it is confirmed. */
+  #checkConfirmed(id: string, hasConfirmed: () => boolean): void {
+    const { target } = this.#route;
+    const check = (): void => {
+      const { plan } = target;
+      const stage = plan?.stage;
+      const hasGoneOn =
+        (stage?.kind === "fencing" && stage.request.id === id) ||
+        (stage?.kind === "promoted" && stage.mode !== "sourceIsGone");
+      this.#world.expect(!hasGoneOn || hasConfirmed(), "confirmed", `nobody has confirmed ${id}`);
+      if (requestOf(plan)?.id !== id) {
+        target.cluster.observers.delete(check);
+      }
+    };
+    if (requestOf(target.plan)?.id === id) {
+      target.cluster.observers.add(check);
+    }
   }
 
   async cancel(): Promise<void> {
     await this.#send((found) => cancelPromotion(found, this.#link));
   }
 
+  async pause(): Promise<void> {
+    await this.#send((found) => pauseMirror(found, this.#link));
+  }
+
   async giveUpSource(): Promise<void> {
+    if (this.#world.hasFault(20)) {
+      await this.pause();
+    }
     await this.#send(async (found) => {
       const stage = stateWithoutSource(found);
       if (stage !== null) {
@@ -68,9 +148,9 @@ export class Administrator {
     });
   }
 
-  async #send(send: (found: FoundMirror) => Promise<void>): Promise<void> {
+  async #send(send: (found: FoundMirror) => Promise<void>, link = this.#link): Promise<void> {
     try {
-      const facts = await this.#link.port.describe();
+      const facts = await link.port.describe();
       const plan = mirrorPlanOf(facts.gate);
       if (plan !== null && facts.gate.state === "target") {
         await send({ facts, plan });
@@ -82,4 +162,8 @@ export class Administrator {
       this.#world.note(`promote: ${error.message}`);
     }
   }
+}
+
+function requestOf(plan: MirrorPlan | null): PromotionRequest | null {
+  return plan !== null && "request" in plan.stage ? plan.stage.request : null;
 }

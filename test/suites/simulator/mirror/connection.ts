@@ -1,6 +1,7 @@
 /** Implements the ports of a mirror on simulated clusters. */
 import type {
   AlarmPort,
+  EtcdPort,
   Source,
   SourceControl,
   SourceId,
@@ -30,6 +31,7 @@ export class Connection implements Source, Target {
   readonly id: SourceId;
   readonly text: string;
   readonly control: SourceControl;
+  readonly etcd: EtcdPort | null;
   readonly hasUsers: boolean;
   readonly authMode = "Allow";
   readonly isConsecutive: boolean;
@@ -46,6 +48,7 @@ export class Connection implements Source, Target {
     this.text = `${kind} ${cluster.id}`;
     this.hasUsers = kind === "cluster";
     this.isConsecutive = kind === "etcd";
+    this.etcd = cluster.isEtcd ? this.#etcd() : null;
     const fenced: SourceControl = cluster.isEtcd
       ? { kind: "alarm", alarms: this.#alarms() }
       : { kind: "gate", keyspace: this };
@@ -127,6 +130,15 @@ export class Connection implements Source, Target {
         return news;
       },
       [Symbol.dispose]: () => undefined,
+    };
+  }
+
+  #etcd(): EtcdPort {
+    return {
+      isBehindProxy: false,
+      corruptMembers: () => this.#read(() => [...this.#keyspace.cluster.alarms]),
+      requiresLogin: () => this.#read(() => false),
+      exportedRevision: () => this.#read(() => null),
     };
   }
 

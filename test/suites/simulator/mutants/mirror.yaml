@@ -268,3 +268,39 @@ mutants:
           later.fence > sourceAttempt
         after: |-
           later.fence < 0
+  - name: fence-without-confirmation
+    group: mirror
+    rule: "a request whose command has died fences nothing"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          request.needsConfirmation === true && !request.isDryRun;
+        after: |-
+          request.needsConfirmation === true && request.isDryRun;
+  - name: silence-counts-as-confirmation
+    group: mirror
+    rule: "a request that nobody confirms expires"
+    source: "isConfirmed"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/confirmation.ts
+        before: |-
+          return false;
+        after: |-
+          return true;
+  - name: released-request-needs-confirmation
+    group: mirror
+    rule: "the request of an older raftctl is carried out without a confirmation"
+    source: "Promotion"
+    killedBy: sim
+    profile: mirror
+    edits:
+      - file: src/mirror/promotion.ts
+        before: |-
+          request.needsConfirmation === true && !request.isDryRun;
+        after: |-
+          !request.isDryRun;
