@@ -23,6 +23,7 @@ import {
   sourceOptions,
 } from "./source-options.ts";
 import { sideOf, targetSide, tenantOption, WALL_CLOCK } from "./target-side.ts";
+import { runWithKeeper } from "./with-keeper.ts";
 
 const LOOK_MS = 200;
 /** A message that changes within a phase, such as the progress of a copy, is printed this often. */
@@ -54,6 +55,11 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
   registerLogMetrics(registry);
   terminal.beginLog?.();
   const metrics = new MirrorMetrics({ registry });
+  const event = (message: string): void => {
+    // The status may still have the problem that this event has ended.
+    const { phase } = running.status();
+    print(context, { phase, reason: phase, message });
+  };
   const running: Mirror = new Mirror(options, {
     connectSource: (signal) => connectSource(new MemberLink(source, signal), prefix),
     connectTarget: (signal) => {
@@ -64,11 +70,7 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
     newSpool: (signal) => new FileSpool({ parent, signal }),
     clock: WALL_CLOCK,
     random: Math.random,
-    event: (message) => {
-      // The status may still have the problem that this event has ended.
-      const { phase } = running.status();
-      print(context, { phase, reason: phase, message });
-    },
+    event,
     copied: (bytes) => metrics.copiedBytesTotal.inc(bytes),
   });
   await using pages = await serveStatusPages(address, {
@@ -82,7 +84,7 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
   using _printing = clock.every(LOOK_MS, changePrinter(context, running));
   const advice = "only a key-value store can be the target of a mirror";
   await whileKeyValueStore({ options: target.first, signal: context.signal, advice }, (signal) =>
-    running.run(signal),
+    runWithKeeper(running, { options, source, target, prefix, event }, signal),
   );
   return EXIT_CODE.ok;
 }
