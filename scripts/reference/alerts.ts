@@ -282,6 +282,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       steps: [
         "Read the cause in `status.archive.lastTrialRestore` of the `RaftCluster`.",
         "If a file is damaged, [make a new backup now](../operating/backups.md#one-backup), and keep the older ones.",
+        "If [change files are missing](../operating/point-in-time-recovery.md#missing-or-damaged-files), find out what has deleted them, such as a lifecycle rule of the bucket.",
       ],
     },
   },

@@ -4,6 +4,8 @@
  * failures by throwing a BackupError.
  */
 export interface BackupDestination extends Partial<Disposable> {
+  /** True if new objects are encrypted, so that only their names can be read without a key. */
+  readonly encrypts?: boolean;
   /** Returns the path or URL of an object, for messages and for the arguments of raftctl. */
   locationOf(key: string): string;
   /**

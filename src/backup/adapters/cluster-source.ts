@@ -18,6 +18,7 @@ import type { KeyValue } from "../../model/key-value.ts";
 import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
 import { KvClient, type KvClientOptions, startingAt } from "../../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
+import { memberAheadMs } from "./member-snapshot.ts";
 import { askHash, type BackupNotes, saveBackup } from "./save-backup.ts";
 import { clusterOfSnapshot } from "./snapshot-cluster.ts";
 import { holdHistory, holdName } from "../../etcd-client/history-holds.ts";
@@ -63,7 +64,11 @@ export class ClusterSource implements ChangeSource {
     return new ObservedMember(member, { ...this.#cluster, holdName: name }, signal);
   }
 
-  async saveSnapshot(signal: AbortSignal, begun: (name: string) => Promise<void>): Promise<string> {
+  async saveSnapshot(
+    signal: AbortSignal,
+    begun: (name: string) => Promise<void>,
+    now: () => number,
+  ): Promise<string> {
     const saving = saveBackup(this.#folder, {
       ...this.#cluster,
       options: await this.#nextOptions(signal),
@@ -72,6 +77,7 @@ export class ClusterSource implements ChangeSource {
       // by itself, with growing pauses.
       roundPausesMs: [],
       begun,
+      timeAt: async () => now(),
     });
     return this.#folder.destination.locationOf((await asking(this.#cluster, saving)).key);
   }
@@ -132,6 +138,10 @@ class ObservedMember implements SourceConnection {
       this.#member.call(LEASE.LeaseLeases, {}, { timeoutMs: LEASES_MAX_MS }),
     );
     return leases.map(({ ID }) => ID ?? 0);
+  }
+
+  async clockAheadMs(): Promise<number | null> {
+    return await this.#asking(() => memberAheadMs(this.#member, { serializable: true }));
   }
 
   async hash(revision: number): Promise<number | null> {

@@ -4,6 +4,7 @@ import { archiveIndexOf } from "../archive/archive-index.ts";
 import { WrongKeysError } from "../archive/encryption-check.ts";
 import { onePiece } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
+import { claimFolder } from "../cluster-claims.ts";
 import { writeHash } from "../snapshot-hash.ts";
 import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts";
 import type { Snapshot } from "../../snapshot-files/snapshot.ts";
@@ -95,7 +96,7 @@ async function saveWithHash(
   await request.begun?.(name);
   const written = await saveObject({ ...target, key: `${target.key}${name}` }, source, signal);
   if (!request.serializable) {
-    await markIfRewound(target, { name, revision, member }, request);
+    await markAsNewest(target, { ...source.header, name, member }, request);
   }
   const [answer] = await hashing;
   signal.throwIfAborted();
@@ -120,16 +121,20 @@ async function saveWithHash(
 /**
  * Writes a marker beside the new snapshot if the folder has backups with a higher revision than the
  * cluster has reached, as after a restore. The marker makes the snapshot count as the newest
- * despite its lower revision. A failure is only reported, because the snapshot itself is complete.
+ * despite its lower revision. An encrypted folder is also claimed for the snapshot's cluster. A
+ * failure is only reported, because the snapshot itself is complete.
  */
-async function markIfRewound(
+async function markAsNewest(
   folder: SnapshotObject,
-  saved: { readonly name: string; readonly revision: number; readonly member: PinnedConnection },
+  saved: Pick<SnapshotStream["header"], "revision" | "clusterId"> & {
+    readonly name: string;
+    readonly member: PinnedConnection;
+  },
   notes: BackupNotes,
 ): Promise<void> {
   try {
     const keys = storedNames(await folder.destination.list(folder.key)).keys();
-    const { snapshots, files } = archiveIndexOf(
+    const { snapshots, files, claims } = archiveIndexOf(
       [...keys].map((key) => key.slice(folder.key.length)),
     );
     const highest = files.reduce(
@@ -143,6 +148,7 @@ async function markIfRewound(
         `the folder also has backups up to revision ${highest}, from a history that this cluster does not continue; the new snapshot counts as the newest`,
       );
     }
+    await claimFolder(folder, { of: "snapshots", clusterId: saved.clusterId }, claims);
   } catch (error) {
     if (
       !(

@@ -1,4 +1,5 @@
 import type { BackupDestination } from "../backup-destination.ts";
+import { type ClusterClaim, parseClaim } from "../cluster-claims.ts";
 import {
   compactTime,
   HASH_SUFFIX,
@@ -21,6 +22,8 @@ export interface SnapshotEntry {
   readonly revision: number;
   /** The end of the second in which the snapshot was begun. Its state is no newer than that. */
   readonly timeMs: number;
+  /** When the destination stored the file, by its own clock, if that is known. */
+  readonly storedMs?: number | undefined;
   readonly hasHash: boolean;
   /**
    * True if the archive's folder already held a higher revision than the cluster had when this
@@ -67,6 +70,17 @@ export interface ChangeFileEntry {
   /** The archiver polled the cluster without a break from this time to `untilMs`. */
   readonly sinceMs: number;
   readonly place: Place;
+  /** When the destination stored the file, by its own clock, if that is known. */
+  readonly storedMs?: number | undefined;
+  /** True if the times in the file come from a wrong clock, and `untilMs` replaces them all. */
+  readonly hasWrongTimes?: boolean;
+}
+
+/** A file whose name says that the change file with this run and number was uploaded. */
+export interface Receipt extends Pick<Place, "run" | "number"> {
+  readonly name: string;
+  /** The time of that change file, or when the receipt was stored if that is earlier. */
+  readonly untilMs: number;
 }
 
 /**
@@ -95,6 +109,8 @@ export interface ArchiveIndex {
   readonly snapshots: readonly SnapshotEntry[];
   readonly files: readonly ChangeFileEntry[];
   readonly markers: readonly BaseMarker[];
+  readonly receipts: readonly Receipt[];
+  readonly claims: readonly ClusterClaim[];
 }
 
 /**
@@ -106,6 +122,7 @@ export const UNPLACED_RUN = "0.3.0";
 
 const CHANGE_FILE = /^changes\/(\d{16})-(\d{16})-(\d{8}T\d{6})\.(\d{3})Z-(\w+)\.changes$/;
 const PLACE = /^([^_]+)_(\d{1,9})_(\d{1,15})_(\d{1,15})(?:_([^_]+)_(\d{1,15}))?$/;
+const RECEIPT = /^changes\/(\d{8}T\d{6})Z\.([0-9A-Za-z]+)\.(\d{1,15})\.uploaded$/;
 const REVISION_DIGITS = 16;
 /**
  * The longest time between two change files of release 0.3.0 that does not indicate an outage.
@@ -131,8 +148,18 @@ export function changeFileEntry(file: Omit<ChangeFileEntry, "name">): ChangeFile
   return { ...file, name: `changes/${revisions.join("-")}-${time}-${placeText(file)}.changes` };
 }
 
+export function receiptName({ untilMs, place }: ChangeFileEntry): string {
+  return `changes/${compactTime(untilMs)}Z.${place.run}.${place.number}.uploaded`;
+}
+
+/** Returns a text that identifies a change file within its archive. */
+export function fileId({ run, number }: Pick<Place, "run" | "number">): string {
+  return `${run} ${number}`;
+}
+
 /**
- * Lists an archive's folder and builds its index. Files with unknown names are ignored.
+ * Lists an archive's folder and builds its index from the names alone. Files with unknown names are
+ * ignored. Use `listTimedArchive` wherever times matter.
  *
  * @throws BackupError
  */
@@ -161,7 +188,17 @@ export function archiveIndexOf(names: readonly string[]): ArchiveIndex {
       const found = parseBaseMarkerName(name);
       return found === null ? [] : [{ ...found, name }];
     }),
+    receipts: names.flatMap(parseReceiptName),
+    claims: names.flatMap(parseClaim),
   };
+}
+
+function parseReceiptName(name: string): readonly Receipt[] {
+  const [, time = "", run, number] = RECEIPT.exec(name) ?? [];
+  const untilMs = run === undefined ? Number.NaN : parseCompactTime(time);
+  return run === undefined || Number.isNaN(untilMs)
+    ? []
+    : [{ name, run, number: Number(number), untilMs }];
 }
 
 /** Returns the start of the second in which a snapshot was begun. */

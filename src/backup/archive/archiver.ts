@@ -1,6 +1,7 @@
 import { exponentialMs } from "../../utils/backoff.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { BackupError } from "../backup-error.ts";
+import { claimFolder } from "../cluster-claims.ts";
 import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
 import { BaseSnapshots } from "./base-snapshots.ts";
 import {
@@ -12,9 +13,11 @@ import {
 import { type FileBuffer, writeOnce } from "./file-buffer.ts";
 import { ChangeRecorder } from "./change-recorder.ts";
 import { HistoryHolder } from "./history-hold.ts";
+import { CheckedClock } from "./checked-clock.ts";
+import { Receipts } from "./receipts.ts";
 import { findStart } from "./recorder-start.ts";
 import { KnownIndex, type OwnHistory } from "./known-index.ts";
-import { outdatedNames } from "./outdated.ts";
+import { deletionTexts, outdatedNames } from "./outdated.ts";
 import type { Timeline } from "./timeline.ts";
 
 const IDLE_MS = 200;
@@ -42,6 +45,8 @@ const UPLOAD_SLOW_MS = 15_000;
  * Kubernetes kills a pod after 30 seconds.
  */
 const STOP = { snapshotMaxMs: 6000, readMaxMs: 12_000, uploadMaxMs: 20_000 };
+/** A stopping archiver waits this long for the receipt of its last file, which no restore needs. */
+const LAST_RECEIPT_MAX_MS = 3000;
 
 export interface ArchiverOptions {
   /**
@@ -60,7 +65,7 @@ export interface ArchiverOptions {
 }
 
 export interface ArchiveEvent {
-  readonly event: "snapshot" | "timeline" | "gap" | "problem" | "recovery";
+  readonly event: "snapshot" | "timeline" | "gap" | "deletion" | "problem" | "recovery";
   readonly message: string;
 }
 
@@ -94,11 +99,11 @@ export interface ArchiveState extends Timeline {
   readonly revision: number | null;
   readonly clusterRevision: number | null;
   readonly bufferedBytes: number;
-  /** The name of the oldest snapshot that the archive still holds, or null if it has none. */
+  /** The earliest name among the snapshots that the archive still holds, or null if it has none. */
   readonly oldestKept: string | null;
 }
 
-type Task = "buffer" | "upload" | "record" | "upkeep" | "list" | "delete";
+type Task = "buffer" | "upload" | "record" | "upkeep" | "list" | "delete" | "receipt";
 type Problem = Pick<ArchiveState, "reason" | "message">;
 
 /**
@@ -111,6 +116,8 @@ export class Archiver {
   readonly #options: ArchiverOptions;
   readonly #dependencies: ArchiverDependencies;
   readonly #known: KnownIndex;
+  readonly #clock: CheckedClock;
+  readonly #receipts: Receipts;
   readonly #problems = new Map<Task, Problem>();
   #recorder: ChangeRecorder | null = null;
   /**
@@ -120,20 +127,34 @@ export class Archiver {
   #hasBegunTimeline = false;
   #lastTimeline = 0;
   #clusterRevision: number | null = null;
-  #lookedMs = 0;
+  #lookedMs = -Infinity;
   #outdated: readonly string[] = [];
   #uploadBegunMs: number | null = null;
+  /** The last uploaded file, with the monotonic time at which its upload ended. */
+  #lastUpload: { readonly name: string; readonly steadyMs: number } | null = null;
+  /** The admitted cluster, and whether the folder has been claimed for it. */
+  #cluster: { readonly clusterId: string; isClaimed: boolean } | null = null;
+  #isStopping = false;
 
   constructor(options: ArchiverOptions, dependencies: ArchiverDependencies) {
     this.#options = options;
-    this.#dependencies = dependencies;
+    this.#clock = new CheckedClock(dependencies.clock, (event, message) =>
+      dependencies.report({ event, message }),
+    );
+    this.#dependencies = { ...dependencies, clock: this.#clock };
     this.#known = new KnownIndex(dependencies.folder);
+    this.#receipts = new Receipts(dependencies.folder);
+  }
+
+  /** The time that the archiver records, which differs from its machine's if that is wrong. */
+  get nowMs(): number {
+    return this.#clock.now();
   }
 
   state(): ArchiveState {
     const { timeline, index } = this.#known;
     const own = this.#ownHistory();
-    const [oldest] = index.snapshots.toSorted((a, b) => a.timeMs - b.timeMs);
+    const [oldest] = index.snapshots.map(({ name }) => name).sort();
     const inherited = this.#hasBegunTimeline
       ? null
       : (timeline.periods.at(-1)?.untilRevision ?? null);
@@ -143,7 +164,7 @@ export class Archiver {
       revision: own === null ? inherited : own.restorableRevision,
       clusterRevision: this.#clusterRevision,
       bufferedBytes: this.#dependencies.buffer.bytes,
-      oldestKept: oldest?.name ?? null,
+      oldestKept: oldest ?? null,
     };
   }
 
@@ -181,6 +202,11 @@ export class Archiver {
       await this.#waitWhile(
         () => isRecording || this.#dependencies.buffer.oldest !== null,
         STOP.uploadMaxMs - (clock.steadyMs() - stoppedMs),
+      );
+      this.#isStopping = true;
+      await this.#waitWhile(
+        () => this.#receipts.isMissing,
+        Math.min(LAST_RECEIPT_MAX_MS, STOP.uploadMaxMs - (clock.steadyMs() - stoppedMs)),
       );
       uploading.abort();
     }
@@ -271,16 +297,30 @@ export class Archiver {
       { ...this.#options, ...start },
       {
         clock,
+        checkClock: (connection) => this.#clock.check(connection),
         store: (entry, bytes) => this.#store(entry, bytes, signal),
         observed: (revision) => {
           this.#clusterRevision = revision;
+          const clusterId = this.#recorder?.proved?.clusterId;
+          this.#cluster ??= clusterId === undefined ? null : { clusterId, isClaimed: false };
           this.#succeed("record");
           if (this.#recorder?.proved) {
             const { proved, continuation } = this.#recorder;
             holder.renewIfDue(proved.connection, continuation, buffer.oldest?.first ?? null);
           }
         },
-        beginTimeline: (why) => this.#beginTimeline(why),
+        beginTimeline: (why) => {
+          // The previous archiver may have been killed before it wrote its last receipt.
+          const { last } = start;
+          if (
+            typeof last?.history === "object" &&
+            !this.#hasBegunTimeline &&
+            buffered.length === 0
+          ) {
+            this.#receipts.inherited(last.entry);
+          }
+          return this.#beginTimeline(why);
+        },
       },
     );
     return this.#recorder;
@@ -314,6 +354,27 @@ export class Archiver {
       await (entry === null
         ? clock.sleep(IDLE_MS, signal)
         : this.#retrying("upload", signal, () => this.#uploadFile(entry)));
+      if (entry !== null || this.#isStopping) {
+        await this.#writeReceiptIfDue(signal);
+      }
+    }
+  }
+
+  /** A receipt that cannot be written is tried again later, and never holds up a change file. */
+  async #writeReceiptIfDue(signal: AbortSignal): Promise<void> {
+    const { buffer, clock } = this.#dependencies;
+    if (buffer.oldest !== null || !this.#receipts.isMissing) {
+      return;
+    }
+    const snapshot = this.#ownHistory()?.snapshots.at(-1);
+    if (this.#isStopping || this.#receipts.isDueFor(snapshot)) {
+      try {
+        await this.#receipts.write(snapshot);
+        this.#succeed("receipt");
+      } catch (error) {
+        this.#fail("receipt", error, signal);
+        await clock.sleep(RETRY.maxMs / 5, signal);
+      }
     }
   }
 
@@ -330,13 +391,23 @@ export class Archiver {
       await buffer.remove(entry);
       return;
     }
-    this.#uploadBegunMs = clock.now();
+    this.#uploadBegunMs = clock.steadyMs();
     try {
+      if (this.#cluster?.isClaimed === false) {
+        await claimFolder(folder, { ...this.#cluster, of: "changes" }, this.#known.index.claims);
+        this.#cluster.isClaimed = true;
+      }
+      if (entry.place.number === 0 && entry.place.parent === null) {
+        // Without a receipt, a loss at the end of a timeline would look like a part of the gap.
+        await this.#receipts.write();
+      }
       await writeOnce(folder.destination, `${folder.key}${entry.name}`, bytes);
     } finally {
       this.#uploadBegunMs = null;
     }
     this.#known.uploaded(entry);
+    this.#receipts.uploaded(entry);
+    this.#lastUpload = { name: entry.name, steadyMs: clock.steadyMs() };
     await buffer.remove(entry);
   }
 
@@ -364,10 +435,10 @@ export class Archiver {
    * listing is not retried before the next one is due.
    */
   async #lookForSnapshots(bases: BaseSnapshots, signal: AbortSignal): Promise<void> {
-    const nowMs = this.#dependencies.clock.now();
+    const nowMs = this.#dependencies.clock.steadyMs();
     const { minMs, perFileMs, maxMs } = LIST_INTERVAL;
     const intervalMs = Math.min(maxMs, Math.max(minMs, perFileMs * this.#known.index.files.length));
-    if (this.#connectedHistory() === null || Math.abs(nowMs - this.#lookedMs) < intervalMs) {
+    if (this.#connectedHistory() === null || nowMs - this.#lookedMs < intervalMs) {
       return;
     }
     this.#lookedMs = nowMs;
@@ -391,10 +462,10 @@ export class Archiver {
     const { report } = this.#dependencies;
     // Before the archiver saves a snapshot itself, it lists the archive's folder, because another
     // program may already have saved a snapshot there that can be used.
-    if (this.#needsSnapshot()) {
+    if (this.#needsSnapshot(bases)) {
       await this.#listAndAdopt(bases);
     }
-    if (this.#needsSnapshot()) {
+    if (this.#needsSnapshot(bases)) {
       const location = await bases.save(signal);
       await this.#list();
       report({ event: "snapshot", message: `saved ${location}` });
@@ -414,17 +485,27 @@ export class Archiver {
    * records the cluster's changes. Recording must start first, so that no change after the snapshot
    * is missed, however long the snapshot takes to save.
    */
-  #needsSnapshot(): boolean {
+  #needsSnapshot(bases: BaseSnapshots): boolean {
     const own = this.#connectedHistory();
-    const newestMs = Math.max(0, ...(own?.snapshots ?? []).map(({ timeMs }) => timeMs));
+    const newestMs = own === null ? 0 : bases.newestMs(own);
     const isOld = this.#dependencies.clock.now() - newestMs >= this.#options.snapshotAgeMaxMs;
     return own !== null && (isOld || own.lacksSnapshot);
   }
 
   async #list(): Promise<void> {
-    await this.#known.list();
-    const sinceMs = this.#dependencies.clock.now() - this.#options.keepMs;
-    this.#outdated = outdatedNames(this.#known.index, sinceMs);
+    const upload = this.#lastUpload;
+    await this.#known.list(() => this.#clock.now());
+    const { index } = this.#known;
+    const uploaded = index.files.findLast(({ name }) => name === upload?.name);
+    if (upload !== null && uploaded?.storedMs !== undefined) {
+      this.#clock.sawStorage(uploaded.storedMs, upload.steadyMs);
+    }
+    const { keepMs } = this.#options;
+    const { namedMs, storedMs } = this.#clock.presentFor(keepMs);
+    // Until the destination's time is known, no file is old by its clock.
+    const storedNowMs = storedMs ?? -Infinity;
+    const second = { nowMs: this.#clock.now(), storedNowMs, storedSinceMs: storedNowMs - keepMs };
+    this.#outdated = upload === null ? [] : outdatedNames(index, namedMs - keepMs, second);
   }
 
   /**
@@ -444,7 +525,7 @@ export class Archiver {
         // Outdated change files are deleted in parallel, but snapshots one by one, and they come
         // first. If the storage refuses to delete a snapshot, deleting stops there, so the change
         // files that follow that snapshot are kept.
-        const count = names[done]?.startsWith("changes/") === true ? DELETIONS_AT_ONCE : 1;
+        const count = names[done]?.endsWith(".changes") === true ? DELETIONS_AT_ONCE : 1;
         const some = names.slice(done, done + count);
         await Promise.all(some.map((name) => destination.delete(`${key}${name}`)));
         done += some.length;
@@ -455,6 +536,9 @@ export class Archiver {
       this.#fail("delete", error, signal);
     } finally {
       this.#known.deleted(names.slice(0, done));
+      for (const message of deletionTexts(names.slice(0, done), this.#options.keepMs)) {
+        this.#dependencies.report({ event: "deletion", message });
+      }
     }
   }
 
@@ -512,7 +596,7 @@ export class Archiver {
 
   #reason(): Problem {
     const { clock, folder } = this.#dependencies;
-    const waitedMs = clock.now() - (this.#uploadBegunMs ?? Infinity);
+    const waitedMs = clock.steadyMs() - (this.#uploadBegunMs ?? Infinity);
     const slow: Problem = {
       reason: "DestinationUnavailable",
       message: `${folder.destination.locationOf(folder.key)} has not answered for ${Math.round(waitedMs / 1000)} s`,
@@ -547,6 +631,7 @@ const FAILURES: Readonly<Record<Task, string>> = {
   upkeep: "a snapshot cannot be saved",
   list: "the folder cannot be checked for snapshots that other programs have saved",
   delete: "outdated files cannot be deleted",
+  receipt: "the upload of the last change file cannot be recorded",
 };
 
 const RECOVERIES: Readonly<Record<Task, string>> = {
@@ -556,6 +641,7 @@ const RECOVERIES: Readonly<Record<Task, string>> = {
   upkeep: "snapshots can be saved again",
   list: "the folder can be checked for the snapshots of other programs again",
   delete: "outdated files are deleted again",
+  receipt: "uploads are recorded again",
 };
 
 function lastTimelineOf(files: readonly ChangeFileEntry[]): number {

@@ -1,8 +1,9 @@
 import { BackupError } from "../backup-error.ts";
 import { readHash } from "../snapshot-hash.ts";
 import { baseMarkerName, parseSnapshotName } from "../snapshot-names.ts";
+import { SKEW_MAX_MS } from "../wrong-clocks.ts";
 import { type ArchiveFolder, begunMs, type SnapshotEntry } from "./archive-index.ts";
-import { type ChangeSource, SourceError } from "./change-source.ts";
+import { type ChangeSource, SourceError, type WallClock } from "./change-source.ts";
 import { writeOnce } from "./file-buffer.ts";
 import type { ChangeRecorder, ProvedConnection } from "./change-recorder.ts";
 import type { History } from "./histories.ts";
@@ -18,6 +19,7 @@ interface Dependencies {
   readonly source: ChangeSource;
   readonly folder: ArchiveFolder;
   readonly known: KnownIndex;
+  readonly clock: Pick<WallClock, "now">;
   readonly recorder: Pick<ChangeRecorder, "proved" | "acceptBase">;
 }
 
@@ -49,10 +51,24 @@ export class BaseSnapshots {
     // is checked both before the snapshot starts and in the callback. The callback also writes the
     // marker file that links the snapshot to the archived changes. It runs before the snapshot is
     // written, so that a crash cannot leave a complete snapshot without that link.
-    return await this.#dependencies.source.saveSnapshot(signal, async (name) => {
+    const { source, clock } = this.#dependencies;
+    const begun = async (name: string): Promise<void> => {
       await this.#proved(proved.run).connection.observe([]);
       await this.#mark(name, proved);
-    });
+    };
+    return await source.saveSnapshot(signal, begun, () => clock.now());
+  }
+
+  /**
+   * Returns the time of the newest snapshot of a history, or 0 if it has none. A time in the future
+   * does not count, or no further snapshot would be saved or adopted until then.
+   */
+  newestMs({ snapshots }: History): number {
+    return Math.max(0, ...snapshots.map(({ timeMs }) => (this.#isPast(timeMs) ? timeMs : 0)));
+  }
+
+  #isPast(timeMs: number): boolean {
+    return timeMs <= this.#dependencies.clock.now() + SKEW_MAX_MS;
   }
 
   /**
@@ -63,14 +79,13 @@ export class BaseSnapshots {
    */
   async adopt(history: OwnHistory): Promise<void> {
     const [first] = history.files;
-    const newestMs = Math.max(
-      first?.untilMs ?? 0,
-      ...history.snapshots.map(({ timeMs }) => timeMs),
-    );
+    const firstMs = first !== undefined && this.#isPast(first.untilMs) ? first.untilMs : 0;
+    const newestMs = Math.max(firstMs, this.newestMs(history));
     const candidates = this.#dependencies.known.index.snapshots.filter(
       ({ name, hasHash, revision, timeMs }) =>
         hasHash &&
         timeMs > newestMs &&
+        this.#isPast(timeMs) &&
         revision >= (first?.first ?? 0) - 1 &&
         !this.#rejected.has(baseMarkerName(name, history.run)),
     );

@@ -74,6 +74,8 @@ export interface ChangeRecorderOptions {
 
 export interface ChangeRecorderDependencies {
   readonly clock: WallClock;
+  /** Compares the clock with the member's if that is due, and then returns true. */
+  readonly checkClock?: (connection: SourceConnection) => Promise<boolean>;
   /** Stores a finished change file, and resolves once it is durable. */
   readonly store: (entry: ChangeFileEntry, bytes: Buffer) => Promise<void>;
   /** Called with the cluster's current revision after each successful poll. */
@@ -360,7 +362,11 @@ export class ChangeRecorder {
   }
 
   async #observeOwnCluster(connection: SourceConnection): Promise<Observation> {
-    const observation = await connection.observe([]);
+    let observation = await connection.observe([]);
+    if ((await this.#dependencies.checkClock?.(connection)) === true) {
+      // An observation gets the time at which it arrives, so it must not wait for another call.
+      observation = await connection.observe([]);
+    }
     const { clusterId } = observation;
     if (this.#clusterIds.length > 0 && !this.#clusterIds.includes(clusterId)) {
       throw new BackupError(

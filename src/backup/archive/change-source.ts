@@ -64,6 +64,11 @@ export interface SourceConnection extends Disposable {
   leaseIds(): Promise<readonly Int64[]>;
   /** Calls `HashKV`. Returns null if the member does not have the revision. @throws SourceError */
   hash(revision: number): Promise<number | null>;
+  /**
+   * Returns by how much the member's clock is ahead of this machine's, or null if the member does
+   * not tell. @throws SourceError
+   */
+  clockAheadMs?(): Promise<number | null>;
   /** Starts a watch on all of the cluster's keys, beginning at `firstRevision`. */
   watch(firstRevision: number): ChangeWatch;
   /**
@@ -79,11 +84,16 @@ export interface ChangeSource {
   connect(signal: AbortSignal): Promise<SourceConnection>;
   /**
    * Saves a snapshot to the archive's folder and returns its location. `begun` is called with the
-   * snapshot's name once the state that it will hold is fixed, and before it is written.
+   * snapshot's name once the state that it will hold is fixed, and before it is written. `now`
+   * returns the time for that name.
    *
    * @throws SourceError, BackupError
    */
-  saveSnapshot(signal: AbortSignal, begun: (name: string) => Promise<void>): Promise<string>;
+  saveSnapshot(
+    signal: AbortSignal,
+    begun: (name: string) => Promise<void>,
+    now: () => number,
+  ): Promise<string>;
   /**
    * Returns the id of the cluster from which a snapshot in the archive's folder was saved, or null
    * if the snapshot is damaged.

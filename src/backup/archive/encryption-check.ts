@@ -57,7 +57,10 @@ export async function checkedForWriting(
     answered.abort();
   }
   const checking: BackupDestination = {
+    encrypts: destination.encrypts === true,
     locationOf: (name) => destination.locationOf(name),
+    storedTimes: async (folder, isWanted) =>
+      (await destination.storedTimes?.(folder, isWanted)) ?? new Map(),
     write: (name, pieces) => destination.write(name, pieces),
     read: (name) => destination.read(name),
     delete: (name) => destination.delete(name),

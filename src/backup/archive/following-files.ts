@@ -56,7 +56,11 @@ export function filesAfterHoles(
   );
 }
 
-function continues({ place }: ChangeFileEntry, before: ChangeFileEntry | undefined): boolean {
+/** Returns true if `before` is the file that was written just before, or if there was none. */
+export function continues(
+  { place }: ChangeFileEntry,
+  before: ChangeFileEntry | undefined,
+): boolean {
   const expected = place.number === 0 ? place.parent : { run: place.run, number: place.number - 1 };
   return (
     expected === null ||

@@ -150,7 +150,8 @@ function singleSnapshot(snapshot: SnapshotEntry): History {
   return { timeline: null, snapshots: [snapshot], files: [], sharedCount: 0, untilMs, revision };
 }
 
-function runsOf(files: readonly ChangeFileEntry[]): Runs {
+/** Returns the change files of each run, in the order in which they were written. */
+export function runsOf(files: readonly ChangeFileEntry[]): Runs {
   const runs = new Map<string, ChangeFileEntry[]>();
   for (const file of files) {
     const run = runs.get(file.place.run) ?? [];

@@ -1,11 +1,12 @@
 import {
   type ArchiveFolder,
   type ArchiveIndex,
+  archiveIndexOf,
   type BaseMarker,
   type ChangeFileEntry,
-  listArchive,
   sortedFiles,
 } from "./archive-index.ts";
+import { listTimedArchive } from "./checked-times.ts";
 import { historiesOf, type History, historyOfRun, lacksSnapshot, reachesOf } from "./histories.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
 
@@ -24,7 +25,7 @@ export interface OwnHistory extends History {
  */
 export class KnownIndex {
   readonly #folder: ArchiveFolder;
-  #listed: ArchiveIndex = { snapshots: [], files: [], markers: [] };
+  #listed: ArchiveIndex = archiveIndexOf([]);
   #uploaded: ChangeFileEntry[] = [];
   /**
    * Caches results that are computed from the index on demand. Each change of the index clears it.
@@ -76,9 +77,9 @@ export class KnownIndex {
   }
 
   /** Lists the folder again and replaces the cached index. @throws BackupError */
-  async list(): Promise<void> {
+  async list(now: () => number): Promise<void> {
     const before = new Set(this.#uploaded);
-    this.#listed = await listArchive(this.#folder);
+    this.#listed = await listTimedArchive(this.#folder, now);
     // A file that was uploaded while the folder was being listed may be missing from the listing,
     // so such files stay in the archiver's own list of uploads.
     this.#uploaded = this.#uploaded.filter((file) => !before.has(file));
@@ -98,8 +99,10 @@ export class KnownIndex {
   deleted(names: readonly string[]): void {
     const gone = new Set(names);
     const isLeft = ({ name }: { readonly name: string }): boolean => !gone.has(name);
-    const { snapshots, files, markers } = this.#listed;
+    const { snapshots, files, markers, receipts, claims } = this.#listed;
     this.#listed = {
+      claims,
+      receipts: receipts.filter(isLeft),
       snapshots: snapshots.filter(isLeft),
       files: files.filter(isLeft),
       markers: markers.filter(isLeft),

@@ -4,7 +4,7 @@ import { errorCode, errorText } from "../../utils/thrown.ts";
 import { finalNameOf } from "../part-files.ts";
 
 /** Matches the suffixes of the files that an archiver or a backup writes into a folder. */
-const KIND = /\.(changes|base|snapshot|hash|rewound)$/;
+const KIND = /\.(changes|base|snapshot|hash|rewound|uploaded|cluster)$/;
 /**
  * An unfinished file that has not been modified for this long counts as abandoned. A snapshot that
  * is still being written changes far more often.

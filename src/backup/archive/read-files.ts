@@ -70,11 +70,22 @@ export async function readChangeFile<Entry extends ChangeFileEntry>(
         `${location} is damaged: it was written as ${file.history.place}, for another place in the archive`,
       );
     }
-    return { entry, file };
+    return { entry, file: entry.hasWrongTimes === true ? atTime(file, entry.untilMs) : file };
   } catch (error) {
     if (error instanceof BackupError && (error.code === "DAMAGED" || error.code === "MISSING")) {
       return { entry, file: error };
     }
     throw error;
   }
+}
+
+/** Replaces all times in a change file. */
+function atTime(file: ChangeFile, timeMs: number): ChangeFile {
+  const { marks, history } = file;
+  const leaseReadings = history?.leaseReadings.map((reading) => ({ ...reading, timeMs })) ?? [];
+  return {
+    ...file,
+    marks: marks.map((mark) => ({ ...mark, timeMs })),
+    history: history && { ...history, leaseReadings },
+  };
 }

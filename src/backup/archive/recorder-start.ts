@@ -1,4 +1,6 @@
 import { BackupError } from "../backup-error.ts";
+import { type ClusterClaim, newestClaims } from "../cluster-claims.ts";
+import { SKEW_MAX_MS } from "../wrong-clocks.ts";
 import type { ArchiveFolder, ArchiveIndex, ChangeFileEntry } from "./archive-index.ts";
 import type { ChangeFile } from "./change-file.ts";
 import type { ChangeSource } from "./change-source.ts";
@@ -16,7 +18,7 @@ interface Places {
 /**
  * Finds the change file that a starting archiver tries to continue, whoever has written it. The
  * archive accepts changes from the cluster of that file, and from the cluster of its newest
- * snapshot.
+ * snapshot. If one of them cannot be read, as without its key, a claim names its cluster.
  *
  * @param index Includes the files that still wait for upload.
  * @throws BackupError
@@ -27,11 +29,22 @@ export async function findStart(
 ): Promise<Pick<ChangeRecorderOptions, "last" | "clusterIds">> {
   const histories = historiesOf(index);
   const entry = histories.find(({ timeline }) => timeline !== null)?.files.at(-1);
-  const snapshot = histories.find(({ snapshots }) => snapshots.length > 0)?.snapshots.at(-1);
+  const newest = histories.flatMap(({ snapshots }) => snapshots.slice(-1));
+  const snapshot =
+    newest.find(({ timeMs, storedMs = timeMs }) => timeMs <= storedMs + SKEW_MAX_MS) ?? newest[0];
   const file = entry && (await unlessUnreadable(readFile(entry, places)));
   const saved = snapshot && (await unlessUnreadable(places.source.clusterOf(snapshot.name)));
   const clusterId = file instanceof BackupError ? null : (file?.clusterId ?? null);
-  const clusterIds = [...new Set([clusterId, saved].filter((id) => typeof id === "string"))];
+  const idsOf = (of: ClusterClaim["of"], read: unknown): readonly string[] =>
+    typeof read === "string"
+      ? [read]
+      : newestClaims(index.claims, of).map((claim) => claim.clusterId);
+  const clusterIds = [
+    ...new Set([
+      ...(entry === undefined ? [] : idsOf("changes", clusterId)),
+      ...(snapshot === undefined ? [] : idsOf("snapshots", saved)),
+    ]),
+  ];
   if (entry === undefined || file === undefined) {
     return { last: null, clusterIds };
   }

@@ -64,13 +64,23 @@ export interface RestorePlan {
  * closest first.
  */
 export function snapshotsBefore(
-  { snapshots }: History,
+  { snapshots, files }: History,
   target: RestoreTarget,
 ): readonly SnapshotEntry[] {
   const isBefore = ({ revision, timeMs }: SnapshotEntry): boolean =>
     target.kind === "newest" ||
     (target.kind === "time" ? timeMs <= target.timeMs : revision <= target.revision);
-  return snapshots.filter(isBefore).reverse();
+  const named = snapshots.filter(isBefore).reverse();
+  const at = target.kind === "time" ? files.findIndex((file) => covers(file, target.timeMs)) : -1;
+  if (at < 0) {
+    return named;
+  }
+  // A snapshot from a machine whose clock is behind has a later state than its name says. The
+  // archiver's polls lag a little too, so a snapshot that the next file reaches may still do.
+  const reachedBy = (file: ChangeFileEntry | undefined): readonly SnapshotEntry[] =>
+    named.filter(({ revision }) => revision <= (file?.last ?? Infinity));
+  const reached = reachedBy(files[at]);
+  return reached.length > 0 ? reached : reachedBy(files[at + 1]);
 }
 
 interface PlanRequest {
@@ -180,6 +190,8 @@ class Walk {
    * The latest recorded state found so far that is not after the time or revision to be restored.
    */
   #before: Point;
+  /** The poll with the latest time among those. It is another one if the clock was set back. */
+  #latest: Point | null = null;
   /**
    * The earliest recorded poll of the cluster found so far that is after the time or revision to be
    * restored.
@@ -262,6 +274,7 @@ class Walk {
         this.#after = isFirst ? mark : this.#after;
       } else if (this.#replacesBefore(mark)) {
         this.#before = mark;
+        this.#latest = mark.timeMs >= (this.#latest?.timeMs ?? 0) ? mark : this.#latest;
       }
     }
   }
@@ -344,16 +357,17 @@ class Walk {
       throw this.#unreachable();
     }
     const after = this.#after;
-    if (isKnown || isUnchanged(point, after)) {
+    const latest = this.#isSequence ? (this.#latest ?? point) : point;
+    if (isKnown || (isUnchanged(point, after) && isUnchanged(latest, after))) {
       return point;
     }
     if (after === null) {
       throw this.#unreachable();
     }
-    const [from, until] = [timeText(point.timeMs), timeText(after.timeMs + 999)];
+    const [from, until] = [timeText(latest.timeMs), timeText(after.timeMs + 999)];
     throw new BackupError(
       "MISSING",
-      `${targetText(this.#request.target)} cannot be restored: the archiver did not observe the cluster between ${from} and ${until}, so the times of those changes are unknown; restore one of these two times, or a revision from ${point.revision} to ${after.revision}`,
+      `${targetText(this.#request.target)} cannot be restored: the archiver did not observe the cluster between ${from} and ${until}, so the times of those changes are unknown; restore one of these two times, or a revision from ${latest.revision} to ${after.revision}`,
     );
   }
 

@@ -42,6 +42,10 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     this.#uncheckedFolder = options.encryption.isOn ? null : options.folder;
   }
 
+  get encrypts(): boolean {
+    return this.#encryption.isOn;
+  }
+
   locationOf(key: string): string {
     return this.#stored.locationOf(key);
   }

@@ -1,5 +1,6 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { fullOnly } from "../../support/full-only.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { hasProgram, SnapshotShell } from "./snapshot-shell.ts";
 
@@ -70,6 +71,29 @@ describe("encrypted backups", () => {
     await shell.ok("raftctl snapshot verify b/ --encryption-key first");
     await shell.ok("raftctl snapshot verify b/ --encryption-key second");
     await shell.fails(`raftctl archive b/ --recipient ${first}`, 64, "public keys are not enough");
+  });
+
+  it("keep the archiver of another cluster out, although it cannot read them", async () => {
+    const [shell, other] = await Promise.all([
+      SnapshotShell.withCluster(),
+      RaftCluster.bootstrap({}),
+    ]);
+    onTestFinished(() => other.close());
+    await Promise.all(["key", "other", "rotated"].map((name) => shell.newKey(name)));
+    const endpoint = other.node(1).addresses.client;
+    const foreign = `raftctl archive b/ --encryption-key other --endpoint ${endpoint}`;
+    await shell.ok("raftctl snapshot save b/ --encryption-key key; sleep 1");
+    await shell.fails(foreign, 78, "give each cluster a folder of its own");
+
+    const args = [shell.path("b/"), `--encryption-key=${shell.path("rotated")}`];
+    const archive = await RunningArchive.start(shell.raftctl, args);
+    await archive.until({ reason: "Archiving" });
+    await archive.stop();
+    await shell.ok("rm b/*.cluster");
+    await shell.fails(foreign, 78, "give each cluster a folder of its own");
+
+    await shell.ok('rm "$(ls b/changes/*.changes | tail -n 1)"');
+    await shell.fails("raftctl snapshot verify b/ --encryption-key rotated", 78, "are missing");
   });
 
   it("follow a key rotation while the archive runs", async () => {

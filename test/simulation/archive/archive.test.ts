@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { checkDamage, checkTimeline, restoreAndCompare, timelineIn } from "./checks.ts";
+import {
+  checkDamage,
+  checkLosses,
+  checkTimeline,
+  restoreAndCompare,
+  timelineIn,
+} from "./checks.ts";
 import { OperatedArchive } from "./operated-archive.ts";
 import { createRandomWorld, createWorld, expectNewest, ROOMY, SEEDS, write } from "./scenes.ts";
 import { saveLikeAJob, type World, Writer, type WriterSettings } from "./writer.ts";
@@ -130,6 +136,7 @@ describe("an archive in a simulation", () => {
     if (!run.compacts) {
       expect((await timelineIn(world.bucket)).gaps).toEqual([]);
     }
+    await checkLosses(world, 20);
     for (let count = 0; count < 10; count += 1) {
       await checkDamage(world);
     }

@@ -1,5 +1,7 @@
 import { expect } from "vitest";
-import { listArchive } from "../../../src/backup/archive/archive-index.ts";
+import { type ArchiveIndex, fileId } from "../../../src/backup/archive/archive-index.ts";
+import { listTimedArchive } from "../../../src/backup/archive/checked-times.ts";
+import { lostFiles } from "../../../src/backup/archive/lost-files.ts";
 import { historiesOf } from "../../../src/backup/archive/histories.ts";
 import type { RestoreTarget } from "../../../src/backup/archive/restore-plan.ts";
 import { type Timeline, timelineOf } from "../../../src/backup/archive/timeline.ts";
@@ -22,9 +24,12 @@ const EARLY_MAX_MS = 3000;
 /** Between the state of a snapshot or a mark, and the time that it gets. */
 const NAMED_LATER_MAX_MS = 1000 + LATENCY_MAX_MS;
 
+export async function indexIn(bucket: Map<string, Buffer>): Promise<ArchiveIndex> {
+  return await listTimedArchive({ destination: new MapDestination(bucket), key: FOLDER });
+}
+
 export async function timelineIn(bucket: Map<string, Buffer>): Promise<Timeline> {
-  const index = await listArchive({ destination: new MapDestination(bucket), key: FOLDER });
-  return timelineOf(historiesOf(index));
+  return timelineOf(historiesOf(await indexIn(bucket)));
 }
 
 export type Outcome =
@@ -136,11 +141,12 @@ function shown({ machine }: KvDriver): readonly string[] {
   return range.kind === "rejected" ? [range.message] : range.kvs.map(show);
 }
 
-/** What the timeline shows can be restored, and nothing else. */
+/** What the timeline shows can be restored, and nothing else. No file counts as lost. */
 export async function checkTimeline(world: World, samples: number): Promise<void> {
   const { random, cluster } = world;
   const copy = { ...world, bucket: new Map(world.bucket) };
   const { periods, byRevisionOnly } = await timelineIn(copy.bucket);
+  expect(lostFiles(await indexIn(copy.bucket))).toEqual([]);
   for (let count = 0; count < samples && periods.length > 0; count += 1) {
     const revision = Math.max(1, random.pick(cluster.revisions).revision - random.below(2));
     const isShown = [...periods, ...byRevisionOnly].some(
@@ -201,4 +207,32 @@ export async function checkDamage(world: World): Promise<boolean> {
     }
   }
   return isRefused;
+}
+
+/**
+ * Removes some consecutive change files from a copy of the folder. If that makes a revision
+ * unrestorable, the loss must be noticed, unless nothing can tell that the last of them existed.
+ */
+export async function checkLosses({ random, bucket }: World, samples: number): Promise<void> {
+  const index = await indexIn(bucket);
+  const receipts = new Set(index.receipts.map(fileId));
+  const histories = historiesOf(index).filter(({ files }) => files.length > 0);
+  const before = timelineOf(historiesOf(index));
+  const shows = ({ periods, byRevisionOnly }: Timeline, revision: number): boolean =>
+    [...periods, ...byRevisionOnly].some(
+      ({ fromRevision, untilRevision }) => fromRevision <= revision && revision <= untilRevision,
+    );
+  for (let count = 0; count < samples; count += 1) {
+    const { files } = random.pick(histories);
+    const start = random.pick([0, files.length - 1, random.below(files.length)]);
+    const removed = files.slice(start, start + random.pick([1, 2, 10, 1000]));
+    const left = new Map(bucket);
+    removed.forEach(({ name }) => left.delete(`${FOLDER}${name}`));
+    const after = await timelineIn(left);
+    const last = removed.at(-1)!;
+    const isKnown = last !== files.at(-1) || receipts.has(fileId(last.place));
+    if (isKnown && removed.some((file) => shows(before, file.last) && !shows(after, file.last))) {
+      expect(lostFiles(await indexIn(left)), `${removed[0]?.name} to ${last.name}`).not.toEqual([]);
+    }
+  }
 }

@@ -5,7 +5,7 @@ import { restoreAndCompare } from "./checks.ts";
 import { ModelCluster } from "./model-cluster.ts";
 import { VirtualTime } from "../../support/virtual-time.ts";
 import { sized } from "../../support/test-size.ts";
-import type { World, WriterSettings } from "./writer.ts";
+import type { World, Writer, WriterSettings } from "./writer.ts";
 
 const RUNS = Number(process.env["ARCHIVE_RUNS"] ?? sized({ short: 1, full: 6 }));
 /** `ARCHIVE_SEEDS=7,8` repeats these; `ARCHIVE_RUNS=1000` plays more. */
@@ -21,7 +21,8 @@ export function createWorld(seed: number): World {
   const time = new VirtualTime();
   const cluster = new ModelCluster(time);
   const random = new Random(seed);
-  return { time, cluster, abandoned: [], random, bucket: new Map(), lostPercent: 0 };
+  const clocks = { memberAheadMs: 0, storageAheadMs: 0 };
+  return { time, cluster, abandoned: [], random, bucket: new Map(), lostPercent: 0, ...clocks };
 }
 
 /** Creates the world of a randomized test. With two of three seeds, its revision often jumps. */
@@ -47,4 +48,22 @@ export async function expectNewest(world: World): Promise<void> {
     users: userSets.at(-1)!.names,
     leases,
   });
+}
+
+/** Stops the members, and starts them again with an earlier state of one of the histories. */
+export async function goBack(
+  world: World,
+  to: { readonly stepCount: number; readonly of?: ModelCluster; readonly clusterId?: string },
+): Promise<void> {
+  const { cluster, time } = world;
+  const { stepCount, of = cluster, clusterId = cluster.clusterId } = to;
+  await time.advance(2000);
+  cluster.endedMs = time.now();
+  world.abandoned.push(cluster);
+  world.cluster = await of.copyAt(stepCount, clusterId);
+}
+
+export async function stop(world: World, writer: Writer): Promise<void> {
+  writer.stop();
+  await world.time.advance(21_000);
 }

@@ -1,21 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { checkTimeline, restoreAndCompare, timelineIn } from "./checks.ts";
-import type { ModelCluster } from "./model-cluster.ts";
-import { createRandomWorld, createWorld, expectNewest, ROOMY, SEEDS, write } from "./scenes.ts";
+import { checkLosses, checkTimeline, restoreAndCompare, timelineIn } from "./checks.ts";
+import {
+  createRandomWorld,
+  createWorld,
+  expectNewest,
+  goBack,
+  ROOMY,
+  SEEDS,
+  stop,
+  write,
+} from "./scenes.ts";
 import { saveLikeAJob, type World, Writer, type WriterSettings } from "./writer.ts";
-
-/** Stops the members, and starts them again with an earlier state of one of the histories. */
-async function goBack(
-  world: World,
-  to: { readonly stepCount: number; readonly of?: ModelCluster; readonly clusterId?: string },
-): Promise<void> {
-  const { cluster, time } = world;
-  const { stepCount, of = cluster, clusterId = cluster.clusterId } = to;
-  await time.advance(2000);
-  cluster.endedMs = time.now();
-  world.abandoned.push(cluster);
-  world.cluster = await of.copyAt(stepCount, clusterId);
-}
 
 async function writeUntil({ cluster, random }: World, revision: number): Promise<void> {
   if (revision - cluster.revision > 10_000) {
@@ -24,11 +19,6 @@ async function writeUntil({ cluster, random }: World, revision: number): Promise
   while (cluster.revision < revision) {
     await cluster.change(random);
   }
-}
-
-async function stop(world: World, writer: Writer): Promise<void> {
-  writer.stop();
-  await world.time.advance(21_000);
 }
 
 async function timelineNames({ bucket }: World): Promise<readonly string[]> {
@@ -123,6 +113,7 @@ describe("an archive whose cluster changes its history", () => {
     });
     await expectNewest(world);
     await checkTimeline(world, 15);
+    await checkLosses(world, 20);
   });
 
   const cases = [-3, 0, 3].flatMap((ahead) =>

@@ -5,14 +5,34 @@ import { BackupError } from "../../../src/backup/backup-error.ts";
 /** Runs one request to a destination, and may delay it, fail it, or lose its answer. */
 export type Carrier = <T>(request: () => T) => Promise<T>;
 
+/** When an object was stored and with which key. It follows the object into copies of its map. */
+const STORED = new WeakMap<Buffer, { readonly storedMs?: number; readonly key?: string }>();
+
+interface Access {
+  /** The destination's clock. Without it, the times of new objects are unknown. */
+  readonly now?: () => number;
+  /** Stands for an encryption key. A destination without one can read all objects. */
+  readonly key?: string | undefined;
+}
+
 /** Objects in a map that several destinations may share. */
 export class MapDestination implements BackupDestination {
   readonly objects: Map<string, Buffer>;
   readonly #carry: Carrier;
+  readonly #access: Access;
 
-  constructor(objects: Map<string, Buffer>, carry: Carrier = async (request) => request()) {
+  constructor(
+    objects: Map<string, Buffer>,
+    carry: Carrier = async (request) => request(),
+    access: Access = {},
+  ) {
+    this.#access = access;
     this.objects = objects;
     this.#carry = carry;
+  }
+
+  get encrypts(): boolean {
+    return this.#access.key !== undefined;
   }
 
   locationOf(key: string): string {
@@ -25,6 +45,8 @@ export class MapDestination implements BackupDestination {
       if (this.objects.has(key)) {
         throw new BackupError("EXISTS", `${key} exists`);
       }
+      const { now, key: lock } = this.#access;
+      STORED.set(bytes, { ...(now && { storedMs: now() }), ...(lock && { key: lock }) });
       this.objects.set(key, bytes);
     });
   }
@@ -34,12 +56,24 @@ export class MapDestination implements BackupDestination {
     if (bytes === undefined) {
       throw new BackupError("MISSING", `no object ${key}`);
     }
+    if (this.encrypts && (STORED.get(bytes)?.key ?? this.#access.key) !== this.#access.key) {
+      throw new BackupError("REFUSED", `${key} is encrypted to another key`);
+    }
     yield bytes;
   }
 
   async list(folder: string): Promise<readonly string[]> {
     return await this.#carry(() =>
       [...this.objects.keys()].filter((key) => key.startsWith(folder)).sort(),
+    );
+  }
+
+  async storedTimes(): Promise<ReadonlyMap<string, number>> {
+    return new Map(
+      [...this.objects].flatMap(([key, bytes]) => {
+        const storedMs = STORED.get(bytes)?.storedMs;
+        return storedMs === undefined ? [] : [[key, storedMs]];
+      }),
     );
   }
 

@@ -6,6 +6,8 @@ import {
   SourceError,
 } from "../../../src/backup/archive/change-source.ts";
 import { FileBuffer } from "../../../src/backup/archive/file-buffer.ts";
+import { listArchive } from "../../../src/backup/archive/archive-index.ts";
+import { claimFolder } from "../../../src/backup/cluster-claims.ts";
 import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { writeHash } from "../../../src/backup/snapshot-hash.ts";
@@ -29,16 +31,25 @@ export interface World {
   readonly bucket: Map<string, Buffer>;
   /** Of all requests to the bucket and to the cluster. */
   lostPercent: number;
+  /** How far the members' clocks are ahead. With null they do not tell, as in older releases. */
+  memberAheadMs: number | null;
+  storageAheadMs: number;
 }
 
 export interface WriterSettings {
   readonly bufferBytes: number;
   readonly keepMs: number;
   readonly snapshotAgeMaxMs: number;
+  /** Stands for the encryption key. */
+  readonly key?: string | undefined;
+  /** How far the machine's clock is ahead when the process starts. */
+  readonly aheadMs?: number;
 }
 
 /** One process of `raftctl archive`, with a network of its own. */
 export class Writer {
+  /** How far the machine's clock is ahead. */
+  aheadMs: number;
   bucketAwayUntilMs = 0;
   clusterAwayUntilMs = 0;
   /** Until this time the watch delivers nothing, while the member answers all other calls. */
@@ -60,6 +71,7 @@ export class Writer {
   constructor(world: World, settings: WriterSettings, disk: Map<string, Buffer> = new Map()) {
     this.#world = world;
     this.disk = disk;
+    this.aheadMs = settings.aheadMs ?? 0;
     this.ended = this.#run(settings).catch((error: unknown) => {
       this.failure = error;
     });
@@ -75,12 +87,12 @@ export class Writer {
   }
 
   async #run(settings: WriterSettings): Promise<void> {
-    const { time, random, bucket } = this.#world;
+    const { time, random } = this.#world;
     const toBucket = this.#carrier(
       () => this.bucketAwayUntilMs,
       () => new BackupError("UNAVAILABLE", "the bucket does not answer"),
     );
-    const destination = new MapDestination(bucket, toBucket);
+    const destination = bucketOf(this.#world, settings.key, toBucket);
     const disk = new MapDestination(this.disk, async (request) => {
       await this.#sleep(1);
       return request();
@@ -92,7 +104,7 @@ export class Writer {
         folder: { destination, key: FOLDER },
         buffer: await FileBuffer.open(disk, settings.bufferBytes),
         clock: {
-          now: () => time.now(),
+          now: () => time.now() + this.aheadMs,
           steadyMs: () => time.now(),
           sleep: (delayMs, signal) => this.#sleep(delayMs, signal),
         },
@@ -132,20 +144,19 @@ export class Writer {
   }
 
   #source(destination: MapDestination): ChangeSource {
-    const { time, random } = this.#world;
+    const { random } = this.#world;
     const carry = this.#carrier(
       () => this.clusterAwayUntilMs,
       () => new SourceError("the member does not answer"),
     );
     return {
       connect: () => carry(() => this.#connection(this.#world.cluster, carry)),
-      saveSnapshot: async (_signal, begun) => {
-        const { revision, bytes, hash } = await carry(() => snapshotOf(this.#world.cluster));
-        const name = snapshotName(time.now(), revision);
+      saveSnapshot: async (_signal, begun, now) => {
+        const saved = await carry(() => snapshotOf(this.#world.cluster));
+        const name = snapshotName(now(), saved.revision);
         await begun(name);
         await this.#sleep(random.below(8000));
-        await destination.write(`${FOLDER}${name}`, onePiece(bytes));
-        await writeHash(destination, `${FOLDER}${name}`, hash);
+        await store(destination, name, saved);
         return name;
       },
       clusterOf: (name) => clusterOfSnapshot({ destination, key: `${FOLDER}${name}` }),
@@ -197,25 +208,51 @@ export class Writer {
       ...nothing,
       watch,
       observe: (ids) => ask(() => cluster.observe(ids)),
+      clockAheadMs: () =>
+        ask(() => {
+          const { memberAheadMs } = this.#world;
+          return memberAheadMs === null ? null : memberAheadMs - this.aheadMs;
+        }),
       leaseIds: () => ask(() => [...cluster.leases.keys()]),
       hash: (revision) => ask(() => cluster.hash(revision)),
     };
   }
 }
 
-async function snapshotOf(
-  cluster: ModelCluster,
-): Promise<{ readonly revision: number; readonly bytes: Buffer; readonly hash: number }> {
+interface Saved {
+  readonly clusterId: string;
+  readonly revision: number;
+  readonly bytes: Buffer;
+  readonly hash: number;
+}
+
+async function snapshotOf(cluster: ModelCluster): Promise<Saved> {
   const hash = cluster.hash(cluster.revision)!;
-  return { ...(await cluster.snapshot()), hash };
+  return { ...(await cluster.snapshot()), hash, clusterId: cluster.clusterId };
+}
+
+function bucketOf(world: World, key: string | undefined, carry?: Carrier): MapDestination {
+  const now = (): number => world.time.now() + world.storageAheadMs;
+  return new MapDestination(world.bucket, carry, { key, now });
+}
+
+async function store(destination: MapDestination, name: string, saved: Saved): Promise<void> {
+  await destination.write(`${FOLDER}${name}`, onePiece(saved.bytes));
+  if (destination.encrypts) {
+    const folder = { destination, key: FOLDER };
+    await claimFolder(folder, { ...saved, of: "snapshots" }, (await listArchive(folder)).claims);
+  }
+  await writeHash(destination, `${FOLDER}${name}`, saved.hash);
 }
 
 /** Saves a snapshot into the folder, as a Job does, without telling any archiver. */
-export async function saveLikeAJob({ cluster, bucket, time }: World): Promise<void> {
-  const { revision, bytes, hash } = await snapshotOf(cluster);
-  const key = `${FOLDER}${snapshotName(time.now(), revision)}`;
-  if (!bucket.has(key)) {
-    bucket.set(key, bytes);
-    await writeHash(new MapDestination(bucket), key, hash);
+export async function saveLikeAJob(
+  world: World,
+  { key, aheadMs = 0 }: Pick<WriterSettings, "key" | "aheadMs"> = {},
+): Promise<void> {
+  const saved = await snapshotOf(world.cluster);
+  const name = snapshotName(world.time.now() + aheadMs, saved.revision);
+  if (!world.bucket.has(`${FOLDER}${name}`)) {
+    await store(bucketOf(world, key), name, saved);
   }
 }

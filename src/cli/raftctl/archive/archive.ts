@@ -99,7 +99,7 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
     const startedMs = Date.now();
     await using pages = await serveStatusPages(address, {
       status: () => statusOf(archiver.state(), folder),
-      updateMetrics: () => metrics.set(archiver.state(), { nowMs: Date.now(), startedMs }),
+      updateMetrics: () => metrics.set(archiver.state(), { nowMs: archiver.nowMs, startedMs }),
       registry,
       terminal,
     });

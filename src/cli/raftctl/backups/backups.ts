@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { archiveIndexOf } from "../../../backup/archive/archive-index.ts";
+import { withCheckedTimes } from "../../../backup/archive/checked-times.ts";
 import { historiesOf } from "../../../backup/archive/histories.ts";
 import {
   type PeriodText,
@@ -58,7 +59,7 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
   try {
     const listing = await listFolder(folder);
     ({ unreadable } = listing);
-    const index = archiveIndexOf(listing.readable);
+    const index = await withCheckedTimes(folder, archiveIndexOf(listing.readable));
     const all = historiesOf(index);
     // `withoutRemovedArchive` drops change files whose predecessors were deleted. Skip it if some
     // files are only unreadable for now (in cold storage, or compressed in an unsupported format),

@@ -1,10 +1,7 @@
 import { type SnapshotObject, readObject } from "../../../backup/adapters/snapshot-object.ts";
-import {
-  type ArchiveFolder,
-  listArchive,
-  type SnapshotEntry,
-} from "../../../backup/archive/archive-index.ts";
+import { type ArchiveFolder, type SnapshotEntry } from "../../../backup/archive/archive-index.ts";
 import { historiesFor, historiesNamed } from "../../../backup/archive/choose-history.ts";
+import { listTimedArchive } from "../../../backup/archive/checked-times.ts";
 import { historiesOf, type History } from "../../../backup/archive/histories.ts";
 import { plannedLeases } from "../../../backup/archive/planned-leases.ts";
 import { readChangeFiles } from "../../../backup/archive/read-files.ts";
@@ -67,7 +64,7 @@ export async function openArchivedState(
   request: ArchivedStateRequest,
 ): Promise<ArchivedState> {
   const { target, timeline, note } = request;
-  const index = await listArchive(folder);
+  const index = await listTimedArchive(folder);
   if (index.snapshots.length === 0) {
     throw new BackupError("MISSING", await whyNoSnapshot(folder));
   }

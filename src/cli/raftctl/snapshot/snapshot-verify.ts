@@ -1,11 +1,9 @@
 import { tmpdir } from "node:os";
 import { readObject } from "../../../backup/adapters/snapshot-object.ts";
-import {
-  type ArchiveFolder,
-  listArchive,
-  type SnapshotEntry,
-} from "../../../backup/archive/archive-index.ts";
+import { type ArchiveFolder, type SnapshotEntry } from "../../../backup/archive/archive-index.ts";
+import { listTimedArchive } from "../../../backup/archive/checked-times.ts";
 import { historiesOf, type History, reachesOf } from "../../../backup/archive/histories.ts";
+import type { TimelineText } from "../../../backup/archive/timeline.ts";
 import { readHash } from "../../../backup/snapshot-hash.ts";
 import type { SavedMachine } from "../../../model/saved-machine.ts";
 import { restoredHash } from "../../../snapshot-files/scratch-store.ts";
@@ -17,6 +15,7 @@ import {
   openHistory,
   withoutRemovedArchive,
 } from "./archived-state.ts";
+import { checkContinuity } from "./archive-continuity.ts";
 import { positionText } from "./custom-backups.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -27,7 +26,8 @@ import { asCliError } from "./snapshot-status.ts";
 /**
  * Runs `raftctl snapshot verify`. It does a test restore of the newest snapshot that was saved with
  * the cluster's hash of all keys, and of the backed-up changes that lead to it, and compares each
- * result with that hash. It also reads all files that a restore of the newest state needs.
+ * result with that hash. It also reads all files that a restore of the newest state needs, and
+ * checks that no change file is lost.
  */
 export async function snapshotVerify(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock } = context;
@@ -57,6 +57,7 @@ interface Verified {
   readonly stateMachine?: SavedMachine;
   readonly hash: number;
   readonly replayedFrom: string | null;
+  readonly gaps: TimelineText["gaps"];
 }
 
 async function verify(
@@ -78,7 +79,7 @@ async function verify(
     },
     progress: progressNotes(context),
   };
-  const index = await listArchive(folder);
+  const index = await listTimedArchive(folder);
   if (index.snapshots.length === 0) {
     throw new CliError(await whyNoSnapshot(folder), EXIT_CODE.configuration);
   }
@@ -107,6 +108,7 @@ async function verify(
   };
   const saved = await readObject({ destination, key }, signal);
   await compare(saved, path);
+  const gaps = await checkContinuity(folder, index, request.note);
   if (histories[0] !== history || history.timeline !== null) {
     // The folder may have a newer state than the snapshot that was just verified, so also read
     // every file that a restore of the newest state needs. The cluster's hash for that state is
@@ -126,9 +128,15 @@ async function verify(
     revision,
     hash,
     replayedFrom: null,
+    gaps,
     ...(stateMachine && { stateMachine }),
   };
   if (earlier === null) {
+    if (archived !== undefined && index.snapshots.some((one) => one.revision < revision)) {
+      request.note(
+        `the replay of changes was skipped, because the archive has no unbroken changes from an earlier snapshot up to revision ${revision}`,
+      );
+    }
     return result;
   }
   const target = { kind: "revision", revision } as const;

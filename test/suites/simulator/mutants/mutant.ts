@@ -53,6 +53,7 @@ const MUTANT_FILES: readonly string[] = [
   "damage.yaml",
   "mirror.yaml",
   "definition.yaml",
+  "archive.yaml",
 ].map((name) => join(import.meta.dirname, name));
 
 /** @throws MutantError naming the mutant and the field. */

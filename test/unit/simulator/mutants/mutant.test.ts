@@ -25,6 +25,7 @@ describe("the list of mutants", () => {
     expect(mutants.length).toBeGreaterThanOrEqual(40);
     expect(new Set(mutants.map(({ group }) => group))).toEqual(
       new Set([
+        "archive",
         "core",
         "membership",
         "read",

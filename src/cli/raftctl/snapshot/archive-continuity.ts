@@ -1,0 +1,50 @@
+import type { ArchiveFolder, ArchiveIndex } from "../../../backup/archive/archive-index.ts";
+import { listTimedArchive } from "../../../backup/archive/checked-times.ts";
+import { historiesOf } from "../../../backup/archive/histories.ts";
+import { lostFiles } from "../../../backup/archive/lost-files.ts";
+import {
+  timelineOf,
+  type TimelineText,
+  timelineText,
+  timeText,
+} from "../../../backup/archive/timeline.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+
+/** A trial restore's error has to fit into the status of its cluster. */
+const LOSSES_NAMED_MAX = 3;
+const GAPS_NAMED_MAX = 20;
+
+/**
+ * Checks that no change file of an archive is lost. Names and returns the gaps that remain, in
+ * which the archiver could not record the cluster.
+ *
+ * @throws BackupError MISSING if files are lost.
+ */
+export async function checkContinuity(
+  folder: ArchiveFolder,
+  listed: ArchiveIndex,
+  note: (sentence: string) => void,
+): Promise<TimelineText["gaps"]> {
+  // A listing is not atomic, so it may show a hole while an archiver uploads or deletes files.
+  const index = lostFiles(listed).length === 0 ? listed : await listTimedArchive(folder);
+  const losses = lostFiles(index);
+  if (losses.length > 0) {
+    const named = losses.slice(0, LOSSES_NAMED_MAX).map(({ what }) => what);
+    const more = losses.length > named.length ? `; and ${losses.length - named.length} more` : "";
+    const untilMs = losses.reduce((latest, loss) => Math.max(latest, loss.untilMs), 0);
+    throw new BackupError(
+      "MISSING",
+      `files of the archive in ${folder.destination.locationOf(folder.key)} are missing, so their period cannot be restored: ${named.join("; ")}${more}. Put them back, or give up that period by saving a new snapshot and moving those up to ${timeText(untilMs)} to another folder`,
+    );
+  }
+  const { gaps } = timelineText(timelineOf(historiesOf(index)));
+  if (gaps.length > GAPS_NAMED_MAX) {
+    note(`the archive has ${gaps.length} gaps, of which only the last ${GAPS_NAMED_MAX} are named`);
+  }
+  for (const { from, until } of gaps.slice(-GAPS_NAMED_MAX)) {
+    note(
+      `the archive has a gap from ${from} ${until === null ? "until its next snapshot" : `to ${until}`}, which cannot be restored because the archiver did not record it`,
+    );
+  }
+  return gaps;
+}
