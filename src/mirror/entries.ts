@@ -20,16 +20,26 @@ export interface ChangeEntry extends Pick<CopyContents, "changes" | "part"> {
   readonly completes: number | null;
 }
 
+/** The target's clients could not write this key with its value either. */
+export class OversizedValue extends MirrorProblem {
+  readonly key: Uint8Array;
+
+  constructor(key: Uint8Array, message: string) {
+    super("TargetTooSmall", message);
+    this.key = key;
+  }
+}
+
 export function bytesOf({ key, record }: CopiedChange): number {
   return key.length + (record?.value.length ?? 0);
 }
 
-/** @throws MirrorProblem if the target's clients could not write such a value either. */
+/** @throws OversizedValue if the target's clients could not write such a value either. */
 export function checkSize(change: CopiedChange, requestBytesMax: number): void {
   if (bytesOf(change) > requestBytesMax) {
-    throw new MirrorProblem(
-      "TargetTooSmall",
-      `the key ${keyText(change.key)} has ${bytesOf(change)} bytes with its value, but the target's request limit is ${requestBytesMax}`,
+    throw new OversizedValue(
+      change.key,
+      `the key ${keyText(change.key)} has ${bytesOf(change)} bytes with its value, but the target's request limit is ${requestBytesMax}. Raise the limit, or delete or shrink that value`,
     );
   }
 }

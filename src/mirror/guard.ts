@@ -7,6 +7,7 @@ import { landmarkOf } from "./forks.ts";
 import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
 import type { MirrorClock, Source, SourceWatch, Target } from "./ports.ts";
 import { hasReason } from "./problems.ts";
+import { RenewedLeases } from "./renewed-leases.ts";
 import { revisionAfterLoss } from "./requests.ts";
 
 /** What a guard has found: the source is fenced, was fenced again, or is no longer its concern. */
@@ -30,6 +31,7 @@ export class Guard implements Disposable {
   readonly #target: Target;
   readonly #plan: MirrorPlan;
   readonly #promoted: Promoted;
+  readonly #leases: RenewedLeases | null;
   /** Up to this revision, the source is known to have no write that the target lacks. */
   #position: number;
   #isHistoryChecked = false;
@@ -37,11 +39,13 @@ export class Guard implements Disposable {
 
   constructor(parts: GuardParts, plan: MirrorPlan, promoted: Promoted) {
     const { source, target } = parts;
+    const { etcd } = source;
     this.#source = source;
     this.#target = target;
     this.#plan = plan;
     this.#promoted = promoted;
     this.#position = promoted.position;
+    this.#leases = etcd && new RenewedLeases({ ...parts, etcd, openedAtMs: promoted.caughtUpAtMs });
   }
 
   async holdFence(): Promise<GuardFinding> {
@@ -56,6 +60,7 @@ export class Guard implements Disposable {
       return "unfenced";
     }
     if (await fence.stopsWrites(number)) {
+      await this.#leases?.renewDue();
       return "fenced";
     }
     if (await this.#isExport()) {

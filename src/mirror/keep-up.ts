@@ -2,6 +2,7 @@ import { ChangeFeed, HistoryLost } from "./change-feed.ts";
 import { copyAll } from "./copy-all.ts";
 import { checkServing, fenceOf } from "./fences.ts";
 import { Follower } from "./follower.ts";
+import { isOutdatedOversize } from "./oversized-values.ts";
 import { type MirrorPlan, withOutcome } from "./plans.ts";
 import { Promotion } from "./promotion.ts";
 import type { Run } from "./run.ts";
@@ -54,10 +55,12 @@ export async function keepUp(run: Run, plan: MirrorPlan, holdRun: () => Disposab
     try {
       return await next();
     } catch (error) {
-      if (!(error instanceof HistoryLost)) {
+      if (!(error instanceof HistoryLost) && !(await isOutdatedOversize(run, error))) {
         throw error;
       }
-      observer.event(`copying the source again, because ${error.message}`);
+      const why =
+        error instanceof HistoryLost ? error.message : "its history has a value that is too large";
+      observer.event(`copying the source again, because ${why}`);
     }
   }
 }

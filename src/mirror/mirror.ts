@@ -17,6 +17,7 @@ import {
 } from "./plans.ts";
 import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
 import { hasReason, MirrorProblem, Overtaken, type ProblemReason } from "./problems.ts";
+import { isOutdatedOversize } from "./oversized-values.ts";
 import { sitOutPause } from "./requests.ts";
 import { probeSource } from "./source-probe.ts";
 import { sourceRevision } from "./source-reads.ts";
@@ -188,7 +189,11 @@ export class Mirror {
       limitBytes === failed.facts.limitBytes &&
       requestBytesMax === failed.facts.requestBytesMax &&
       (spareBytes ?? 0) <= 1.1 * (failed.facts.spareBytes ?? 0);
-    if (isUnchanged && run.log.note.fork === undefined) {
+    if (
+      isUnchanged &&
+      run.log.note.fork === undefined &&
+      !(await isOutdatedOversize(run, failed.problem))
+    ) {
       // The note must go on showing that the source responds.
       await sourceRevision(run);
       await run.log.write({});

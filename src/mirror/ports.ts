@@ -31,7 +31,10 @@ export interface KeyspacePort {
   apply(command: KeyspaceCommand): Promise<number | null>;
 }
 
-export interface Target extends Store, KeyspacePort {}
+export interface Target extends Store, KeyspacePort {
+  /** Gives a lease its full time to live again. Returns false if the lease does not exist. */
+  renewLease(id: Int64): Promise<boolean>;
+}
 
 export interface Alarm {
   readonly memberId: number;
@@ -48,6 +51,8 @@ export interface EtcdPort {
   requiresLogin(): Promise<boolean>;
   /** Returns the revision of the export that the etcd was restored from, or null. */
   exportedRevision(): Promise<number | null>;
+  /** The time that is left is negative if the lease is overdue or does not exist. */
+  leaseTimes(id: Int64): Promise<{ readonly grantedMs: number; readonly leftMs: number }>;
 }
 
 /** The alarms of an etcd cluster. `raise` and `disarm` concern the alarm CORRUPT. */

@@ -12,11 +12,11 @@ export const MIRROR_PROBLEMS = {
   SourceChanged:
     "The source is not the cluster, tenant or prefix that the target was copied from, or it has been restored, recovered or set back. Check the source's settings. The target may have the only copy of the newer writes, so save a snapshot of it, or promote it. Only if you do not need the target's data, delete it with `reopen --discard`.",
   SourceClosed:
-    "The source is closed to its own clients. Wait for its restore to finish, or mirror the cluster that serves the clients.",
+    "The source is closed to its own clients. Wait for its restore to finish. If another mirror has fenced it, mirror the cluster that serves the clients.",
   SourceCompacted:
     "The source compacts its history faster than the mirror can read its changes. Let the source keep more history, or give the mirror a faster link.",
   SourceWritten:
-    "The source has writes that the promoted target lacks. Move its remaining clients to the target, and copy the missing changes by hand.",
+    "The source has writes that the promoted target lacks, or it has been set back and may have such writes. Move its remaining clients to the target, and copy the missing changes by hand.",
   TargetUnreachable: "The target does not respond or has no leader. Check the target's status.",
   TargetRefused:
     "The target rejects the mirror's requests. Create the tenant if it is missing, and let the mirror log in as root.",

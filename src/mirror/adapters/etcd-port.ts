@@ -1,5 +1,5 @@
 import { codeOf, failedCall, unless } from "../../etcd-client/call-failure.ts";
-import { AUTH, CLUSTER, KV, MAINTENANCE } from "../../gen/methods.ts";
+import { AUTH, CLUSTER, KV, LEASE, MAINTENANCE } from "../../gen/methods.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { exportedRevisionOf } from "../../model/export-mark.ts";
 import type { EtcdPort } from "../ports.ts";
@@ -22,6 +22,10 @@ export async function examineEtcd(store: GrpcStore): Promise<EtcdPort> {
     requiresLogin: () => requiresLogin(link),
     exportedRevision: async () =>
       exportedRevisionOf((await link.read("root", AUTH.AuthStatus, {})).authRevision),
+    leaseTimes: async (ID) => {
+      const { grantedTTL, TTL } = await link.read("keys", LEASE.LeaseTimeToLive, { ID });
+      return { grantedMs: 1000 * grantedTTL, leftMs: 1000 * TTL };
+    },
   };
 }
 

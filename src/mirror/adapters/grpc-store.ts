@@ -145,6 +145,15 @@ export class GrpcStore implements Target {
     return response.leases.map((row) => new raft.v1.StateRow(row));
   }
 
+  async renewLease(ID: Int64): Promise<boolean> {
+    return await this.link.repeat(async ({ keys }) => {
+      for await (const { TTL } of keys.stream(LEASE.LeaseKeepAlive, { ID })) {
+        return TTL > 0;
+      }
+      return false;
+    });
+  }
+
   async describe(): Promise<KeyspaceFacts> {
     const { tenant } = this.link.side;
     return toKeyspaceFacts(await this.link.read("root", SPACES.Describe, { tenant }));

@@ -7,7 +7,9 @@ import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
 import { findEtcd, findEtcdutl } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { runRaftctl } from "../../support/raftctl-child.ts";
+import { latin1 } from "../../support/user-client.ts";
 import { OwnedCluster, startEtcd } from "./mirror-stage.ts";
 
 const program = findEtcd()?.path ?? "";
@@ -143,5 +145,44 @@ describe.skipIf(program === "")("a mirror of an etcd and its promotion (needs et
       outcome: "checked",
       warnings: [expect.any(String)],
     });
+  });
+
+  fullOnly?.it("keeps a lease at the target while its client renews it at etcd", async () => {
+    const { endpoint, client, target } = await setup();
+    await following(target, endpoint);
+    const grant = [pb.LeaseGrantRequest, pb.LeaseGrantResponse] as const;
+    const renew = (ID: number) =>
+      client.exchange(
+        "etcdserverpb.Lease/LeaseKeepAlive",
+        pb.LeaseKeepAliveRequest.encode({ ID }).finish(),
+      );
+    const renewed = new Set([1, 2]);
+    const renewAll = () => Promise.all([...renewed].map(renew));
+    // The lease that is not renewed lasts longer, so it ends after the other one would have.
+    await client.call("etcdserverpb.Lease/LeaseGrant", grant, { ID: 1, TTL: 15 });
+    await client.call("etcdserverpb.Lease/LeaseGrant", grant, { ID: 2, TTL: 18 });
+    const renewing = setInterval(() => void Promise.allSettled([renewAll()]), 500);
+    onTestFinished(() => clearInterval(renewing));
+    await target.promote();
+    renewed.delete(2);
+
+    const moved = target.shared.connect();
+    await eventually(async () => expect(await moved.leases()).not.toContain("2"));
+    expect(await moved.leases()).toEqual(["1"]);
+  });
+
+  fullOnly?.it("compares all keys instead of making etcd fragment a large deletion", async () => {
+    const { endpoint, client, target } = await setup();
+    for (let group = 0; group < 100; group += 1) {
+      const success = Array.from({ length: 120 }, (_, at) => ({
+        requestPut: { key: latin1(`many/${group}/${at}/`.padEnd(1500, "x")) },
+      }));
+      await client.txn({ success });
+    }
+    const mirror = await following(target, endpoint);
+    const { header } = await client.delete("many/", "many0");
+
+    await mirror.shows({ reason: "Following", position: header?.revision });
+    expect(await mirror.stop()).toContain("change too many keys at once");
   });
 });

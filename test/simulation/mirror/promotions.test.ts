@@ -121,3 +121,20 @@ describe("a source that was set back before a failover", () => {
     }),
   );
 });
+
+describe("a value that is too large for the target", () => {
+  it.each(["following", "copying"])("stops a mirror that is %s only until it is deleted", (phase) =>
+    play(["etcd", "cluster"], async (scene) => {
+      const { world, source, target, pods } = scene;
+      await (phase === "following" ? scene.catchUp() : null);
+      await source.cluster.write(put("large", "x".repeat(10_000)));
+      await world.time.sleep(5000);
+      expect(pods.statuses()).toMatchObject([{ reason: "TargetTooSmall" }]);
+
+      await source.cluster.write(remove("large"));
+      await world.time.sleep(5000);
+      expect(pods.statuses()).toMatchObject([{ reason: "Following", position: 4 }]);
+      expect(target.cluster.kv.shown({})).toEqual(source.cluster.kv.shown({}));
+    }),
+  );
+});

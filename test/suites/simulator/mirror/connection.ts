@@ -133,12 +133,18 @@ export class Connection implements Source, Target {
     };
   }
 
+  /** Simulated leases end only when they are revoked, so renewing one changes nothing. */
+  async renewLease(id: Int64): Promise<boolean> {
+    return (await this.leases([id])).length > 0;
+  }
+
   #etcd(): EtcdPort {
     return {
       isBehindProxy: false,
       corruptMembers: () => this.#read(() => [...this.#keyspace.cluster.alarms]),
       requiresLogin: () => this.#read(() => false),
       exportedRevision: () => this.#read(() => null),
+      leaseTimes: () => this.#read(() => ({ grantedMs: 0, leftMs: -1000 })),
     };
   }
 
