@@ -5,7 +5,13 @@ import { Checks } from "../../suites/simulator/mirror/checks.ts";
 import { Pods } from "../../suites/simulator/mirror/pods.ts";
 import { SimKeyspace } from "../../suites/simulator/mirror/keyspace.ts";
 import { put, remove } from "../../support/kv-driver.ts";
-import { copied, declareTenant, largeDeletion, txnOf } from "../../support/keyspace-commands.ts";
+import {
+  copied,
+  declareTenant,
+  largeDeletion,
+  NextEntries,
+  txnOf,
+} from "../../support/keyspace-commands.ts";
 import { failedWith, play, Scene } from "./scene.ts";
 
 describe("the first copy", () => {
@@ -40,6 +46,25 @@ describe("the first copy", () => {
 
       expect([source.isWritable, target.isWritable]).toEqual([true, false]);
       await scene.promote();
+    }));
+});
+
+describe("a source whose history is lost", () => {
+  it("is copied again after a tenant has moved in with old versions and a high revision", () =>
+    play(["cluster", "cluster"], async (scene) => {
+      const { world, source, target } = scene;
+      const { cluster } = source;
+      const next = new NextEntries(cluster.kv, "t/");
+      await cluster.write(declareTenant("t/", 1));
+      await scene.catchUp();
+      cluster.downUntilMs = world.time.now() + 10_000;
+      await cluster.write(next.close());
+      await cluster.write(next.copy({ changes: [copied(1e12, "k", "v", { createRevision: 2 })] }));
+      await cluster.write(next.open({ hidesHistory: true }));
+      await cluster.write({ type: "compact", revision: cluster.revision });
+      await scene.promote();
+
+      expect(target.records()).toHaveLength(2);
     }));
 });
 

@@ -9,6 +9,7 @@ import { parseArgs } from "node:util";
 import { errorText } from "../../../src/utils/thrown.ts";
 import { setup } from "../../support/run-folder.ts";
 import { compaction } from "./scenarios/compaction.ts";
+import { distantStandby } from "./scenarios/distant-standby.ts";
 import { etcdFence, fenceAfterNoSpace } from "./scenarios/etcd-fence.ts";
 import { kills, PARTS, VICTIMS } from "./scenarios/kills.ts";
 import { largeCopy } from "./scenarios/large-copy.ts";
@@ -49,6 +50,7 @@ for (const version of ["3.6.6", "3.5.18"]) {
 }
 scenarios.set("3.5.18-nospace", (scene) => fenceAfterNoSpace(scene, "3.5.18"));
 scenarios.set("large-copy", largeCopy);
+scenarios.set("distant-standby", distantStandby);
 scenarios.set("too-old", (scene) => tooOld(scene, "3.5.17"));
 
 function select(word: string): readonly (readonly [string, Scenario])[] {

@@ -184,18 +184,6 @@ mutants:
           Math.min(writable, JUMP_MAX)
         after: |-
           Math.min(writable, JUMP_MAX) + LOST_REVISIONS
-  - name: moved-in-tenant-is-evidence
-    group: mirror
-    rule: "the versions of a tenant that has moved in are not taken for a fork"
-    source: "checkRecords"
-    killedBy: sim
-    profile: mirror
-    edits:
-      - file: src/mirror/forks.ts
-        before: |-
-          !refilled.some(
-        after: |-
-          ![].some(
   - name: gates-ignore-the-position
     group: mirror
     rule: "a tenant stays closed while the copy has a part of its restore"
