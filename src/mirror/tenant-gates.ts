@@ -6,14 +6,11 @@
 import { Buffer } from "node:buffer";
 import type { KeyValue } from "../model/key-value.ts";
 import { type Gate, NEVER_CLOSED } from "../model/keyspaces.ts";
-import { RESTORE_PLAN } from "../model/restore-gate.ts";
 import { compareBytes } from "../state-machine/bytes.ts";
 import { authValueAt, gateKey, isTenantRow } from "../state-machine/kv/auth/auth-rows.ts";
-import { decodeGate, encodeGate } from "../state-machine/kv/rows/keyspace-rows.ts";
+import { decodeGate } from "../state-machine/kv/rows/keyspace-rows.ts";
 
 const GATE_KEY_START = gateKey("");
-/** Closing a tenant and opening it again count as two attempts. */
-const ATTEMPTS_OF_ONE_COPY = 2;
 
 /** The copy's keys may be at any revision of the source from `from` to `through`. */
 export interface Span {
@@ -46,26 +43,14 @@ export function rowsDuring(
       return row;
     }
     const copy = copiedGates.get(prefixOf(row)) ?? NEVER_CLOSED;
-    const value = isTenantRow(row)
-      ? authValueAt(row, { revision: span.from, knownAttempt: () => 0, unhiddenUntil: span.from })
-      : encodeGate(gateDuring(span, gate, copy));
-    return { key: row.key, value };
+    const rewind = {
+      revision: isTenantRow(row) ? span.from : Math.min(span.through, gate.historyFrom - 1),
+      // A closed copy may be in the middle of any earlier attempt.
+      knownAttempt: () => (copy.state === "open" ? copy.attempt : 0),
+      unhiddenUntil: span.from,
+    };
+    return { key: row.key, value: authValueAt(row, rewind) };
   });
-}
-
-function gateDuring({ from, through }: Span, gate: Gate, copy: Gate): Gate {
-  // A gate only tells when it was last closed, so nothing is known about earlier copies.
-  const isOnlyCopy = gate.state === "open" && gate.attempt - copy.attempt === ATTEMPTS_OF_ONE_COPY;
-  if (copy.state === "open" && isOnlyCopy && through <= gate.closedAt) {
-    return copy;
-  }
-  return {
-    ...gate,
-    state: "target",
-    closedAt: Math.min(gate.closedAt, copy.state === "open" ? from : copy.closedAt),
-    historyFrom: copy.historyFrom,
-    plan: gate.plan.startsWith(RESTORE_PLAN) ? gate.plan : `${RESTORE_PLAN}${gate.plan}`,
-  };
 }
 
 function isTenantGate({ key }: KeyValue): boolean {
