@@ -5,12 +5,11 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { type CopiedChange, type CopyContents, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
+import type { CopiedChange, CopyContents } from "../model/keyspaces.ts";
 import { LOST_REVISIONS } from "../model/raised-revision.ts";
 import { toByteString } from "../state-machine/bytes.ts";
 import { HistoryLost } from "./change-feed.ts";
 import { type Difference, isCopy, keyText } from "./differences.ts";
-import { describeGate } from "./fences.ts";
 import type { MirrorNote } from "./plans.ts";
 import { hasReason, MirrorProblem } from "./problems.ts";
 import type { Run } from "./run.ts";
@@ -77,7 +76,7 @@ export async function checkHistory(run: Run): Promise<void> {
 /** A recovery, a failover and the restore of a tenant all hide the history from before them. */
 async function checkReopened(run: Run): Promise<void> {
   const copied = copiedRevision(run.log.note);
-  const historyFrom = (await describeGate(run.source.control))?.gate.historyFrom ?? 0;
+  const historyFrom = (await run.source.gate())?.historyFrom ?? 0;
   if (copied > 0 && historyFrom > copied + 1) {
     await stopAtFork(run, `it was restored, recovered or emptied after revision ${copied}`);
   }
@@ -124,11 +123,11 @@ export async function checkJump(run: Run, revision: number): Promise<void> {
   const copied = copiedRevision(log.note);
   const absentMs = clock.now() - (log.note.caughtUpAtMs ?? Number.POSITIVE_INFINITY);
   const writable = absentMs < 0 ? JUMP_MAX : JUMP_MIN + absentMs * REVISIONS_PER_MS_MAX;
-  // A tenant that moves into a cluster brings its revision along, and raises the cluster's.
+  // A tenant that moves into a RaftCluster raises its revision, which only root can tell.
   if (
     copied > 0 &&
     revision - copied > Math.min(writable, JUMP_MAX) &&
-    source.id.space === WHOLE_KEYSPACE &&
+    (source.etcd !== null || source.hasUsers) &&
     (await refilledTenants(run, copied)).length === 0
   ) {
     await stopAtFork(run, `its revision jumped from ${copied} to ${revision}, as in a restore`);

@@ -3,6 +3,7 @@ import type { KeyValue } from "../model/key-value.ts";
 import type {
   CopiedChange,
   CopiedLease,
+  Gate,
   KeyspaceCommand,
   KeyspaceFacts,
 } from "../model/keyspaces.ts";
@@ -92,6 +93,8 @@ export interface Source extends Store {
   readonly authMode: string;
   /** True for a whole etcd, where each revision has a change, so a jump means lost events. */
   readonly isConsecutive: boolean;
+  /** Returns the gate of a RaftCluster or tenant, or null if the mirror cannot see one. */
+  gate(): Promise<Gate | null>;
   /** Returns those of the leases that exist. */
   leases(ids: readonly Int64[]): Promise<readonly CopiedLease[]>;
   watch(firstRevision: number): SourceWatch;

@@ -3,6 +3,7 @@ import { compareBytes, toByteString } from "../state-machine/bytes.ts";
 import { isCopiedRow } from "../state-machine/kv/auth/auth-rows.ts";
 import { groupsOf } from "./entries.ts";
 import type { Run } from "./run.ts";
+import { sourceRevision } from "./source-reads.ts";
 import { rowsDuring, type Span } from "./tenant-gates.ts";
 
 /**
@@ -10,7 +11,8 @@ import { rowsDuring, type Span } from "./tenant-gates.ts";
  * the revisions through which the keys may pass before the next call. By default, they stay at the
  * mirror's position.
  */
-export async function alignUsers({ source, target, log, facts }: Run, span?: Span): Promise<void> {
+export async function alignUsers(run: Run, span?: Span): Promise<void> {
+  const { source, target, log, facts } = run;
   if (!facts.gate.copiesUsers) {
     return;
   }
@@ -29,6 +31,10 @@ export async function alignUsers({ source, target, log, facts }: Run, span?: Spa
   });
   // Users sort before roles and tenants. In this order, no user ever lacks what it refers to.
   const rows = [...changed.toReversed(), ...removed];
+  if (rows.length > 0) {
+    // A source that has just been set back has older users, too.
+    await sourceRevision(run);
+  }
   const sizeOf = ({ key, value }: KeyValue): number => key.length + value.length;
   for (const users of groupsOf(rows, { ...facts, sizeOf })) {
     await log.write({ users });

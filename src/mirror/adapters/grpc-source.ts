@@ -54,6 +54,7 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
     hasUsers,
     authMode: server.authMode,
     isConsecutive: server.isEtcd && prefix === "",
+    gate: async () => (server.control.kind === "gate" ? (await store.describe()).gate : null),
     revision: () => store.revision(),
     record: (key, revision) => store.record(key, revision),
     pages: (revision, after) => store.pages(revision, after),

@@ -17,6 +17,7 @@ import {
   stateWithoutSource,
 } from "../../../mirror/requests.ts";
 import type { KeyspaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
+import { tenantGatesIn } from "../../../mirror/tenant-gates.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
@@ -29,6 +30,7 @@ import { onAbort } from "../../../utils/on-abort.ts";
 import { hasReadSource, MIRROR_ALIVE_MS, observeMirror } from "./failover.ts";
 import { withNamedTarget } from "./named-mirror.ts";
 import {
+  closedTenantLines,
   incompleteCopy,
   lossOf,
   nextStepOf,
@@ -69,10 +71,12 @@ export async function promote(given: CommandContext): Promise<ExitCode> {
 class PromoteCommand {
   readonly #context: CommandContext;
   readonly #writing: KeyspaceWriterDependencies;
+  readonly #keyspace: GrpcStore;
   readonly #warnings: string[] = [];
 
   constructor(context: CommandContext, keyspace: GrpcStore) {
     this.#context = context;
+    this.#keyspace = keyspace;
     this.#writing = { port: keyspace, clock: WALL_CLOCK, signal: keyspace.link.signal };
   }
 
@@ -279,7 +283,9 @@ class PromoteCommand {
       return this.#report(found, "refused", incompleteCopy(invocation));
     }
     this.#warn(found);
-    if (!(await this.#agrees(lossOf(found, shown, { nowMs: Date.now(), readsSource })))) {
+    const users = found.facts.gate.copiesUsers ? await this.#keyspace.users() : [];
+    const loss = lossOf(found, shown, { nowMs: Date.now(), readsSource });
+    if (!(await this.#agrees([...loss, ...closedTenantLines(tenantGatesIn(users), invocation)]))) {
       return this.#report(found, "refused", "nothing was changed");
     }
     if (command.flags.has("dry-run")) {

@@ -2,7 +2,7 @@
 import { type MirrorPlan, noteOf, type Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
-import { WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
+import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { quoteWord } from "../shell/invocation.ts";
 
 export function previewOf(
@@ -116,4 +116,17 @@ export function nextStepOf({ control }: MirrorPlan, { mode, position }: Promoted
 /** The clients may have gone back to the source since, so this must not tell anybody to switch. */
 export function promotedBefore({ position, caughtUpAtMs }: Promoted): string {
   return `nothing was done, because the mirror was already promoted. The target has the source's writes only up to revision ${position}, as of ${new Date(caughtUpAtMs).toISOString()}`;
+}
+
+/** Names the tenants that stay closed after a failover, because they may be half restored. */
+export function closedTenantLines(
+  gates: ReadonlyMap<string, Gate>,
+  invocation: string,
+): readonly string[] {
+  const closed = [...gates].flatMap(([prefix, { state }]) => (state === "target" ? [prefix] : []));
+  return closed.length === 0
+    ? []
+    : [
+        `WARNING: These tenants stay closed, because the copy may have only a part of their restore or move: ${closed.join(", ")}. After the failover, restore each with "${invocation} tenant restore", or open it as it is with "${invocation} reopen --tenant".`,
+      ];
 }

@@ -13,6 +13,7 @@ import type { KeyValue } from "../../../../src/model/key-value.ts";
 import type {
   CopiedChange,
   CopiedLease,
+  Gate,
   KeyspaceCommand,
   KeyspaceFacts,
 } from "../../../../src/model/keyspaces.ts";
@@ -59,6 +60,10 @@ export class Connection implements Source, Target {
     return await this.#call(this.#link.side === "Source" ? "inspect" : "read", () =>
       this.#keyspace.facts(),
     );
+  }
+
+  async gate(): Promise<Gate | null> {
+    return this.etcd === null ? (await this.describe()).gate : null;
   }
 
   async apply(command: KeyspaceCommand): Promise<number | null> {
