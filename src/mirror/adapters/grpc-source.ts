@@ -18,7 +18,11 @@ import type { MemberLink } from "./member-link.ts";
 const ETCD_VERSION_MIN = "3.5.18";
 /** The versions of etcd on which the fence has been tested. */
 const FENCED_VERSIONS = ["3.5", "3.6", "3.7"];
-const LEASE_CALLS_AT_ONCE = 32;
+/**
+ * Each lease needs a call, so this many leases are read in one round trip. A tenant gets fewer,
+ * because its rate limit refuses calls that would wait too long.
+ */
+const LEASE_CALLS_AT_ONCE = { etcd: 256, tenant: 32 };
 const LEASE_ROWS_AT_ONCE = 5000;
 
 /** What a mirror can do with a server, given its software and the mirror's permissions. */
@@ -61,7 +65,7 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
     count: (revision) => store.count(revision),
     leaseIds: () => store.leaseIds(),
     users: () => store.users(),
-    leases: (ids) => (hasUsers ? leasesWithOwners(store, ids) : leasesOneByOne(link, ids)),
+    leases: (ids) => (hasUsers ? leasesWithOwners(store, ids) : leasesOneByOne(link, ids, server)),
     watch: (firstRevision) =>
       new GrpcSourceWatch(store, { firstRevision, isFragmented: !server.isEtcd }),
   };
@@ -140,6 +144,7 @@ async function leasesWithOwners(
 async function leasesOneByOne(
   link: MemberLink,
   ids: readonly Int64[],
+  { isEtcd }: Server,
 ): Promise<readonly CopiedLease[]> {
   const leases: CopiedLease[] = [];
   const read = async (id: Int64): Promise<void> => {
@@ -149,8 +154,9 @@ async function leasesOneByOne(
       leases.push({ id, ttl, owner: 0 });
     }
   };
-  for (let at = 0; at < ids.length; at += LEASE_CALLS_AT_ONCE) {
-    await Promise.all(ids.slice(at, at + LEASE_CALLS_AT_ONCE).map(read));
+  const atOnce = LEASE_CALLS_AT_ONCE[isEtcd ? "etcd" : "tenant"];
+  for (let at = 0; at < ids.length; at += atOnce) {
+    await Promise.all(ids.slice(at, at + atOnce).map(read));
   }
   return leases;
 }
