@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ServerWritableStream } from "@grpc/grpc-js";
+import { createSecureContext } from "node:tls";
+import { ServerCredentials, type ServerWritableStream } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { codeOf, failedCall } from "../../../src/etcd-client/call-failure.ts";
 import { KvClient, type KvClientOptions } from "../../../src/etcd-client/kv-client.ts";
@@ -14,6 +15,7 @@ import { serve, serveSnapshotCalls } from "../../support/fake-kv-server.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { type Distance, TcpProxy } from "../../support/tcp-proxy.ts";
+import { TestCa } from "../../support/test-certificates.ts";
 import { startTestFront } from "../../support/test-front.ts";
 
 const THIN: Distance = { roundTripMs: 200, bytesPerSecond: 100_000 };
@@ -116,11 +118,19 @@ describe("a client far from its member", () => {
 describe("a client on a thin link", () => {
   it("waits for a response, and for the calls and pings behind it, while data arrives", async () => {
     const value = Buffer.alloc(300_000);
-    const endpoint = await serve({
-      Range: (_call, done) => done(null, { kvs: [{ value }] }),
-      Put: (_call, done) => done(null, {}),
-    });
-    const { link, member } = await connect(endpoint, THIN, { silenceMaxMs: 1500 });
+    const ca = await TestCa.create("test");
+    const { certificate, key } = await ca.issue();
+    const endpoint = await serve(
+      {
+        Range: (_call, done) => done(null, { kvs: [{ value }] }),
+        Put: (_call, done) => done(null, {}),
+      },
+      ServerCredentials.createSsl(null, [
+        { cert_chain: Buffer.from(certificate), private_key: Buffer.from(key) },
+      ]),
+    );
+    const security = { secureContext: createSecureContext({ ca: ca.certificate }) };
+    const { link, member } = await connect(endpoint, THIN, { silenceMaxMs: 1500, security });
 
     const reading = member.call(KV.Range, {}, { timeoutMs: 1500 });
     await eventually(() => expect(link.bytes("backward")).toBeGreaterThan(10_000));
