@@ -294,6 +294,7 @@ export class Mirror {
       clock,
       log,
       bytesPerSecond: this.#options.bytesPerSecond,
+      connectAgain: () => this.#dependencies.connectSource(signal),
       newSpool: () => newSpool(signal),
       observer: {
         event,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { errorText } from "../utils/thrown.ts";
 import { HistoryLost } from "./change-feed.ts";
@@ -19,6 +20,7 @@ const CLOSE_BEHIND_MS = 200;
 const ROUNDS_MAX = 20;
 /** Without a fence, the source must have no puts for this long. Controllers write every 2 s. */
 const QUIET_MS = 3000;
+const STILL_WRITING = "clients are still writing to the source. Stop all of them first";
 
 /** Ends a promotion while the target is still closed. The message says why. */
 class Refusal extends Error {}
@@ -76,7 +78,9 @@ export class Promotion {
     const fence = request.mode === "planned" ? await this.#checkedFence() : null;
     await checkServing(source, this.#plan);
     await this.#verify();
+    const release = fence === null ? null : await this.#separateFence();
     await (fence === null ? this.#checkQuiet() : this.#comeClose());
+    const { puts } = follower;
     if ((await this.#run.target.describe()).spareBytes === 0) {
       throw new Refusal("the target's volumes are nearly full. Grow them first");
     }
@@ -92,9 +96,12 @@ export class Promotion {
       await this.#end(true, "all records are equal, and the mirror can be promoted");
     } else if (fence === null) {
       await this.#finishCopy();
+      if (follower.puts > puts) {
+        throw new Refusal(STILL_WRITING);
+      }
       await this.#open(0);
     } else {
-      await this.#switchOver(fence);
+      await this.#switchOver(fence, release ?? fence);
     }
   }
 
@@ -106,6 +113,12 @@ export class Promotion {
     }
     this.#earlierExport = (await this.#run.source.etcd?.exportedRevision()) ?? null;
     return fence;
+  }
+
+  /** On a thin link, a request to lift the fence must not wait behind megabytes of changes. */
+  async #separateFence(): Promise<Fence | null> {
+    const { id, control } = await this.#run.connectAgain();
+    return isDeepStrictEqual(id, this.#plan.source) ? fenceOf(control, this.#plan) : null;
   }
 
   /** Compares all records, while the source still accepts writes. */
@@ -152,11 +165,11 @@ export class Promotion {
     await clock.sleep(QUIET_MS, signal);
     await follower.catchUp();
     if (follower.puts > puts) {
-      throw new Refusal("clients are still writing to the source. Stop all of them first");
+      throw new Refusal(STILL_WRITING);
     }
   }
 
-  async #switchOver(fence: Fence): Promise<void> {
+  async #switchOver(fence: Fence, release: Fence): Promise<void> {
     const { source, log, clock, signal, observer } = this.#run;
     const { request, holdRun } = this.#parts;
     // The gate is read while the request is still valid. A process that is paused from here on can
@@ -180,7 +193,7 @@ export class Promotion {
     } catch (error) {
       // Only this run may open the target in this attempt, and it has not asked for that. So the
       // fence can be lifted even if the target does not respond.
-      await fence.liftBelow(number + 1);
+      await release.liftBelow(number + 1);
       observer.event(`lifted the fence: ${errorText(error)}`);
       throw error instanceof MirrorProblem ? new Refusal(error.message) : error;
     }

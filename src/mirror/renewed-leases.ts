@@ -5,9 +5,9 @@
 import type { Int64 } from "../utils/bytes.ts";
 import type { EtcdPort, MirrorClock, Source, Target } from "./ports.ts";
 
-const CALLS_AT_ONCE = 32;
+const CALLS_AT_ONCE = 256;
 /** A round is short, because the fence is not checked meanwhile. */
-const LEASES_A_ROUND = 256;
+const LEASES_A_ROUND = 4096;
 /** Each lease is looked at this often within its time to live. */
 const LOOKS_A_LIFE = 3;
 

@@ -17,6 +17,8 @@ export interface Run {
   readonly signal: AbortSignal;
   /** The limit on reading all keys of the source, which may be infinite. */
   readonly bytesPerSecond: number;
+  /** Opens another connection to the source's address, which ends with the run. */
+  readonly connectAgain: () => Promise<Source>;
   readonly newSpool: () => Spool;
   readonly observer: {
     sourceRevision(revision: number): void;

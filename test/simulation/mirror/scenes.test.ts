@@ -137,6 +137,22 @@ describe("a promotion", () => {
     }),
   );
 
+  it("without a fence is refused if a client writes after the source was found quiet", () =>
+    play(["prefix", "cluster"], async (scene) => {
+      const { world, source, target, administrator } = scene;
+      await source.cluster.write(put("app/early"));
+      await scene.catchUp();
+      await administrator.request("clientsStopped", false, "released");
+      const quietAtMs = world.time.now() + 3000;
+      scene.before(
+        ({ side, kind }) => side === "Target" && kind === "read" && world.time.now() > quietAtMs,
+        () => source.cluster.write(put("app/late")),
+      );
+      await world.eventually("the request ended", () => !administrator.hasOpenRequest);
+
+      expect(target.plan?.stage).toMatchObject(failedWith("clients are still writing"));
+    }));
+
   it("lifts the fence in time if the target stops responding", () =>
     play(["etcd", "cluster"], async (scene) => {
       const { world, source } = scene;

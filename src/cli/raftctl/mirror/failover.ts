@@ -13,10 +13,13 @@ const LOOK_MS = 250;
  * Watches the mirror for some seconds. Returns its last state, and whether it reads from a source
  * that has not been set back. The clocks of the two machines are never compared.
  */
-export async function observeMirror(
-  first: FoundMirror,
-  { find, signal }: { readonly find: () => Promise<FoundMirror>; readonly signal: AbortSignal },
-): Promise<{ readonly found: FoundMirror; readonly readsSource: boolean }> {
+export async function observeMirror({
+  find,
+  signal,
+}: {
+  readonly find: () => Promise<FoundMirror>;
+  readonly signal: AbortSignal;
+}): Promise<{ readonly found: FoundMirror; readonly readsSource: boolean }> {
   const findAfter = async (ms: number): Promise<FoundMirror> => {
     await pause(ms, signal);
     signal.throwIfAborted();
@@ -24,10 +27,9 @@ export async function observeMirror(
   };
   // The mirror may store its last success a moment after the source has disappeared.
   const settled = await findAfter(MIRROR_ALIVE_MS);
-  const isAtWork = settled.facts.progress.step !== first.facts.progress.step;
-  const limitMs = isAtWork ? SOURCE_ALIVE_MS : 0;
+  // A mirror that has written nothing yet may only be held up by an election or a large entry.
   let found = settled;
-  for (let ms = 0; ms < limitMs && !isForked(found); ms += LOOK_MS) {
+  for (let ms = 0; ms < SOURCE_ALIVE_MS && !isForked(found); ms += LOOK_MS) {
     found = await findAfter(LOOK_MS);
     if (hasReadSource(settled, found)) {
       return { found, readsSource: true };

@@ -89,7 +89,7 @@ class PromoteCommand {
     if (found.plan.stage.kind === "promoted") {
       return this.#report(found, "promoted", promotedBefore(found.plan.stage));
     }
-    return await (flags.has("source-is-gone") ? this.#withoutSource(found) : this.#planned(found));
+    return await (flags.has("source-is-gone") ? this.#withoutSource() : this.#planned(found));
   }
 
   async #find(): Promise<FoundMirror> {
@@ -268,10 +268,10 @@ class PromoteCommand {
     return null;
   }
 
-  async #withoutSource(first: FoundMirror): Promise<ExitCode> {
+  async #withoutSource(): Promise<ExitCode> {
     const { command, signal, invocation } = this.#context;
     const acceptsLoss = command.flags.has("accept-data-loss");
-    const { found, readsSource } = await observeMirror(first, { find: () => this.#find(), signal });
+    const { found, readsSource } = await observeMirror({ find: () => this.#find(), signal });
     if (found.plan.stage.kind === "promoted") {
       return this.#report(found, "promoted", promotedBefore(found.plan.stage));
     }

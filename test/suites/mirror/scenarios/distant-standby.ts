@@ -47,6 +47,7 @@ export async function distantStandby(scene: Scene): Promise<void> {
   const rate = (1000 * megabytes) / (performance.now() - startedMs);
   report(`the first copy of ${megabytes} MB ran at ${rate.toFixed(1)} MB/s`);
   const writer = startWriter(scene, { addresses: east.addresses, login }, "east");
+  await mirror.catchUp();
   report(await lagText(mirror));
 
   const recopies = (): number => scene.output.filter((line) => /source again/.test(line)).length;
