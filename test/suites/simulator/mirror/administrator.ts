@@ -1,3 +1,4 @@
+import { CONFIRMATION_MAX_MS } from "../../../../src/mirror/confirmation.ts";
 import {
   type MirrorPlan,
   mirrorPlanOf,
@@ -79,6 +80,10 @@ export class Administrator {
         request.id,
         kind === "current" ? this.#startWaiting(request.id) : () => false,
       );
+    }
+    if (kind === "dead") {
+      // Nobody is there to cancel the request, so it has to expire.
+      await this.#world.waitFor(() => !this.hasOpenRequest, 2 * CONFIRMATION_MAX_MS);
     }
   }
 
