@@ -22,7 +22,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
     "Set `spec.paused` of the cluster to false.",
   ],
   ClusterClosed: [
-    "A mirror has [closed](#closed) the cluster. The user is created, changed or deleted when it opens. This only happens with a mirror of a whole `RaftCluster`, which copies the users too, and not during a migration from etcd.",
+    "A mirror has [closed](#closed) the cluster. The user is created, changed or deleted when it opens, but a standby already creates its Secret. This only happens with a mirror of a whole `RaftCluster`, which copies the users too, and not during a migration from etcd.",
   ],
   NotAllowed: [
     "The `RaftUser` is outside the cluster's namespace, and either it is not a tenant or its namespace is not admitted. The operator also reports this if it cannot read the namespace's labels.",

@@ -61,6 +61,8 @@ export interface StoredUser {
    * whose bytes have been counted.
    */
   readonly storedBytes: number | null;
+  /** The user's key prefix. It is absent unless the user is a tenant. */
+  readonly keyPrefix?: string;
 }
 
 /**
@@ -158,6 +160,7 @@ export class UserAdminClient implements UserAdmin {
       exists: user !== undefined,
       validFromMs: (user?.certificatesNotBeforeSeconds ?? 0) * 1000,
       storedBytes: tenant?.isCounted === true ? (tenant.storedBytes ?? 0) : null,
+      ...(tenant === undefined ? {} : { keyPrefix: tenant.keyPrefix ?? "" }),
     };
   }
 

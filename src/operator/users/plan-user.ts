@@ -27,9 +27,11 @@ import {
   whySecretIsTaken,
   whyTooManyRetained,
 } from "./judge-user.ts";
+import { assignedPods, leaderOf } from "../members/identity.ts";
 import { limitsInForce, managedUserOf } from "./managed-user.ts";
 import {
   type CredentialsRecord,
+  isGuest,
   keyPrefixOf,
   type RaftUserStatus,
   secretNameOf,
@@ -123,6 +125,40 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   return stored.exists && context.wasPut(managed)
     ? planSecret(reached.facts, { record, password, nowMs: context.nowMs })
     : { kind: "putUser", target, user: managed };
+}
+
+/**
+ * Decides the next step after a closed cluster has refused a user. A standby still gets the user's
+ * Secret, so that clients can be prepared. The Secret does not change at the promotion, because it
+ * depends only on the recorded credentials, which already respect the copied user's revocations.
+ */
+export function planWhileClosed(
+  facts: UserFacts,
+  { closed, nowMs }: { readonly closed: UserVerdict; readonly nowMs: number },
+): UserStep {
+  const reached = reach(facts);
+  if (reached.kind === "blocked") {
+    return report(closed);
+  }
+  const { user, cluster, leader } = reached.facts;
+  if (leaderOf(assignedPods(cluster.observation))?.node.closedAs !== "target") {
+    return report(closed);
+  }
+  const closedAnd = (more: string): UserVerdict => ({
+    ...closed,
+    message: `${closed.message}; ${more}`,
+  });
+  // A certificate logs in as whichever user of its name the mirror has copied. Another namespace
+  // must not get one for a user that may be more than its tenant.
+  if (isGuest(user) && leader.stored.keyPrefix !== keyPrefixOf(user)) {
+    return report(closedAnd("the Secret is created once the mirror has copied this tenant"));
+  }
+  const record = recordOf(facts, nowMs);
+  const password = passwordOf(facts, { record, token: leader.target.token });
+  const step = planSecret(reached.facts, { record, password, nowMs });
+  return step.kind === "report" && ["Ready", "Waiting"].includes(step.verdict.reason)
+    ? { ...step, verdict: closedAnd(step.verdict.message) }
+    : step;
 }
 
 function report(verdict: UserVerdict): UserStep {

@@ -13,7 +13,7 @@ import { usersEpoch } from "./managed-user.ts";
 import { certificateLifeMs, issueCertificate } from "./credentials.ts";
 import { type UserVerdict, whyClosed } from "./judge-user.ts";
 import { CALL_DEADLINE_MS, lookAtUser, type LookDependencies } from "./look-at-user.ts";
-import { planUser, type UserStep } from "./plan-user.ts";
+import { planUser, planWhileClosed, type UserStep } from "./plan-user.ts";
 import { clusterKeyOf, keyPrefixOf, type RaftUser, userNameOf } from "./raft-user.ts";
 import type { UserFacts } from "./user-facts.ts";
 import { buildUserSecret } from "./user-secret.ts";
@@ -130,10 +130,19 @@ export class UserReconciler implements Reconciler {
   async #advance(user: RaftUser, signal: AbortSignal): Promise<LastStep | null> {
     const facts = await lookAtUser(user, this.#dependencies, signal);
     const step = this.#plan(facts, { isLastChance: false });
-    const last =
-      step.kind === "report" || step.kind === "nothing"
-        ? step
-        : await this.#attempt(facts, step, signal);
+    const take = async (next: UserStep): Promise<LastStep | null> =>
+      next.kind === "report" || next.kind === "nothing"
+        ? next
+        : await this.#attempt(facts, next, signal);
+    let last = await take(step);
+    if (
+      step.kind === "putUser" &&
+      last?.kind === "report" &&
+      last.verdict.reason === "ClusterClosed"
+    ) {
+      const nowMs = this.#dependencies.nowMs();
+      last = await take(planWhileClosed(facts, { closed: last.verdict, nowMs }));
+    }
     const reason = last?.kind === "report" ? last.verdict.reason : "Waiting";
     if (facts.cluster.kind === "found" && !isPassing(reason) && reason !== "ClusterPaused") {
       this.#handled.set(

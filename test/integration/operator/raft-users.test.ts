@@ -60,6 +60,43 @@ describe("a RaftUser", () => {
     expect(world.events.filter(({ type }) => type === "Warning")).toEqual([]);
   });
 
+  it("has its Secret at a standby, and the promotion does not change it", async () => {
+    await using own = await startSharedNode();
+    const primary = await UserWorld.start(own, { namespaceSelector: {} });
+    await primary.create("default/owner", { access: "Root" });
+    for (const path of ["default/app", "team/guest"]) {
+      expect(await primary.create(path)).toBe("Ready");
+    }
+    await primary.create("default/login", PASSWORD);
+    await closeAsStandby(primary.client("default/owner"));
+
+    // A second API server stands for the standby's site, and the node's users for the copied ones.
+    const standby = await UserWorld.start(own, { namespaceSelector: {} });
+    standby.nowMs += 5000;
+    const specs = {
+      "default/app": {},
+      "team/guest": {},
+      "default/login": PASSWORD,
+      "default/new": {},
+    };
+    for (const [path, spec] of Object.entries(specs)) {
+      expect(await standby.create(path, spec)).toBe("ClusterClosed");
+    }
+    const secrets = Object.keys(specs).map((path) => standby.secret(path));
+    expect(await standby.create("team/stranger")).toBe("ClusterClosed");
+    expect(standby.get("secrets", "team/stranger")).toBeNull();
+
+    await openStandby(primary.client("default/owner"));
+    for (const path of ["default/app", "team/guest"]) {
+      expect(await standby.client(path).put("before the operator acts")).toBe("OK");
+    }
+    for (const path of Object.keys(specs)) {
+      expect(await standby.reconcile(path)).toBe("Ready");
+      expect(await standby.client(path).put("a")).toBe("OK");
+    }
+    expect(Object.keys(specs).map((path) => standby.secret(path))).toEqual(secrets);
+  });
+
   it("is a tenant with a Secret in the layout that its platform expects", async () => {
     const world = await UserWorld.start(node);
     const secret = { name: "vc1-etcd", copies: { "etcd-client.crt": "tls.crt" } };
