@@ -19,6 +19,10 @@ export const EVENTS: {
         "A `RaftBackup` has failed, and is not tried again.",
         "[Correct the cause](../operating/backups.md#when-a-backup-fails), and create another `RaftBackup`.",
       ],
+      KeepForeverFailed: [
+        "A change of `spec.keepForever` of a `RaftBackup` has not taken effect.",
+        "Follow the message, which is also in `status.keptMessage`.",
+      ],
       ArchiveDelayed: [
         "Changes do not reach the continuous backup.",
         "Follow the steps for [`RaftArchiveBehind`](alerts.md#raftarchivebehind).",

@@ -46,6 +46,8 @@ export interface RaftBackupSpec {
   readonly keep?: number;
   /** After this backup, delete the cluster's backups that are older than this many days from this destination, but never this one. If unset, backups of any age are kept. */
   readonly keepDays?: number;
+  /** If true, the file is kept in the subfolder kept-forever/, where no retention deletes it, even after this resource is gone. A backup that starts with this setting ignores `keep` and `keepDays`. You can set the field later, or set it to false to release the file. */
+  readonly keepForever?: boolean;
 }
 
 /** The progress and the result of the backup. */
@@ -60,6 +62,10 @@ export interface RaftBackupStatus {
   readonly completedAt?: string;
   /** The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume. */
   readonly location?: string;
+  /** Whether the file is protected from retention. It is absent if spec.keepForever was never true. */
+  readonly kept?: boolean;
+  /** Why a change of spec.keepForever has not taken effect yet. */
+  readonly keptMessage?: string;
   /** The size of the backup file in bytes. */
   readonly sizeBytes?: number;
   /** How many seconds the backup took. */

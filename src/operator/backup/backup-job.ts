@@ -1,3 +1,4 @@
+import { inKeptFolder } from "../../utils/kept-backups.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { BACKUP_LABEL, backupJobName, CLIENT_OF_LABEL } from "../crd/names.ts";
 import { apiVersionOf, type WritableObject } from "../kube-runtime/kube-object.ts";
@@ -20,13 +21,24 @@ const JOB_KEPT_SECONDS = 86_400;
  */
 const ANSWER_MAX_SECONDS = 40;
 
+type Job = WritableObject & { readonly spec: unknown };
+
 /** The Job that saves a cluster's snapshot to the backup's destination. */
 export function buildBackupJob(
   backup: RaftBackup,
   cluster: RaftCluster,
   facts: { readonly image: string; readonly clusterID: string },
-): WritableObject & { readonly spec: unknown } {
-  const { metadata, spec } = backup;
+): Job {
+  const jobName = backupJobName(backup.metadata.name);
+  return buildOwnedJob(backup, cluster, { jobName, pod: podSpec(backup, cluster, facts) });
+}
+
+/** Builds a Job that belongs to a RaftBackup. */
+export function buildOwnedJob(
+  { metadata, spec }: RaftBackup,
+  cluster: RaftCluster,
+  { jobName, pod }: { readonly jobName: string; readonly pod: unknown },
+): Job {
   const { name, namespace } = cluster.metadata;
   const labels = {
     ...jobLabels(name, "backup"),
@@ -40,7 +52,7 @@ export function buildBackupJob(
     controller: true,
   };
   const jobMetadata = {
-    name: backupJobName(metadata.name),
+    name: jobName,
     namespace,
     labels,
     ownerReferences: [owner],
@@ -55,7 +67,7 @@ export function buildBackupJob(
       ttlSecondsAfterFinished: JOB_KEPT_SECONDS,
       template: {
         metadata: podMetadata(cluster, { labels: { ...labels, [CLIENT_OF_LABEL]: name } }),
-        spec: podSpec(backup, cluster, facts),
+        spec: pod,
       },
     },
   };
@@ -67,7 +79,10 @@ function podSpec(
   { image, clusterID }: { readonly image: string; readonly clusterID: string },
 ): Readonly<Record<string, unknown>> {
   const { name, namespace } = cluster.metadata;
-  const { destination, encryption, keep, keepDays } = spec;
+  const { destination, encryption, keepForever = false } = spec;
+  // A backup is kept by naming the subfolder, and not by an option, so that an older image can make
+  // the backup before its upgrade. With `--keep`, that image would prune the subfolder.
+  const [keep, keepDays] = keepForever ? [] : [spec.keep, spec.keepDays];
   const folder = folderOf(destination, { namespace, name, clusterID });
   const { endpoint, ...access } = clusterAccess(cluster);
   return buildDestinationPod(destination, cluster, {
@@ -75,7 +90,7 @@ function podSpec(
     args: [
       "snapshot",
       "save",
-      locationIn(destination, folder),
+      locationIn(destination, keepForever ? inKeptFolder(folder) : folder),
       // The backup Job reads the snapshot through the cluster's client Service, which may route to
       // the same damaged member every time. So `raftctl snapshot save` also gets the address of
       // each voter as an alternative.

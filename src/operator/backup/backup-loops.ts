@@ -46,9 +46,9 @@ const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
 export function createBackupLoops(
   options: Omit<MainLoopOptions, "controller" | "watched" | "workers">,
   dependencies: Omit<MainLoopDependencies, "reconciler" | "onChange"> &
-    Pick<BackupReconcilerDependencies, "events"> & { readonly unixMs: () => number },
+    Pick<BackupReconcilerDependencies, "events" | "defaultImage"> & { readonly unixMs: () => number },
 ): readonly MainLoop[] {
-  const { client, events, unixMs: nowMs } = dependencies;
+  const { client, events, defaultImage, unixMs: nowMs } = dependencies;
   // The controllers for RaftBackups and for backup schedules need only one worker each. A reconcile
   // is only a few API requests, and the backup itself runs in a Kubernetes Job.
   const shared = { ...options, workers: 1 };
@@ -59,7 +59,7 @@ export function createBackupLoops(
         controller: "raftbackup",
         watched: [optionalWatch(RAFT_BACKUPS, { primary: true }), watchByLabel(JOBS, BACKUP_LABEL)],
       },
-      { ...dependencies, reconciler: new BackupReconciler({ client, events, nowMs }) },
+      { ...dependencies, reconciler: new BackupReconciler({ client, events, nowMs, defaultImage }) },
     ),
     new MainLoop(
       {

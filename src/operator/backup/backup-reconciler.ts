@@ -7,7 +7,7 @@ import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
 import { BACKUP_LABEL, backupJobName } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { EventSubject } from "../kube-runtime/event-recorder.ts";
-import { listAt, textAt } from "../../utils/json.ts";
+import { isKeptPath } from "../../utils/kept-backups.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
@@ -19,7 +19,8 @@ import { forgetDeletedBackups } from "./deleted-backups.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { endJob, followJob } from "./follow-job.ts";
 import type { JobOutcome } from "./job-outcome.ts";
-import { hasEnded, type RaftBackup, type RaftBackupStatus, toRaftBackup } from "./raft-backup.ts";
+import { followKeepForever } from "./keep-forever.ts";
+import { hasEnded, isOwnJob, type RaftBackup, type RaftBackupStatus, toRaftBackup } from "./raft-backup.ts";
 
 /**
  * How often an unfinished backup is polled. A watch reports when its Job ends, but only polling
@@ -32,6 +33,8 @@ export interface BackupReconcilerDependencies {
   readonly events: { record(subject: EventSubject, event: ClusterEvent): void };
   /** Unix time in milliseconds. */
   readonly nowMs: () => number;
+  /** The operator's own node image. */
+  readonly defaultImage: string;
 }
 
 interface Ready {
@@ -48,11 +51,13 @@ export class BackupReconciler implements Reconciler {
   readonly #client: KubeClient;
   readonly #events: BackupReconcilerDependencies["events"];
   readonly #nowMs: () => number;
+  readonly #defaultImage: string;
 
   constructor(dependencies: BackupReconcilerDependencies) {
     this.#client = dependencies.client;
     this.#events = dependencies.events;
     this.#nowMs = dependencies.nowMs;
+    this.#defaultImage = dependencies.defaultImage;
   }
 
   async reconcile(
@@ -74,8 +79,34 @@ export class BackupReconciler implements Reconciler {
       await this.#endJob({ ...backup, status }, signal);
     } else {
       await this.#endJob(backup, signal);
+      return { requeueAfterMs: await this.#keepOrRelease(backup, signal) };
     }
     return { requeueAfterMs: null };
+  }
+
+  /** Follows a change of `spec.keepForever`, and returns when to look again. */
+  async #keepOrRelease(backup: RaftBackup, signal: AbortSignal): Promise<number | null> {
+    const { metadata, spec, status: before } = backup;
+    const isInPlace = isKeptPath(before?.location ?? "") === (spec.keepForever ?? false);
+    // Most backups are never changed, and must not cost further requests.
+    if (before?.phase !== "Complete" || (isInPlace && (metadata.generation ?? 1) <= 1)) {
+      return null;
+    }
+    const dependencies = { client: this.#client, defaultImage: this.#defaultImage };
+    const { state, status } = await followKeepForever(backup, dependencies, signal);
+    if (!isDeepStrictEqual(status, before)) {
+      const ref = { kind: RAFT_BACKUPS, namespace: metadata.namespace, name: metadata.name };
+      await this.#client.replaceStatus(ref, { metadata, status }, signal);
+    }
+    if (state === "failed" && status.keptMessage !== before.keptMessage) {
+      this.#events.record(backup, {
+        type: "Warning",
+        reason: "KeepForeverFailed",
+        action: "Backup",
+        message: status.keptMessage ?? "",
+      });
+    }
+    return state === "changing" ? LOOK_EVERY_MS : null;
   }
 
   /**
@@ -87,7 +118,7 @@ export class BackupReconciler implements Reconciler {
     const endsMs = Date.parse(status?.startedAt ?? "") + spec.timeoutSeconds * 1000;
     if (status?.phase === "Complete" && this.#nowMs() < endsMs) {
       const job = await this.#client.get(jobOf(metadata), signal);
-      if (job !== null && isOwn(backup, job)) {
+      if (job !== null && isOwnJob(backup, job)) {
         await endJob(this.#client, job, signal);
       }
     }
@@ -113,7 +144,7 @@ export class BackupReconciler implements Reconciler {
     signal: AbortSignal,
   ): Promise<RaftBackupStatus> {
     const startedAt = backup.status?.startedAt ?? job.metadata.creationTimestamp ?? this.#now();
-    if (!isOwn(backup, job)) {
+    if (!isOwnJob(backup, job)) {
       const message = `${describeRef(ref)} exists and does not belong to this backup: delete it, or give the backup another name`;
       return this.#statusAfter(backup, { kind: "failed", reason: "NameTaken", message }, startedAt);
     }
@@ -275,12 +306,6 @@ const STARTING: JobOutcome = { kind: "running", state: "starting", problem: null
 
 function jobOf({ namespace, name }: RaftBackup["metadata"]): ObjectRef {
   return { kind: JOBS, namespace, name: backupJobName(name) };
-}
-
-function isOwn({ metadata }: RaftBackup, job: KubeObject): boolean {
-  return listAt(job, "metadata", "ownerReferences").some(
-    (owner) => textAt(owner, "uid") === metadata.uid,
-  );
 }
 
 function ageOrder({ metadata }: RaftBackup): string {

@@ -1,3 +1,4 @@
+import { isKeptPath } from "../../utils/kept-backups.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { BackupReason, CopiedReason } from "../crd/reasons.ts";
@@ -64,6 +65,7 @@ export function statusOf(
         phase: "Complete",
         ...end,
         ...(saved?.file ?? { location: folder }),
+        ...(isKeptPath(saved?.file.location ?? folder) ? { kept: true } : {}),
         conditions: conditions(backup, why, nowMs),
       };
     }

@@ -1,5 +1,5 @@
 import type { RaftBackupSpec, RaftBackupStatus } from "../../gen/raftbackup.d.ts";
-import { isRecord, textAt, valueAt } from "../../utils/json.ts";
+import { isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
 import { type KubeObject, toResource } from "../kube-runtime/kube-object.ts";
 
 export type { RaftBackupSpec, RaftBackupStatus };
@@ -29,6 +29,12 @@ function isRaftBackup(object: KubeObject): object is RaftBackup {
 /** Whether the backup has completed or failed. */
 export function hasEnded({ status }: Pick<RaftBackup, "status">): boolean {
   return status?.phase === "Complete" || status?.phase === "Failed";
+}
+
+export function isOwnJob({ metadata }: RaftBackup, job: KubeObject): boolean {
+  return listAt(job, "metadata", "ownerReferences").some(
+    (owner) => textAt(owner, "uid") === metadata.uid,
+  );
 }
 
 /**

@@ -270,6 +270,7 @@ export interface EventReasons {
     | "BackupComplete"
     | "BackupDelayed"
     | "BackupFailed"
+    | "KeepForeverFailed"
     | "ArchiveDelayed"
     | "ArchiveGap"
     | "ArchiveComplete"

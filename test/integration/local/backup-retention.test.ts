@@ -47,3 +47,35 @@ it("keeps the backups if this machine and its disk disagree with the member's cl
   }
   await shell.ok("raftctl snapshot status file --encryption-key classic");
 });
+
+it("spares a kept snapshot until it is released, and finds it for a restore", async () => {
+  const shell = await SnapshotShell.withCluster();
+  await shell.newKey("key");
+  const save = async (options: string): Promise<string> => {
+    const line = `raftctl put a 1 >&2; raftctl snapshot save b/ --encryption-key key --json ${options}`;
+    return (JSON.parse(await shell.ok(line)) as { path: string }).path;
+  };
+  const files = async (): Promise<string[]> =>
+    (await shell.ok("find b -name '*.snapshot' | sort")).trim().split("\n");
+  const first = await save("");
+  const copy = first.replace("b/", "b/kept-forever/");
+  await shell.ok(`raftctl snapshot keep ${first}`);
+  const second = await save("--keep-forever");
+  expect(await shell.ok("raftctl snapshot verify b/ --encryption-key key")).toContain(second);
+  await shell.fails("raftctl snapshot save b/kept-forever/", 78, "no plaintext is added");
+  await shell.fails("raftctl snapshot save b/kept-forever/ --keep 1", 64, "deletes no others");
+
+  const third = await save("--keep 1");
+  expect(await files()).toEqual([third, copy, second]);
+  expect(JSON.parse(await shell.ok("raftctl backups b/ --json"))).toMatchObject({
+    kept: [copy, second],
+  });
+  await shell.fails(`raftctl snapshot keep ${first.replace("Z-", "Z-9")}`, 78, "no snapshot");
+
+  // A release must not give up the only intact copy.
+  await shell.fails(`echo x >${first}; raftctl snapshot release ${copy}`, 78, "differs from");
+  await shell.ok(`rm ${first}; raftctl snapshot release ${copy}; raftctl snapshot release ${copy}`);
+  await shell.ok(`raftctl snapshot status ${first} --encryption-key key; test -e ${first}.hash`);
+  expect(await files()).toEqual([first, third, second]);
+  expect([await save("--keep 1"), second]).toEqual(await files());
+});

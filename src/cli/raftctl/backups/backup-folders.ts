@@ -1,3 +1,4 @@
+import { withoutKeptFolder } from "../../../utils/kept-backups.ts";
 import {
   type Destination,
   folderOf,
@@ -155,7 +156,7 @@ function splitLocation(location: string): { readonly bucket?: string; readonly p
   return bucket === undefined ? { path: location } : { bucket, path };
 }
 
-/** Returns the path up to its last slash, so a path that ends with a slash stays as it is. */
+/** Returns the backup folder of a file, even of a kept one. A folder's path stays as it is. */
 function parentOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/") + 1);
+  return withoutKeptFolder(path.slice(0, path.lastIndexOf("/") + 1));
 }

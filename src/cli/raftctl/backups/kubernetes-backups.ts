@@ -133,13 +133,14 @@ function choiceLines(timeline: TimelineText): readonly string[] {
 
 function backupLines(backups: readonly RaftBackup[]): readonly string[] {
   return table([
-    ["BACKUP", "CREATED", "PHASE", "REVISION", "MESSAGE"],
+    ["BACKUP", "CREATED", "PHASE", "REVISION", "KEPT", "MESSAGE"],
     ...backups.map((backup) => [
       backup.metadata.name,
       createdAt(backup),
       backup.status?.phase ?? "Pending",
       String(backup.status?.revision ?? ""),
-      messageOf(backup),
+      backup.status?.kept === true ? "forever" : "",
+      backup.status?.keptMessage ?? messageOf(backup),
     ]),
   ]);
 }

@@ -1,4 +1,5 @@
 import type { RestoreTarget } from "../../../backup/archive/restore-plan.ts";
+import { isKeptPath, KEPT_FOLDER } from "../../../utils/kept-backups.ts";
 import type { RaftBackup } from "../../../operator/backup/raft-backup.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import type { RestoreFrom } from "../../../operator/crd/restore.ts";
@@ -115,7 +116,8 @@ function backupNamed(backups: readonly RaftBackup[], name: string): FolderAccess
 
 function fileOf(backup: RaftBackup): FolderAccess | null {
   const folder = folderOfBackup(backup);
-  const file = backup.status?.location?.split("/").at(-1) ?? "";
+  const location = backup.status?.location ?? "";
+  const file = `${isKeptPath(location) ? KEPT_FOLDER : ""}${location.split("/").at(-1)}`;
   return folder && { ...folder, path: `${folder.path}${file}` };
 }
 

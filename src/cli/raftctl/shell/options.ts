@@ -43,6 +43,7 @@ export type OptionName =
   | "s3-kms-key-id"
   | "keep"
   | "keep-days"
+  | "keep-forever"
   | "snapshot-hours"
   | "buffer-dir"
   | "buffer-mib"
@@ -263,6 +264,9 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "keep-days": {
     placeholder: "N",
     help: "delete backups in FOLDER/ that are older than N days, but never the newest",
+  },
+  "keep-forever": {
+    help: "save into FOLDER/kept-forever/, where retention deletes nothing",
   },
   "snapshot-hours": {
     placeholder: "N",

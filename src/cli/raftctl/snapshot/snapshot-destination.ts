@@ -6,6 +6,7 @@ import type { BackupEncryption } from "../../../backup/encryption/backup-encrypt
 import { EncryptedDestination } from "../../../backup/encryption/encrypted-destination.ts";
 import { FolderDestination } from "../../../backup/folder-destination.ts";
 import { readSetting } from "../../../backup/s3/s3-settings.ts";
+import { assert } from "../../../utils/assert.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { type BackupPath, parseBackupPath } from "./backup-path.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -33,16 +34,37 @@ export async function findDestination(
   }
   try {
     const encryption = givenEncryption ?? (await encryptionOf(context));
-    const stored =
-      parsed.kind === "s3"
-        ? await openBucket(context, parsed.bucket)
-        : new FolderDestination(parsed.path);
-    const key = parsed.kind === "s3" ? await keyInBucket(stored, parsed) : "";
+    const { destination: stored, key } = await openStored(context, parsed);
     const folder = isFolderKey(key) ? key : null;
     return { destination: new EncryptedDestination(stored, { encryption, folder }), key };
   } catch (error) {
     throw error instanceof BackupError ? destinationFailed(error) : error;
   }
+}
+
+/**
+ * Opens a folder, whose path ends with a slash, without encryption or decryption.
+ *
+ * @throws CliError or BackupError
+ */
+export async function findStoredFolder(
+  context: DestinationContext,
+  path: string,
+): Promise<SnapshotObject> {
+  const parsed = await parseBackupPath(path);
+  assert(parsed.kind !== "file", "a path that ends with a slash is a folder");
+  return await openStored(context, parsed);
+}
+
+async function openStored(
+  context: DestinationContext,
+  parsed: Exclude<BackupPath, { kind: "file" }>,
+): Promise<SnapshotObject> {
+  if (parsed.kind !== "s3") {
+    return { destination: new FolderDestination(parsed.path), key: "" };
+  }
+  const destination = await openBucket(context, parsed.bucket);
+  return { destination, key: await keyInBucket(destination, parsed) };
 }
 
 /** Opens a folder of backups. Its path needs no slash at the end. @throws CliError */

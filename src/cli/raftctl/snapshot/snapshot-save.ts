@@ -5,6 +5,7 @@ import { pruneFolder, type PruneRequest } from "../../../backup/retention.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { SKEW_MAX_MS } from "../../../backup/wrong-clocks.ts";
 import { EtcdError, type EtcdFailure } from "../../../etcd-client/etcd-error.ts";
+import { isKeptPath, KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { notesOf } from "../connect/failure-texts.ts";
@@ -31,6 +32,10 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
   const retention = retentionOf(context);
   let isForFolder = false;
   try {
+    if (context.command.flags.has("keep-forever") || (isKeptPath(path) && path.endsWith("/"))) {
+      await saveToFolder(context, await keptFolderAt(context, path, retention), null);
+      return EXIT_CODE.ok;
+    }
     const found = await folderAt(context, path);
     isForFolder = found !== null;
     if (found === null) {
@@ -90,6 +95,27 @@ async function saveToFolder(
   const wrongClock = `a clock is wrong: it is ${timeText(ownMs)} on the machine that saved the backup, but ${timeText(ownMs + aheadMs)} on the member`;
   const warnings = aheadMs === 0 ? [] : [wrongClock];
   describeSnapshot(context, { path: destination.locationOf(key), saved, warnings, ...pruned });
+}
+
+/**
+ * Opens the subfolder of kept snapshots through its backup folder, so that plaintext is refused
+ * there too if the backup folder is encrypted.
+ */
+async function keptFolderAt(
+  context: CommandContext,
+  path: string,
+  retention: Retention | null,
+): Promise<SnapshotObject> {
+  if (retention !== null) {
+    throw usage(
+      "a snapshot that is kept forever deletes no others: leave out --keep and --keep-days",
+    );
+  }
+  const found = await folderAt(context, withoutKeptFolder(path) || "./");
+  if (found === null) {
+    throw usage("--keep-forever is for a folder: end its name with a slash");
+  }
+  return { ...found, key: `${found.key}${KEPT_FOLDER}` };
 }
 
 /** Returns the backup folder that the path names, or null if it names a single snapshot. */

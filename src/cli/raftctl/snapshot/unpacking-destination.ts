@@ -1,4 +1,5 @@
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
+import { KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { isEncrypted } from "../../../backup/encryption/age-format.ts";
 import type { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
@@ -40,7 +41,7 @@ interface Options {
 /**
  * Shows a backup folder as it was before somebody compressed its files: `NAME.gz` is listed and
  * read as `NAME`. Only the commands that read a folder use this view, so pruning old backups never
- * deletes such a file.
+ * deletes such a file. A snapshot that is kept forever also appears in the backup folder itself.
  */
 export class UnpackingDestination implements BackupDestination {
   readonly #stored: BackupDestination;
@@ -63,7 +64,11 @@ export class UnpackingDestination implements BackupDestination {
   async list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
     const cold = new Set<string>();
     const noteCold = onCold && ((key: string): void => void cold.add(key));
-    this.#storedKeys = storedNames(await this.#stored.list(folder, noteCold));
+    const listed = storedNames(await this.#stored.list(folder, noteCold));
+    const kept = [...listed]
+      .filter(([key]) => key.startsWith(`${folder}${KEPT_FOLDER}`))
+      .map(([key, stored]) => [withoutKeptFolder(key), stored] as const);
+    this.#storedKeys = new Map([...kept, ...listed]);
     for (const [key, stored] of this.#storedKeys) {
       if (cold.has(stored)) {
         onCold?.(key);
@@ -85,11 +90,13 @@ export class UnpackingDestination implements BackupDestination {
 
   /** False if the file's name says that it is compressed in a format that we do not read. */
   canUnpack(key: string): boolean {
-    return !OTHER_FORMAT.test(this.#storedKey(key).slice(key.length));
+    return !OTHER_FORMAT.test(this.#addedSuffixes(key));
   }
 
   read(key: string): AsyncIterable<Uint8Array> {
-    return this.#storedKey(key) === key ? this.#stored.read(key) : this.#unpacked(key);
+    return this.#addedSuffixes(key) === ""
+      ? this.#stored.read(this.#storedKey(key))
+      : this.#unpacked(key);
   }
 
   write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
@@ -98,6 +105,10 @@ export class UnpackingDestination implements BackupDestination {
 
   delete(key: string): Promise<void> {
     return this.#stored.delete(key);
+  }
+
+  #addedSuffixes(key: string): string {
+    return withoutKeptFolder(this.#storedKey(key)).slice(withoutKeptFolder(key).length);
   }
 
   #storedKey(key: string): string {

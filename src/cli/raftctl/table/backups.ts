@@ -21,7 +21,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
   {
     name: "snapshot save",
     ...ONE_FILE,
-    options: ["serializable", "keep", "keep-days", ...ENCRYPTION, ...S3, ...CLIENT],
+    options: ["serializable", "keep", "keep-days", "keep-forever", ...ENCRYPTION, ...S3, ...CLIENT],
     explains: { timeout: TRANSFER_TIMEOUT },
     summary: "back up all keys and their history, or all rows",
     details:
@@ -33,6 +33,30 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     },
     synonyms: "backup create download dump make put store take write",
     run: async (context) => (await import("../snapshot/snapshot-save.ts")).snapshotSave(context),
+  },
+  {
+    name: "snapshot keep",
+    ...ONE_FILE,
+    options: [...S3, ...JSON_OUTPUT],
+    summary: "protect a snapshot from retention",
+    details:
+      "FILE is a snapshot in a backup folder. It is copied into the subfolder kept-forever/, which needs no encryption key.",
+    examples: { "Keep a snapshot": "raftctl snapshot keep backups/20260310T030000Z-42.snapshot" },
+    run: async (context) =>
+      (await import("../snapshot/snapshot-keep.ts")).snapshotKeep(context, true),
+  },
+  {
+    name: "snapshot release",
+    ...ONE_FILE,
+    options: [...S3, ...JSON_OUTPUT],
+    summary: "let retention delete a kept snapshot again",
+    details: "The snapshot moves from the subfolder kept-forever/ back into its backup folder. FILE may name it in either place.",
+    examples: {
+      "Release a snapshot":
+        "raftctl snapshot release backups/20260310T030000Z-42.snapshot",
+    },
+    run: async (context) =>
+      (await import("../snapshot/snapshot-keep.ts")).snapshotKeep(context, false),
   },
   {
     name: "snapshot status",

@@ -45,7 +45,7 @@ export class BackupLoop {
     setMaxListeners(0, this.#signal);
     const nowMs = (): number => calendar.nowMs;
     const events = { record: () => undefined };
-    this.#backups = new BackupReconciler({ client, events, nowMs });
+    this.#backups = new BackupReconciler({ client, events, nowMs, defaultImage: "node:2" });
     this.#schedules = new ScheduleReconciler({ client, nowMs });
   }
 

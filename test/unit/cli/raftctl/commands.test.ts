@@ -18,6 +18,8 @@ const PROGRAM = { invocation: "raftctl", commands: COMMANDS };
 /** These commands work on files, on a volume, or on a temporary cluster of their own. */
 const WITHOUT_CLUSTER = [
   "demo",
+  "snapshot keep",
+  "snapshot release",
   "snapshot status",
   "snapshot verify",
   "snapshot export",

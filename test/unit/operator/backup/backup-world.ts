@@ -47,7 +47,7 @@ export class BackupWorld {
     this.client = client;
     const events = { record: (_subject: unknown, event: ClusterEvent) => this.events.push(event) };
     const nowMs = (): number => this.nowMs;
-    this.#backups = new BackupReconciler({ client, events, nowMs });
+    this.#backups = new BackupReconciler({ client, events, nowMs, defaultImage: "node:2" });
     this.#schedules = new ScheduleReconciler({ client, nowMs });
   }
 

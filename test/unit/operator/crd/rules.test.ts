@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { RESOURCE_SCHEMA } from "../../../../src/gen/raftcluster.js";
 import { evaluate } from "../../../../src/operator/crd/rules.ts";
 import { isJsonObject, withDefaults } from "../../../../src/operator/crd/schema.ts";
@@ -22,6 +22,7 @@ const ROOT = { ...TENANT, access: "Root" };
 const DELETING = { retentionPolicy: { whenDeleted: "Delete" } };
 const S3 = { s3: { bucket: "b" } };
 const VOLUME = { volume: { claimName: "c" } };
+const BACKUP = { clusterName: "a", destination: S3, timeoutSeconds: 60 };
 const FOLDER = { source: S3, path: "a/" };
 const SPREAD = {
   topologyKey: "zone",
@@ -36,7 +37,7 @@ const TIME = "2026-01-01T00:00:00Z";
  */
 const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unknown])[] = [
   ["RaftBackup", { metadata: { name: "a".repeat(56) } }, { metadata: { name: "a".repeat(57) } }],
-  ["RaftBackup.spec", { destination: S3 }, { destination: VOLUME }],
+  ["RaftBackup.spec", BACKUP, { ...BACKUP, destination: VOLUME }],
   [DESTINATION, S3, { ...S3, ...VOLUME }],
   [
     `${DESTINATION}.s3`,
@@ -248,6 +249,17 @@ function verdictsOf(found: FoundRule, { path, value, before }: Example): readonl
     verdictsOf(found, { path: `${path}.${name}`, value: part, before: valueAt(before, name) }),
   );
 }
+
+it("lets only keepForever change in a RaftBackup", () => {
+  const [found] = RULES.filter(({ path }) => path === "RaftBackup.spec");
+  const { properties } = parse(readFileSync("crds/raftbackups.raft.crabmq.io.yaml", "utf8")).spec
+    .versions[0].schema.openAPIV3Schema.properties.spec;
+  const changeable = Object.keys(properties).filter(
+    (field) => evaluate(found!.rule, { ...BACKUP, [field]: 7 }, BACKUP) === "kept",
+  );
+
+  expect(changeable).toEqual(["keepForever"]);
+});
 
 it("finds the rules of all CRDs", () => {
   expect(RULES.map(({ path }) => path)).toEqual(
