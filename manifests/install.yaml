@@ -930,6 +930,18 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 36500
+                    timeoutSeconds:
+                      description: An attempt of a scheduled backup fails if it takes longer than this many seconds. If unset, the limit is 3600.
+                      type: integer
+                      format: int32
+                      minimum: 10
+                      maximum: 604800
+                    retries:
+                      description: How often a failed scheduled backup is repeated before the next one is due. The pauses are 1, 4, 16 and 64 minutes, and then four hours. If unset, it is repeated five times.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 9
                     continuous:
                       description: Turns on the continuous backup, for point-in-time recovery. A pod copies every change to the bucket within seconds, so that the state of any second can be restored.
                       type: object
@@ -1484,6 +1496,10 @@ spec:
                       type: string
                     nextTime:
                       description: When the next backup is due. It is absent if no backup is planned.
+                      type: string
+                      format: date-time
+                    retryTime:
+                      description: When the failed backup is repeated. It is absent if no retry is planned.
                       type: string
                       format: date-time
                     lastSuccessTime:
@@ -2134,6 +2150,9 @@ spec:
         - name: Bytes
           type: integer
           jsonPath: .status.sizeBytes
+        - name: Kept
+          type: boolean
+          jsonPath: .status.kept
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -2168,8 +2187,9 @@ spec:
               type: object
               required: [clusterName, destination]
               x-kubernetes-validations:
-                - rule: self == oldSelf
-                  message: "spec cannot be changed: create another RaftBackup"
+                - rule: >-
+                    self.clusterName == oldSelf.clusterName && self.destination == oldSelf.destination && self.timeoutSeconds == oldSelf.timeoutSeconds && has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption) && has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep) && has(self.keepDays) == has(oldSelf.keepDays) && (!has(self.keepDays) || self.keepDays == oldSelf.keepDays)
+                  message: "spec cannot be changed, except for keepForever: create another RaftBackup"
               properties:
                 clusterName:
                   description: The name of the RaftCluster to back up, which must be in the same namespace.
@@ -2282,6 +2302,9 @@ spec:
                   format: int32
                   minimum: 1
                   maximum: 36500
+                keepForever:
+                  description: If true, the file is kept in the subfolder kept-forever/, where no retention deletes it, even after this resource is gone. A backup that starts with this setting ignores `keep` and `keepDays`. You can set the field later, or set it to false to release the file.
+                  type: boolean
             status:
               description: The progress and the result of the backup.
               type: object
@@ -2305,6 +2328,12 @@ spec:
                   format: date-time
                 location:
                   description: The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume.
+                  type: string
+                kept:
+                  description: Whether the file is protected from retention. It is absent if spec.keepForever was never true.
+                  type: boolean
+                keptMessage:
+                  description: Why a change of spec.keepForever has not taken effect yet.
                   type: string
                 sizeBytes:
                   description: The size of the backup file in bytes.

@@ -16,7 +16,7 @@ export const EVENTS: {
         "Look up [the backup's reason](#raftbackup).",
       ],
       BackupFailed: [
-        "A `RaftBackup` has failed, and is not tried again.",
+        "A `RaftBackup` has failed. If the schedule has created it, the operator retries with a new `RaftBackup`.",
         "[Correct the cause](../operating/backups.md#when-a-backup-fails), and create another `RaftBackup`.",
       ],
       KeepForeverFailed: [

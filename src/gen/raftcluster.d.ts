@@ -494,6 +494,10 @@ export interface SpecFields {
     readonly keep: number;
     /** Backups older than this many days are deleted, even if there are fewer than `keep`. The newest backup always stays. If unset, backups are not deleted because of their age. */
     readonly keepDays?: number;
+    /** An attempt of a scheduled backup fails if it takes longer than this many seconds. If unset, the limit is 3600. */
+    readonly timeoutSeconds?: number;
+    /** How often a failed scheduled backup is repeated before the next one is due. The pauses are 1, 4, 16 and 64 minutes, and then four hours. If unset, it is repeated five times. */
+    readonly retries?: number;
     /** Turns on the continuous backup, for point-in-time recovery. A pod copies every change to the bucket within seconds, so that the state of any second can be restored. */
     readonly continuous?: {
       /** For how many days in the past a state can be restored. Older snapshots and changes are deleted, but the newest state always stays. */

@@ -1968,6 +1968,18 @@ export const RESOURCE_SCHEMA = {
        "minimum": 1,
        "maximum": 36500
       },
+      "timeoutSeconds": {
+       "type": "integer",
+       "format": "int32",
+       "minimum": 10,
+       "maximum": 604800
+      },
+      "retries": {
+       "type": "integer",
+       "format": "int32",
+       "minimum": 0,
+       "maximum": 9
+      },
       "continuous": {
        "type": "object",
        "properties": {

@@ -198,7 +198,11 @@ export class OperatorProcess {
       // repairs.
       queue: { backoff: { baseMs: 200, maxMs: 30_000 }, keysMax: KEYS_MAX },
     };
-    this.#backups = createBackupLoops(loop, { ...shared, events: this.#events, defaultImage: options.defaultNodeImage });
+    this.#backups = createBackupLoops(loop, {
+      ...shared,
+      events: this.#events,
+      defaultImage: options.defaultNodeImage,
+    });
     this.#users = new MainLoop(
       { ...loop, controller: "raftuser", workers: options.workers, watched: [WATCHED_USERS] },
       {

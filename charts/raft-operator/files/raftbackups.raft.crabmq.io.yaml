@@ -36,6 +36,9 @@ spec:
         - name: Bytes
           type: integer
           jsonPath: .status.sizeBytes
+        - name: Kept
+          type: boolean
+          jsonPath: .status.kept
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -70,8 +73,9 @@ spec:
               type: object
               required: [clusterName, destination]
               x-kubernetes-validations:
-                - rule: self == oldSelf
-                  message: "spec cannot be changed: create another RaftBackup"
+                - rule: >-
+                    self.clusterName == oldSelf.clusterName && self.destination == oldSelf.destination && self.timeoutSeconds == oldSelf.timeoutSeconds && has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption) && has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep) && has(self.keepDays) == has(oldSelf.keepDays) && (!has(self.keepDays) || self.keepDays == oldSelf.keepDays)
+                  message: "spec cannot be changed, except for keepForever: create another RaftBackup"
               properties:
                 clusterName:
                   description: The name of the RaftCluster to back up, which must be in the same namespace.
@@ -184,6 +188,9 @@ spec:
                   format: int32
                   minimum: 1
                   maximum: 36500
+                keepForever:
+                  description: If true, the file is kept in the subfolder kept-forever/, where no retention deletes it, even after this resource is gone. A backup that starts with this setting ignores `keep` and `keepDays`. You can set the field later, or set it to false to release the file.
+                  type: boolean
             status:
               description: The progress and the result of the backup.
               type: object
@@ -207,6 +214,12 @@ spec:
                   format: date-time
                 location:
                   description: The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume.
+                  type: string
+                kept:
+                  description: Whether the file is protected from retention. It is absent if spec.keepForever was never true.
+                  type: boolean
+                keptMessage:
+                  description: Why a change of spec.keepForever has not taken effect yet.
                   type: string
                 sizeBytes:
                   description: The size of the backup file in bytes.

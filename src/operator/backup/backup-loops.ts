@@ -46,7 +46,9 @@ const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
 export function createBackupLoops(
   options: Omit<MainLoopOptions, "controller" | "watched" | "workers">,
   dependencies: Omit<MainLoopDependencies, "reconciler" | "onChange"> &
-    Pick<BackupReconcilerDependencies, "events" | "defaultImage"> & { readonly unixMs: () => number },
+    Pick<BackupReconcilerDependencies, "events" | "defaultImage"> & {
+      readonly unixMs: () => number;
+    },
 ): readonly MainLoop[] {
   const { client, events, defaultImage, unixMs: nowMs } = dependencies;
   // The controllers for RaftBackups and for backup schedules need only one worker each. A reconcile
@@ -59,7 +61,10 @@ export function createBackupLoops(
         controller: "raftbackup",
         watched: [optionalWatch(RAFT_BACKUPS, { primary: true }), watchByLabel(JOBS, BACKUP_LABEL)],
       },
-      { ...dependencies, reconciler: new BackupReconciler({ client, events, nowMs, defaultImage }) },
+      {
+        ...dependencies,
+        reconciler: new BackupReconciler({ client, events, nowMs, defaultImage }),
+      },
     ),
     new MainLoop(
       {

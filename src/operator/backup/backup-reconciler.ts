@@ -20,7 +20,13 @@ import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { endJob, followJob } from "./follow-job.ts";
 import type { JobOutcome } from "./job-outcome.ts";
 import { followKeepForever } from "./keep-forever.ts";
-import { hasEnded, isOwnJob, type RaftBackup, type RaftBackupStatus, toRaftBackup } from "./raft-backup.ts";
+import {
+  hasEnded,
+  isOwnJob,
+  type RaftBackup,
+  type RaftBackupStatus,
+  toRaftBackup,
+} from "./raft-backup.ts";
 
 /**
  * How often an unfinished backup is polled. A watch reports when its Job ends, but only polling

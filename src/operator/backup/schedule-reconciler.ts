@@ -59,46 +59,42 @@ export class ScheduleReconciler implements Reconciler {
     };
     const { items } = await this.#client.list(RAFT_BACKUPS, scope, signal);
     const nowMs = this.#nowMs();
-    const { dueMs, status, outdated } = planSchedule(schedule, {
+    const { due, status, outdated } = planSchedule(schedule, {
       before: cluster.status.backup,
       backups: items.map(toRaftBackup),
       isSuspended: isSuspended(cluster.spec),
       isMirrorTarget: closedAs(cluster) === "target",
       nowMs,
     });
-    if (dueMs !== null) {
+    if (due !== null) {
       // Without a pod for the continuous backup, nothing else would delete the old snapshots.
       const days = hasCustomMachine(cluster) ? schedule.continuous?.days : undefined;
       const kept = days === undefined ? schedule : { ...schedule, keepDays: days };
-      await this.#create(key, { schedule: kept, dueMs }, signal);
+      await this.#create(key, { schedule: kept, due }, signal);
     }
     for (const { metadata } of outdated) {
       const ref = { kind: RAFT_BACKUPS, namespace: key.namespace, name: metadata.name };
       await this.#client.delete(ref, { uid: metadata.uid, propagation: "Background" }, signal);
     }
     await this.#write(cluster, status, signal);
-    const nextMs = Date.parse(status.nextTime ?? "") - nowMs;
+    const nextMs = Date.parse(status.retryTime ?? status.nextTime ?? "") - nowMs;
     // Reconcile again when the next scheduled backup is due. If that time has already passed, no
     // timer is needed: the backup is waiting for an earlier RaftBackup to end or for a mirror to be
     // promoted, and a watch triggers a reconcile when that happens.
     return { requeueAfterMs: nextMs > 0 ? Math.min(nextMs, SLEEP_MAX_MS) : null };
   }
 
-  /**
-   * Creates the RaftBackup that was due at `dueMs`. Its name is derived from that time, so that no
-   * backup is made twice.
-   */
+  /** Creates the RaftBackup whose name ends with `due`, unless it exists. */
   async #create(
     { namespace, name }: ClusterKey,
-    { schedule, dueMs }: { readonly schedule: Schedule; readonly dueMs: number },
+    { schedule, due }: { readonly schedule: Schedule; readonly due: string },
     signal: AbortSignal,
   ): Promise<void> {
-    const { destination, encryption, keep, keepDays, continuous } = schedule;
-    const time = new Date(dueMs).toISOString().replaceAll(/\D/g, "").slice(0, 12);
+    const { destination, encryption, keep, keepDays, timeoutSeconds, continuous } = schedule;
     const manifest = {
       apiVersion: apiVersionOf(RAFT_BACKUPS),
       kind: RAFT_BACKUPS.kind,
-      metadata: { name: `${name}-${time}`, namespace, labels: { [SCHEDULED_LABEL]: name } },
+      metadata: { name: `${name}-${due}`, namespace, labels: { [SCHEDULED_LABEL]: name } },
       spec: {
         clusterName: name,
         destination,
@@ -108,6 +104,7 @@ export class ScheduleReconciler implements Reconciler {
         // the archived changes that depend on them.
         ...(continuous === undefined ? { keep } : {}),
         ...(keepDays === undefined ? {} : { keepDays }),
+        ...(timeoutSeconds === undefined ? {} : { timeoutSeconds }),
       },
     };
     try {

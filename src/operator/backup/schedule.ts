@@ -8,9 +8,18 @@ import { hasEnded, type RaftBackup } from "./raft-backup.ts";
 /** How many failed RaftBackups are kept, so that users can read why they failed. */
 const FAILED_KEPT = 3;
 
+/** The default of `spec.backup.retries`. */
+const RETRIES_DEFAULT = 5;
+const RETRY_PAUSE_MS = { first: 60_000, factor: 4, max: 4 * 3_600_000 };
+/** Matches the end of a scheduled backup's name: when it was due, and which retry it is. */
+const NAME_END = /-(\d{12})(?:-r(\d))?$/;
+
 export interface SchedulePlan {
-  /** The scheduled time of the backup to create now, or null if no backup is due. */
-  readonly dueMs: number | null;
+  /**
+   * The end of the name of the RaftBackup to create now, or null if none is due. It is derived from
+   * the scheduled time and the number of the retry, so that no backup is made twice.
+   */
+  readonly due: string | null;
   readonly status: BackupScheduleStatus;
   /** The failed RaftBackups to delete, because enough newer failed ones are kept. */
   readonly outdated: readonly RaftBackup[];
@@ -44,28 +53,47 @@ export function planSchedule(
     const message = schedule.suspend
       ? "spec.backup.suspend is true: no backup is made"
       : "the cluster is suspended: no backup is made";
-    return { dueMs: null, outdated, status: { schedule: text, ...last, message } };
+    return { due: null, outdated, status: { schedule: text, ...last, message } };
   }
   const known = before?.schedule === text ? Date.parse(before.nextTime ?? "") : Number.NaN;
-  const isDue = known <= nowMs && !isMirrorTarget && backups.every(hasEnded);
+  const mayStart = !isMirrorTarget && backups.every(hasEnded);
+  const isDue = known <= nowMs && mayStart;
   const next =
     isDue || Number.isNaN(known) ? nextTime(schedule, nowMs, isDue ? known : nowMs) : { ms: known };
   if ("problem" in next) {
-    return { dueMs: null, outdated, status: { schedule: text, ...last, message: next.problem } };
+    return { due: null, outdated, status: { schedule: text, ...last, message: next.problem } };
   }
   const [newest] = failed;
   const hasFailed = (last.lastFailureTime ?? "") > (last.lastSuccessTime ?? "");
+  // A failure whose RaftBackup was deleted must not let an earlier one be repeated.
+  const isLast = hasFailed && newest !== undefined && endOf(newest) === last.lastFailureTime;
+  const planned = isLast && mayStart && !isDue ? retryOf(newest, schedule) : null;
+  const retry = planned !== null && planned.atMs < next.ms ? planned : null;
+  const dueRetry = retry !== null && retry.atMs <= nowMs ? retry.name : null;
   return {
-    dueMs: isDue ? known : null,
+    due: isDue ? rfc3339(known).replaceAll(/\D/g, "").slice(0, 12) : dueRetry,
     outdated,
     status: {
       schedule: text,
       nextTime: rfc3339(next.ms),
+      ...(retry !== null && dueRetry === null ? { retryTime: rfc3339(retry.atMs) } : {}),
       ...last,
       ...(hasFailed && newest !== undefined ? { message: messageOf(newest) } : {}),
       ...(isMirrorTarget ? { message: BACKUPS_WAIT } : {}),
     },
   };
+}
+
+/** Returns when a failed backup is repeated and the end of the new name, or null if it is not. */
+function retryOf(
+  failed: RaftBackup,
+  { retries = RETRIES_DEFAULT }: Schedule,
+): { readonly atMs: number; readonly name: string } | null {
+  const [, time, number = "0"] = NAME_END.exec(failed.metadata.name) ?? [];
+  const done = Number(number);
+  const { first, factor, max } = RETRY_PAUSE_MS;
+  const atMs = Date.parse(endOf(failed)) + Math.min(first * factor ** done, max);
+  return time === undefined || done >= retries ? null : { atMs, name: `${time}-r${done + 1}` };
 }
 
 /**

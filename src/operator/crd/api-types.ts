@@ -389,6 +389,7 @@ export interface BackupScheduleStatus {
   /** The cron schedule from which the time of the next backup was computed. */
   readonly schedule?: string;
   readonly nextTime?: string;
+  readonly retryTime?: string;
   readonly lastSuccessTime?: string;
   readonly lastFailureTime?: string;
   readonly message?: string;

@@ -995,6 +995,18 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 36500
+                    timeoutSeconds:
+                      description: An attempt of a scheduled backup fails if it takes longer than this many seconds. If unset, the limit is 3600.
+                      type: integer
+                      format: int32
+                      minimum: 10
+                      maximum: 604800
+                    retries:
+                      description: How often a failed scheduled backup is repeated before the next one is due. The pauses are 1, 4, 16 and 64 minutes, and then four hours. If unset, it is repeated five times.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 9
                     continuous:
                       description: Turns on the continuous backup, for point-in-time recovery. A pod copies every change to the bucket within seconds, so that the state of any second can be restored.
                       type: object
@@ -1549,6 +1561,10 @@ spec:
                       type: string
                     nextTime:
                       description: When the next backup is due. It is absent if no backup is planned.
+                      type: string
+                      format: date-time
+                    retryTime:
+                      description: When the failed backup is repeated. It is absent if no retry is planned.
                       type: string
                       format: date-time
                     lastSuccessTime:

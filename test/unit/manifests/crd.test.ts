@@ -134,6 +134,8 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     encryption: { secretName: "x" },
     keep: 1,
     keepDays: 1,
+    timeoutSeconds: 10,
+    retries: 1,
     continuous: { days: 1 },
     trialRestore: "0 5 * * 0",
     suspend: false,
@@ -247,6 +249,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
   backup: {
     schedule: "x",
     nextTime: "x",
+    retryTime: "x",
     lastSuccessTime: "x",
     lastFailureTime: "x",
     message: "x",

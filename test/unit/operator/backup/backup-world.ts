@@ -4,6 +4,7 @@ import { onTestFinished } from "vitest";
 import { BackupReconciler } from "../../../../src/operator/backup/backup-reconciler.ts";
 import { ScheduleReconciler } from "../../../../src/operator/backup/schedule-reconciler.ts";
 import type { KubeClient } from "../../../../src/operator/kube-runtime/kube-client.ts";
+import { valueAt } from "../../../../src/utils/json.ts";
 import type { FakeApiServer, FakeObject } from "../../../support/fake-api-server.ts";
 import { raftCluster, startApi } from "../kube-runtime/api-harness.ts";
 import { RAFT_CLUSTERS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
@@ -93,7 +94,9 @@ export class BackupWorld {
     const { requeueAfterMs } = await this.#schedules.reconcile(key, SIGNAL);
     for (const name of this.backupNames) {
       // The definition's default, which the fake API server does not know.
-      this.server.change("raftbackups", name, { spec: { timeoutSeconds: 3600 } });
+      if (valueAt(this.server.get("raftbackups", name), "spec", "timeoutSeconds") === undefined) {
+        this.server.change("raftbackups", name, { spec: { timeoutSeconds: 3600 } });
+      }
     }
     const status = this.server.get("raftclusters", "demo")?.["status"] as {
       backup?: Readonly<Record<string, unknown>>;

@@ -46,7 +46,10 @@ describe("spec.keepForever", () => {
       [false, "one-unkeep", `"release","${KEPT}"`],
       [true, "one-keep", `"keep","${USUAL}"`],
     ] as const) {
-      expect(await ask(world, kept)).toMatchObject({ kept: !kept, keptMessage: expect.any(String) as string });
+      expect(await ask(world, kept)).toMatchObject({
+        kept: !kept,
+        keptMessage: expect.any(String) as string,
+      });
       expect(JSON.stringify(world.server.get("jobs", job))).toContain(command);
       expect(JSON.stringify(world.server.get("jobs", job))).toContain('"image":"node:2"');
 

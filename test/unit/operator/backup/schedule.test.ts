@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import { BackupWorld, S3 } from "./backup-world.ts";
 
 const HOUR_MS = 3_600_000;
@@ -121,6 +122,89 @@ describe("spec.backup", () => {
     await world.schedule();
 
     expect(world.backupNames).toEqual(["demo-3", "demo-4", "demo-5"]);
+  });
+});
+
+describe("a scheduled backup that fails", () => {
+  const FIRST = "demo-202603100300";
+
+  async function startFirst(schedule: object = {}): Promise<BackupWorld> {
+    const world = await startAt("2026-03-10T02:00:00Z", schedule);
+    await world.schedule();
+    world.nowMs += HOUR_MS;
+    await world.schedule();
+    return world;
+  }
+
+  function end(
+    world: BackupWorld,
+    name: string,
+    phase: string,
+  ): ReturnType<BackupWorld["schedule"]> {
+    const status = { phase, completedAt: rfc3339(world.nowMs) };
+    world.server.change("raftbackups", name, { status }, "status");
+    return world.schedule();
+  }
+
+  it("is repeated five times with growing pauses and the schedule's timeout", async () => {
+    const world = await startFirst({ timeoutSeconds: 7200 });
+    let name = FIRST;
+    for (const [at, minutes] of [1, 4, 16, 64, 240].entries()) {
+      expect(await end(world, name, "Failed")).toMatchObject({
+        status: { retryTime: rfc3339(world.nowMs + minutes * 60_000) },
+        requeueAfterMs: Math.min(minutes * 60_000, HOUR_MS),
+      });
+      name = `${FIRST}-r${at + 1}`;
+      expect(world.backupNames).not.toContain(name);
+      world.nowMs += minutes * 60_000;
+      await world.schedule();
+      expect((await world.schedule()).status).not.toHaveProperty("retryTime");
+      expect(world.server.get("raftbackups", name)).toMatchObject({
+        spec: { timeoutSeconds: 7200, keep: 7 },
+      });
+    }
+
+    expect((await end(world, name, "Failed")).status).not.toHaveProperty("retryTime");
+    world.server.remove("raftbackups", name);
+    await world.schedule();
+    expect(world.backupNames).toEqual([`${FIRST}-r3`, `${FIRST}-r4`]);
+  });
+
+  it("is not repeated once a retry has succeeded", async () => {
+    const world = await startFirst();
+    await end(world, FIRST, "Failed");
+    world.nowMs += 60_000;
+    await world.schedule();
+    await end(world, `${FIRST}-r1`, "Complete");
+    world.server.remove("raftbackups", `${FIRST}-r1`);
+    world.nowMs += HOUR_MS;
+
+    expect((await world.schedule()).status).not.toHaveProperty("retryTime");
+    expect(world.backupNames).toEqual([FIRST]);
+  });
+
+  it.each([
+    [{ retries: 0 }, [FIRST]],
+    [{ suspend: true }, [FIRST]],
+    [{ schedule: "0 3 * * *" }, [FIRST, `${FIRST}-r1`]],
+  ])("with %o leaves %o", async (backup, names) => {
+    const world = await startFirst();
+    await end(world, FIRST, "Failed");
+    world.server.change("raftclusters", "demo", { spec: { backup } });
+    world.nowMs += HOUR_MS;
+    await world.schedule();
+
+    expect(world.backupNames).toEqual(names);
+  });
+
+  it("gives way to the next scheduled backup", async () => {
+    const world = await startFirst();
+    await end(world, FIRST, "Failed");
+    world.nowMs += 24 * HOUR_MS;
+    await world.schedule();
+    await world.schedule();
+
+    expect(world.backupNames).toEqual([FIRST, "demo-202603110300"]);
   });
 });
 
