@@ -1483,7 +1483,7 @@ spec:
                       type: string
                       format: date-time
                     lastSuccessTime:
-                      description: When the last successful backup completed.
+                      description: When the last successful backup completed. A backup that was made by hand counts if it went to the same destination.
                       type: string
                       format: date-time
                     lastFailureTime:
@@ -1581,6 +1581,16 @@ spec:
                         jobName:
                           description: The Job of the trial restore that is running.
                           type: string
+                    requestedTrial:
+                      description: The last trial restore that `kubectl raft trial-restore` has started.
+                      type: object
+                      properties:
+                        id:
+                          description: The value of the annotation raft.crabmq.io/trial-restore that asked for it.
+                          type: string
+                        jobName:
+                          description: The Job of the trial restore, while it is running.
+                          type: string
                     lastTrialRestore:
                       description: The result of the last trial restore that has ended.
                       type: object
@@ -1595,6 +1605,13 @@ spec:
                         message:
                           description: Why the trial restore failed, if it did.
                           type: string
+                        snapshot:
+                          description: The snapshot that passed the trial restore.
+                          type: string
+                        revision:
+                          description: The revision of that snapshot.
+                          type: integer
+                          format: int64
                 earlierArchives:
                   description: The folders that the continuous backup wrote to earlier, for example before a recovery. The newest comes last.
                   type: array

@@ -5,6 +5,7 @@ import {
   type EarlierArchive,
   isSuspended,
   type RaftCluster,
+  TRIAL_REQUEST,
 } from "../crd/api-types.ts";
 import { isArchiveStopped, suspensionStage } from "../crd/archive-suspension.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
@@ -28,7 +29,7 @@ import {
 } from "./keep-archive.ts";
 import { judgeLastUploads } from "./last-uploads.ts";
 import { folderOf } from "./raft-backup.ts";
-import { keepTrial, type TrialStatus } from "./trial-restore.ts";
+import { keepTrial, trialJobOf, type TrialStatus, trialStatusOf } from "./trial-restore.ts";
 
 /**
  * How often a healthy continuous backup is polled. The interval is long, because each poll updates
@@ -81,23 +82,22 @@ export class ArchiveReconciler implements Reconciler {
     }
     const cluster = toRaftCluster(found);
     const { backup, paused } = cluster.spec;
-    const isAsked = backup?.continuous !== undefined || backup?.trialRestore !== undefined;
+    const isAsked =
+      backup !== undefined && (backup.continuous !== undefined || wantsTrials(cluster));
     const target = isAsked ? targetOf(cluster, backup) : null;
     if (isAsked && target === null) {
       return { requeueAfterMs: CHANGING_MS };
     }
     const {
       trialRestore,
+      requestedTrial,
       lastTrialRestore,
       targetRevision: _onlyWhileCatchingUp,
       ...before
     } = cluster.status?.archive ?? {};
     const seen = await this.#keepArchive(cluster, { target, before }, signal);
     const { report, events } = this.#judge(cluster, { before, seen });
-    const kept = {
-      ...(trialRestore && { trialRestore }),
-      ...(lastTrialRestore && { lastTrialRestore }),
-    };
+    const kept = trialStatusOf({ trialRestore, requestedTrial, lastTrialRestore });
     const trial = paused ? kept : await this.#keepTrial(cluster, { target, report }, signal);
     await this.#write(cluster, { ...report, ...trial }, signal);
     for (const event of events) {
@@ -179,7 +179,7 @@ export class ArchiveReconciler implements Reconciler {
     { target, report }: { readonly target: BackupTarget | null; readonly report: ArchiveReport },
     signal: AbortSignal,
   ): Promise<TrialStatus> {
-    if (target?.schedule.trialRestore === undefined) {
+    if (target === null || !wantsTrials(cluster)) {
       return {};
     }
     const hasBackup =
@@ -196,7 +196,8 @@ export class ArchiveReconciler implements Reconciler {
    */
   async #endTrial(cluster: RaftCluster, now: TrialStatus, signal: AbortSignal): Promise<void> {
     const { client, events } = this.#dependencies;
-    const { trialRestore: before, lastTrialRestore: earlier } = cluster.status?.archive ?? {};
+    const earlier = cluster.status?.archive?.lastTrialRestore;
+    const name = trialJobOf(cluster.status?.archive ?? {});
     const result = now.lastTrialRestore;
     if (result === undefined || isDeepStrictEqual(result, earlier)) {
       return;
@@ -207,8 +208,8 @@ export class ArchiveReconciler implements Reconciler {
       action: "TrialRestore",
       message: result.message,
     });
-    if (result.succeeded && before?.jobName !== undefined) {
-      const ref = { kind: JOBS, namespace: cluster.metadata.namespace, name: before.jobName };
+    if (result.succeeded && name !== undefined) {
+      const ref = { kind: JOBS, namespace: cluster.metadata.namespace, name };
       const uid = (await client.get(ref, signal))?.metadata.uid;
       if (uid !== undefined) {
         await client.delete(ref, { uid, propagation: "Background" }, signal);
@@ -273,8 +274,12 @@ function targetOf(
   };
 }
 
-function nextLookMs({ reason = "Archiving", trialRestore }: ArchiveStatus): number {
-  if (["Starting", "SavingSnapshot"].includes(reason) || trialRestore?.jobName !== undefined) {
+function wantsTrials({ metadata, spec }: RaftCluster): boolean {
+  return (spec.backup?.trialRestore ?? metadata.annotations?.[TRIAL_REQUEST]) !== undefined;
+}
+
+function nextLookMs({ reason = "Archiving", ...trials }: ArchiveStatus): number {
+  if (["Starting", "SavingSnapshot"].includes(reason) || trialJobOf(trials) !== undefined) {
     return CHANGING_MS;
   }
   return reason === "Archiving" || isArchiveStopped(reason) ? STEADY_MS : TROUBLED_MS;

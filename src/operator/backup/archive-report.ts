@@ -9,7 +9,10 @@ const PERIODS_MAX = 20;
  * The report that the continuous backup's pod serves at `/status`. Fields that the pod does not
  * know yet are absent.
  */
-export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialRestore"> & {
+export type ArchiveReport = Omit<
+  ArchiveStatus,
+  "trialRestore" | "requestedTrial" | "lastTrialRestore"
+> & {
   /**
    * The upload progress, which only decides whether suspending the cluster has to wait. It is not
    * written to the status.

@@ -1,5 +1,6 @@
-import { BACKUP_LABEL, SCHEDULED_LABEL } from "../crd/names.ts";
-import { valueAt } from "../../utils/json.ts";
+import { BACKUP_LABEL } from "../crd/names.ts";
+import { TRIAL_REQUEST } from "../crd/api-types.ts";
+import { textAt, valueAt } from "../../utils/json.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import {
@@ -28,15 +29,25 @@ function hasBackups(cluster: KubeObject): boolean {
 
 /**
  * The watch that triggers the backup controllers when a RaftCluster's spec changes, when a mirror
- * closes or opens it, and with each phase of a restore in place. Clusters without backups trigger
- * nothing, because each reconcile costs a request to the API server.
+ * closes or opens it, with each phase of a restore in place, and when a trial is requested.
+ * Clusters without backups trigger nothing, because each reconcile costs an API request.
  */
 const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
   primary: true,
   keeps: (cluster) => ({ hasBackups: hasBackups(cluster) }),
   toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
   versionOf: (cluster) =>
-    `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)}`,
+    `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)} ${cluster.metadata.annotations?.[TRIAL_REQUEST]}`,
+});
+
+/** Triggers a cluster's schedule when any of its backups changes, even one made by hand. */
+const BACKUPS_OF_CLUSTERS = optionalWatch(RAFT_BACKUPS, {
+  primary: false,
+  keeps: (backup) => ({ clusterName: textAt(backup, "spec", "clusterName") }),
+  toKey: (kept) => {
+    const name = textAt(kept, "clusterName");
+    return name === null ? null : { ...keyOf(kept), name };
+  },
 });
 
 /**
@@ -70,7 +81,7 @@ export function createBackupLoops(
       {
         ...shared,
         controller: "raftbackupschedule",
-        watched: [CLUSTER_SPECS, watchByLabel(RAFT_BACKUPS, SCHEDULED_LABEL)],
+        watched: [CLUSTER_SPECS, BACKUPS_OF_CLUSTERS],
       },
       { ...dependencies, reconciler: new ScheduleReconciler({ client, nowMs }) },
     ),

@@ -140,7 +140,7 @@ function folderIn(job: KubeObject): string {
   return typeof folder === "string" ? withoutMount(folder) : "";
 }
 
-function withoutMount(path: string): string {
+export function withoutMount(path: string): string {
   return path.startsWith(`${VOLUME_PATH}/`) ? path.slice(VOLUME_PATH.length + 1) : path;
 }
 
@@ -169,16 +169,20 @@ function lastWords(terminated: unknown): string {
   return withImageAdvice((lines.at(-1) ?? "").replace(/^raftctl: /, ""));
 }
 
-function savedFile(message: string): SavedFile | null {
-  let result: unknown;
+/** Parses the JSON that raftctl has printed. Returns null if it was cut off or is missing. */
+export function resultIn(output: string): unknown {
   try {
-    result = JSON.parse(message);
+    return JSON.parse(output);
   } catch (error) {
     if (error instanceof SyntaxError) {
       return null;
     }
     throw error;
   }
+}
+
+function savedFile(message: string): SavedFile | null {
+  const result = resultIn(message);
   const [path, sha256] = [textAt(result, "path"), textAt(result, "sha256")];
   const [bytes, revision] = [integerAt(result, "bytes"), integerAt(result, "revision")];
   if (path === null || sha256 === null || bytes === null || revision === null) {

@@ -11,7 +11,7 @@ import { apiVersionOf } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { hasCustomMachine } from "../crd/custom-machine.ts";
 import { closedAs } from "../crd/closed-cluster.ts";
-import { toRaftBackup } from "./raft-backup.ts";
+import { type Destination, folderOf, toRaftBackup } from "./raft-backup.ts";
 import { planSchedule } from "./schedule.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 
@@ -24,6 +24,13 @@ const NOT_MADE_EVERY_MS = 60_000;
  * simply sleep until the next backup is due, because the system clock may be changed meanwhile.
  */
 const SLEEP_MAX_MS = 3_600_000;
+
+/** Returns a text that is equal for destinations that give a cluster the same folder. */
+function placeOf(destination: Destination): string {
+  const { s3, volume } = destination;
+  const folder = folderOf(destination, { namespace: "", name: "", clusterID: "" });
+  return JSON.stringify([s3?.endpoint, s3?.bucket, volume?.claimName, folder]);
+}
 
 /** Creates a RaftBackup whenever `spec.backup` of a cluster asks for one. */
 export class ScheduleReconciler implements Reconciler {
@@ -53,15 +60,20 @@ export class ScheduleReconciler implements Reconciler {
     if (cluster.status?.clusterID === undefined) {
       return { requeueAfterMs: NOT_MADE_EVERY_MS };
     }
-    const scope = {
-      namespace: key.namespace,
-      labelSelector: `${SCHEDULED_LABEL}=${key.name}`,
-    };
-    const { items } = await this.#client.list(RAFT_BACKUPS, scope, signal);
+    const { items } = await this.#client.list(RAFT_BACKUPS, { namespace: key.namespace }, signal);
+    const all = items.map(toRaftBackup);
+    const backups = all.filter(({ metadata }) => metadata.labels?.[SCHEDULED_LABEL] === key.name);
+    // A backup to another destination does not show that the schedule's destination works again.
+    const others = all.filter(
+      ({ spec }) =>
+        spec.clusterName === key.name &&
+        placeOf(spec.destination) === placeOf(schedule.destination),
+    );
     const nowMs = this.#nowMs();
     const { due, status, outdated } = planSchedule(schedule, {
       before: cluster.status.backup,
-      backups: items.map(toRaftBackup),
+      backups,
+      others,
       isSuspended: isSuspended(cluster.spec),
       isMirrorTarget: closedAs(cluster) === "target",
       nowMs,

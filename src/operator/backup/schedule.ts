@@ -35,6 +35,8 @@ export function planSchedule(
     readonly before: BackupScheduleStatus | undefined;
     /** The RaftBackups that the cluster's backup schedule has created. */
     readonly backups: readonly RaftBackup[];
+    /** All backups of the cluster to the schedule's destination. Only their successes count. */
+    readonly others: readonly RaftBackup[];
     /** Whether the cluster is suspended, so that no member is running that could be backed up. */
     readonly isSuspended: boolean;
     /** Whether a mirror fills the cluster. A backup that is due then waits for the promotion. */
@@ -43,7 +45,8 @@ export function planSchedule(
   },
 ): SchedulePlan {
   const { before, backups, isSuspended, isMirrorTarget, nowMs } = facts;
-  const last = lastEnds(before, backups);
+  const succeeded = facts.others.filter(({ status }) => status?.phase === "Complete");
+  const last = lastEnds(before, [...backups, ...succeeded]);
   const failed = backups
     .filter(({ status }) => status?.phase === "Failed")
     .sort((left, right) => endOf(right).localeCompare(endOf(left)));

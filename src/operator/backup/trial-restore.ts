@@ -1,4 +1,6 @@
-import type { ArchiveStatus, RaftCluster } from "../crd/api-types.ts";
+import { createHash } from "node:crypto";
+import { integerAt, textAt } from "../../utils/json.ts";
+import { type ArchiveStatus, type RaftCluster, TRIAL_REQUEST } from "../crd/api-types.ts";
 import { nextTrialTime, type Schedule } from "../crd/backup-schedule.ts";
 import { HostError } from "../crd/host-error.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
@@ -11,7 +13,9 @@ import { jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import { ATTEMPTS, buildDestinationPod } from "./destination-pod.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
+import { resultIn, withoutMount } from "./job-outcome.ts";
 
+const REQUEST_LENGTH_MAX = 64;
 const SCRATCH_PATH = "/scratch";
 const TRIAL_MAX_SECONDS = 6 * 3600;
 /**
@@ -20,7 +24,10 @@ const TRIAL_MAX_SECONDS = 6 * 3600;
  */
 const JOB_KEPT_SECONDS = 86_400;
 
-export type TrialStatus = Pick<ArchiveStatus, "trialRestore" | "lastTrialRestore">;
+export type TrialStatus = Pick<
+  ArchiveStatus,
+  "trialRestore" | "requestedTrial" | "lastTrialRestore"
+>;
 
 export interface TrialFacts {
   readonly cluster: RaftCluster;
@@ -32,8 +39,8 @@ export interface TrialFacts {
   readonly folder: string;
   readonly image: string;
   /**
-   * Whether a trial restore (a test that the newest backup can be restored) may start. It is false
-   * while there is no backup to restore yet, or while the cluster or its backups are suspended.
+   * Whether a scheduled trial restore may start. It is false while there is no backup to restore
+   * yet, or while the cluster or its backups are suspended.
    */
   readonly mayStart: boolean;
   readonly nowMs: number;
@@ -44,10 +51,31 @@ interface Dependencies {
   readonly objects: OwnedObjects;
 }
 
+type Result = Omit<NonNullable<TrialStatus["lastTrialRestore"]>, "time">;
+
+/** Returns the parts of `status.archive` that are about trial restores, and no undefined ones. */
+export function trialStatusOf(
+  archive: {
+    readonly [Field in keyof TrialStatus]?: TrialStatus[Field] | undefined;
+  },
+): TrialStatus {
+  const { trialRestore, requestedTrial, lastTrialRestore } = archive;
+  return {
+    ...(trialRestore && { trialRestore }),
+    ...(requestedTrial && { requestedTrial }),
+    ...(lastTrialRestore && { lastTrialRestore }),
+  };
+}
+
+/** Returns the name of the Job of the trial restore that is running, if there is one. */
+export function trialJobOf({ trialRestore, requestedTrial }: TrialStatus): string | undefined {
+  return trialRestore?.jobName ?? requestedTrial?.jobName;
+}
+
 /**
- * Starts a trial restore (a test that the newest backup can be restored) if one is due, or checks
- * on the running one, and returns the new status. If scheduled trials were missed, one trial is run
- * to catch up.
+ * Starts a trial restore (a test that the newest backup can be restored) if one is requested or
+ * due, or checks on the running one, and returns the new status. If scheduled trials were missed,
+ * one trial is run to catch up.
  */
 export async function keepTrial(
   facts: TrialFacts,
@@ -55,50 +83,75 @@ export async function keepTrial(
   signal: AbortSignal,
 ): Promise<TrialStatus> {
   const { cluster, schedule, nowMs } = facts;
-  const { trialRestore: before, lastTrialRestore } = cluster.status?.archive ?? {};
-  const last = lastTrialRestore === undefined ? {} : { lastTrialRestore };
-  const ended = (succeeded: boolean, message: string): TrialStatus => ({
-    lastTrialRestore: { time: rfc3339(nowMs), succeeded, message },
+  const before = trialStatusOf(cluster.status?.archive ?? {});
+  const { trialRestore: planned, requestedTrial } = before;
+  const ended = (result: Result): TrialStatus => ({
+    lastTrialRestore: { time: rfc3339(nowMs), ...result },
   });
-  if (before?.jobName !== undefined) {
-    const { jobName, ...planned } = before;
-    const end = await endOf(cluster, jobName, dependencies.client, signal);
+  const running = trialJobOf(before);
+  if (running !== undefined) {
+    const end = await endOf(cluster, running, dependencies.client, signal);
     return end === null
-      ? { ...last, trialRestore: before }
-      : { ...ended(end.succeeded, end.message), trialRestore: planned };
+      ? before
+      : trialStatusOf({
+          ...ended(end),
+          trialRestore: planned && { schedule: planned.schedule, nextTime: planned.nextTime },
+          requestedTrial: requestedTrial && { id: requestedTrial.id },
+        });
+  }
+  const id = cluster.metadata.annotations?.[TRIAL_REQUEST]?.slice(0, REQUEST_LENGTH_MAX);
+  if (id !== undefined && id !== requestedTrial?.id) {
+    const suffix = createHash("sha256").update(id).digest("hex").slice(0, 12);
+    const start = await startTrial({ ...facts, suffix }, dependencies, signal);
+    return "jobName" in start
+      ? { ...before, requestedTrial: { id, ...start } }
+      : { ...before, ...ended(start), requestedTrial: { id } };
   }
   const next = nextTrialTime(schedule, nowMs);
   if (next === null || "problem" in next) {
-    return last;
+    return trialStatusOf({ ...before, trialRestore: undefined });
   }
   const text = `${schedule.trialRestore} ${schedule.timeZone ?? "UTC"}`;
   const trialRestore = { schedule: text, nextTime: rfc3339(next.ms) };
-  if (before?.schedule !== text) {
-    return { ...last, trialRestore };
+  if (planned?.schedule !== text) {
+    return { ...before, trialRestore };
   }
-  if (Date.parse(before.nextTime) > nowMs || !facts.mayStart) {
-    return { ...last, trialRestore: before };
+  if (Date.parse(planned.nextTime) > nowMs || !facts.mayStart) {
+    return before;
   }
+  const suffix = planned.nextTime.replaceAll(/\D/g, "").slice(0, 12);
+  const start = await startTrial({ ...facts, suffix }, dependencies, signal);
+  return "jobName" in start
+    ? { ...before, trialRestore: { ...trialRestore, ...start } }
+    : { ...before, ...ended(start), trialRestore };
+}
+
+/** Creates the Job whose name ends with `suffix`, or returns a failed result if it cannot. */
+async function startTrial(
+  facts: TrialFacts & { readonly suffix: string },
+  { client, objects }: Dependencies,
+  signal: AbortSignal,
+): Promise<{ readonly jobName: string } | Result> {
+  const { cluster, schedule } = facts;
   const keys = { ...cluster.metadata, encryption: schedule.encryption, use: "read" } as const;
-  const problem = await whyNotUsableKeySecret(dependencies.client, keys, signal);
+  const problem = await whyNotUsableKeySecret(client, keys, signal);
   if (problem !== null) {
-    return { ...ended(false, problem), trialRestore };
+    return { succeeded: false, message: problem };
   }
-  const manifest = buildTrialJob(facts, before.nextTime);
+  const manifest = buildTrialJob(facts, facts.suffix);
   try {
-    await dependencies.objects.create(cluster, { kind: JOBS, manifest }, signal);
+    await objects.create(cluster, { kind: JOBS, manifest }, signal);
   } catch (error) {
     if (!(error instanceof HostError) || error.code === "UNAVAILABLE") {
       throw error;
     }
-    // Creating the Job of the trial restore has failed. A conflict does not count as a failed
-    // trial: the Job's name is derived from the scheduled time, so a conflict means that this
-    // trial's Job already exists.
+    // A conflict does not count as a failed trial: the Job's name is derived from the scheduled
+    // time or from the request, so a conflict means that this trial's Job already exists.
     if (error.code !== "CONFLICT") {
-      return { ...ended(false, error.message), trialRestore };
+      return { succeeded: false, message: error.message };
     }
   }
-  return { ...last, trialRestore: { ...trialRestore, jobName: manifest.metadata.name } };
+  return { jobName: manifest.metadata.name };
 }
 
 /** Returns the result of a trial restore's Job, or null while the Job is running. */
@@ -107,7 +160,7 @@ async function endOf(
   name: string,
   client: KubeClient,
   signal: AbortSignal,
-): Promise<{ readonly succeeded: boolean; readonly message: string } | null> {
+): Promise<Result | null> {
   const job = await client.get({ kind: JOBS, namespace, name }, signal);
   if (job === null) {
     return { succeeded: false, message: `the Job ${name} was deleted before it had ended` };
@@ -117,12 +170,15 @@ async function endOf(
   if (outcome.kind === "running") {
     return null;
   }
-  return outcome.kind === "failed"
-    ? { succeeded: false, message: `${outcome.message}; see the Job ${name}` }
-    : {
-        succeeded: true,
-        message: "the newest backup was restored, and its hash matches the cluster's",
-      };
+  if (outcome.kind === "failed") {
+    return { succeeded: false, message: `${outcome.message}; see the Job ${name}` };
+  }
+  const result = resultIn(outcome.output);
+  const [path, revision] = [textAt(result, "path"), integerAt(result, "revision")];
+  const passed =
+    path === null || revision === null ? null : { snapshot: withoutMount(path), revision };
+  const message = `${passed?.snapshot ?? "the newest backup"} was restored, and its hash matches the cluster's`;
+  return { succeeded: true, message, ...passed };
 }
 
 /**
@@ -131,15 +187,14 @@ async function endOf(
  */
 function buildTrialJob(
   { cluster, schedule, folder, image }: TrialFacts,
-  dueAt: string,
+  suffix: string,
 ): Manifest & { readonly spec: unknown } {
   const { name } = cluster.metadata;
-  const time = dueAt.replaceAll(/\D/g, "").slice(0, 12);
   const volumeClaimTemplate = { spec: dataClaim(cluster).spec };
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: ownedMeta(cluster, `${name}-trial-${time}`),
+    metadata: ownedMeta(cluster, `${name}-trial-${suffix}`),
     spec: {
       ...ATTEMPTS,
       activeDeadlineSeconds: TRIAL_MAX_SECONDS,

@@ -13,6 +13,8 @@ export const FINALIZER = "raft.crabmq.io/cleanup";
  * `POD/STOREID`, names the surviving member from which a new cluster is started.
  */
 export const RECOVER_FROM = "raft.crabmq.io/recover-from";
+/** The annotation with which a user asks for a trial restore. Each new value starts one. */
+export const TRIAL_REQUEST = "raft.crabmq.io/trial-restore";
 
 /** The maximum number of members of a cluster. The CRD allows no more replicas. */
 export const MEMBERS_MAX = 9;
@@ -450,10 +452,14 @@ export interface ArchiveStatus {
     /** The name of the Job that is currently testing a backup by restoring it, if any. */
     readonly jobName?: string;
   };
+  /** The last request for a trial restore that was accepted, with its Job until that has ended. */
+  readonly requestedTrial?: { readonly id: string; readonly jobName?: string };
   readonly lastTrialRestore?: {
     readonly time: string;
     readonly succeeded: boolean;
     readonly message: string;
+    readonly snapshot?: string;
+    readonly revision?: number;
   };
 }
 

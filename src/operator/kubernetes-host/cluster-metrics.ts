@@ -16,7 +16,7 @@ const GAUGES: readonly {
 }[] = [
   {
     name: "raft_operator_backup_last_success_timestamp_seconds",
-    help: "When a cluster's last scheduled backup succeeded, in seconds since 1970; missing if none has",
+    help: "When a cluster's last backup to the destination of its schedule succeeded, in seconds since 1970; missing if none has",
     read: (status) => secondsAt(status, "backup", "lastSuccessTime"),
   },
   {

@@ -1,5 +1,10 @@
 import { Registry } from "prom-client";
-import { FINALIZER, type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
+import {
+  FINALIZER,
+  type RaftCluster,
+  RECOVER_FROM,
+  TRIAL_REQUEST,
+} from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { RESTORE } from "../../../operator/crd/restore.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
@@ -238,6 +243,17 @@ export class KubernetesClusters {
     signal: AbortSignal,
   ): Promise<void> {
     const annotations = { [RESTORE]: request };
+    const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
+    await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
+  }
+
+  /** Asks the operator for a trial restore, even if the status has changed. */
+  async requestTrial(
+    { metadata: { name, uid } }: RaftCluster,
+    id: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const annotations = { [TRIAL_REQUEST]: id };
     const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
     await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
   }

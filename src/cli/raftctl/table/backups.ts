@@ -50,10 +50,10 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     ...ONE_FILE,
     options: [...S3, ...JSON_OUTPUT],
     summary: "let retention delete a kept snapshot again",
-    details: "The snapshot moves from the subfolder kept-forever/ back into its backup folder. FILE may name it in either place.",
+    details:
+      "The snapshot moves from the subfolder kept-forever/ back into its backup folder. FILE may name it in either place.",
     examples: {
-      "Release a snapshot":
-        "raftctl snapshot release backups/20260310T030000Z-42.snapshot",
+      "Release a snapshot": "raftctl snapshot release backups/20260310T030000Z-42.snapshot",
     },
     run: async (context) =>
       (await import("../snapshot/snapshot-keep.ts")).snapshotKeep(context, false),
@@ -156,6 +156,21 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     synonyms: "test trial validate",
     run: async (context) =>
       (await import("../snapshot/snapshot-verify.ts")).snapshotVerify(context),
+  },
+  {
+    name: "trial-restore",
+    ...OPTIONAL_CLUSTER,
+    options: ["timeout", ...JSON_OUTPUT, "cluster", "namespace", ...KUBERNETES],
+    explains: {
+      cluster: "the name of a cluster in Kubernetes, like the argument NAME",
+      timeout: "how long to wait for the result",
+    },
+    timeoutSeconds: 3600,
+    summary: "test the newest backup of a cluster in Kubernetes",
+    details:
+      "The operator runs snapshot verify in a Job, with the settings of spec.backup. The exit code is 1 if the trial fails.",
+    examples: { "Test a cluster's newest backup now": "raftctl trial-restore prod --context east" },
+    run: async (context) => (await import("../backups/trial-restore.ts")).trialRestore(context),
   },
   {
     name: "snapshot export",

@@ -477,6 +477,39 @@ describe("a trial restore", () => {
     expect([server.get("jobs", JOB) !== null, reasons()]).toEqual([true, ["TrialRestoreFailed"]]);
   });
 
+  it("runs once for each request, without a schedule, and names the snapshot", async () => {
+    const { server, look } = await start(BACKUP);
+    const names = new Set<string>();
+    for (const id of ["first", "second"]) {
+      const annotations = { "raft.crabmq.io/trial-restore": id };
+      server.change("raftclusters", "demo", { metadata: { annotations } });
+      const name = (await look())?.requestedTrial?.jobName ?? "";
+      names.add(name);
+      const passed = { path: `s3://b/${id}.snapshot`, revision: 7 };
+      const terminated = { exitCode: 0, message: JSON.stringify(passed) };
+      server.create("pods", {
+        metadata: {
+          name: id,
+          labels: { "batch.kubernetes.io/job-name": name },
+          ownerReferences: [{ uid: server.get("jobs", name)?.metadata.uid }],
+        },
+        status: { containerStatuses: [{ name: "node", state: { terminated } }] },
+      });
+      const conditions = [{ type: "Complete", status: "True" }];
+      server.change("jobs", name, { status: { conditions } }, "status");
+
+      const { requestedTrial, lastTrialRestore } = (await look()) ?? {};
+      expect(requestedTrial).toEqual({ id });
+      expect(lastTrialRestore).toMatchObject({
+        succeeded: true,
+        snapshot: passed.path,
+        revision: 7,
+      });
+      expect(server.objects.list(server.kind("jobs"), null)).toEqual([]);
+    }
+    expect(names.size).toBe(2);
+  });
+
   it("fails if its Job is deleted", async () => {
     const { server, look } = await startTrial();
 

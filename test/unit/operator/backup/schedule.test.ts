@@ -197,6 +197,24 @@ describe("a scheduled backup that fails", () => {
     expect(world.backupNames).toEqual(names);
   });
 
+  it("counts as made up for by a manual backup to the same destination", async () => {
+    const world = await startFirst();
+    await end(world, FIRST, "Failed");
+    world.nowMs += 1000;
+    world.create("elsewhere", { destination: { s3: { ...S3, prefix: "other" } } });
+    world.create("foreign", { clusterName: "other" });
+    await end(world, "elsewhere", "Complete");
+    expect((await end(world, "foreign", "Complete")).status).not.toHaveProperty("lastSuccessTime");
+
+    world.create("by-hand");
+    const { status } = await end(world, "by-hand", "Complete");
+    expect(status).toMatchObject({ lastSuccessTime: rfc3339(world.nowMs) });
+    expect(status).not.toHaveProperty("retryTime");
+    world.nowMs += 1000;
+    world.create("mistake");
+    expect((await end(world, "mistake", "Failed")).status).toEqual(status);
+  });
+
   it("gives way to the next scheduled backup", async () => {
     const world = await startFirst();
     await end(world, FIRST, "Failed");
