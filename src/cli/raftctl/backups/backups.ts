@@ -8,6 +8,7 @@ import {
   type TimelineText,
   timelineText,
 } from "../../../backup/archive/timeline.ts";
+import { KEPT_FOLDER } from "../../../utils/kept-backups.ts";
 import { machineText } from "../../../model/saved-machine.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { newestFirst, withoutRemovedArchive } from "../snapshot/archived-state.ts";
@@ -55,6 +56,7 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
   let timeline: TimelineText;
   let newest: PeriodText | undefined;
   let unreadable: readonly UnreadableFiles[];
+  let kept: readonly string[];
   const note = (sentence: string): void => terminal.note(sentence);
   try {
     const listing = await listFolder(folder);
@@ -66,6 +68,9 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
     // because those are missing from the listing and would be mistaken for deleted files.
     const listed = unreadable.length > 0 ? all : withoutRemovedArchive(all, note);
     timeline = timelineText(timelineOf(listed));
+    kept = listing.readable
+      .filter((name) => name.startsWith(KEPT_FOLDER) && name.endsWith(".snapshot"))
+      .map((name) => folder.destination.locationOf(`${folder.key}${name}`));
     const [first] = await newestFirst(folder, listed, { signal, note });
     const own = first === undefined ? [] : timelineText(timelineOf([first])).periods;
     newest = own.at(-1) ?? timeline.periods.at(-1);
@@ -78,7 +83,7 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
   unreadable.map(unreadableText).forEach(note);
   const machine = await machineOfFolder(folder);
   if (command.flags.has("json")) {
-    const found = { folder: path, ...timeline, newest: newest ?? null, unreadable };
+    const found = { folder: path, ...timeline, newest: newest ?? null, unreadable, kept };
     terminal.out(JSON.stringify({ ...found, ...(machine && { stateMachine: machine }) }));
   } else if (newest !== undefined) {
     const host = command.flags.has("s3-virtual-host") ? " --s3-virtual-host" : "";
@@ -92,7 +97,9 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
             `These are backups of ${machineText(machine)}.`,
             "To restore an older one, name its file. To restore the newest one:",
           ];
-    for (const line of [...timelineLines(timeline, { isCustom: machine !== null }), "", ...how]) {
+    const periods = timelineLines(timeline, { isCustom: machine !== null });
+    const keptLines = kept.map((file) => `kept forever: ${file}`);
+    for (const line of [...periods, ...keptLines, "", ...how]) {
       terminal.out(line);
     }
     terminal.out(`  ${restore}`);
