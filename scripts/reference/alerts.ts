@@ -228,12 +228,12 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
   },
   Backups: {
     RaftBackupFailed: {
-      when: "a scheduled backup has failed, and no scheduled backup has succeeded since",
+      when: "a scheduled backup has failed, and no backup to the same destination has succeeded since",
       meaning:
-        "Your newest snapshot is older than planned. A `RaftBackup` that you create by hand neither raises nor ends this alert.",
+        "Your newest snapshot is older than planned. The operator retries the backup, by default five times.",
       steps: [
         "Read the cause in `kubectl get raftbackup --output=wide`, and [correct it](../operating/backups.md#when-a-backup-fails).",
-        "[Make a backup now](../operating/backups.md#one-backup).",
+        "[Make a backup now](../operating/backups.md#one-backup), with the destination of `spec.backup`. Its success ends the alert.",
       ],
     },
     RaftBackupOverdue: {
@@ -283,6 +283,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "Read the cause in `status.archive.lastTrialRestore` of the `RaftCluster`.",
         "If a file is damaged, [make a new backup now](../operating/backups.md#one-backup), and keep the older ones.",
         "If [change files are missing](../operating/point-in-time-recovery.md#missing-or-damaged-files), find out what has deleted them, such as a lifecycle rule of the bucket.",
+        "Repeat the trial with `kubectl raft trial-restore NAME`.",
       ],
     },
   },
