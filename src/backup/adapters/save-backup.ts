@@ -9,6 +9,7 @@ import { writeHash } from "../snapshot-hash.ts";
 import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts";
 import type { Snapshot } from "../../snapshot-files/snapshot.ts";
 import { readSnapshotStream, type SnapshotStream } from "../../snapshot-files/snapshot-stream.ts";
+import { withoutKeptFolder } from "../../utils/kept-backups.ts";
 import { errorText } from "../../utils/thrown.ts";
 import type { PinnedConnection } from "../../etcd-client/pinned-connection.ts";
 import {
@@ -133,9 +134,11 @@ async function markAsNewest(
   notes: BackupNotes,
 ): Promise<void> {
   try {
-    const keys = storedNames(await folder.destination.list(folder.key)).keys();
+    // Kept snapshots count too, because they may outlive all others of an abandoned history.
+    const whole = withoutKeptFolder(folder.key);
+    const keys = storedNames(await folder.destination.list(whole)).keys();
     const { snapshots, files, claims } = archiveIndexOf(
-      [...keys].map((key) => key.slice(folder.key.length)),
+      [...keys].map((key) => withoutKeptFolder(key.slice(whole.length))),
     );
     const highest = files.reduce(
       (found, { last }) => Math.max(found, last),
@@ -148,7 +151,11 @@ async function markAsNewest(
         `the folder also has backups up to revision ${highest}, from a history that this cluster does not continue; the new snapshot counts as the newest`,
       );
     }
-    await claimFolder(folder, { of: "snapshots", clusterId: saved.clusterId }, claims);
+    await claimFolder(
+      { ...folder, key: whole },
+      { of: "snapshots", clusterId: saved.clusterId },
+      claims,
+    );
   } catch (error) {
     if (
       !(
