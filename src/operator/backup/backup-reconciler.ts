@@ -23,6 +23,7 @@ import { followKeepForever } from "./keep-forever.ts";
 import {
   hasEnded,
   isOwnJob,
+  placeOf,
   type RaftBackup,
   type RaftBackupStatus,
   toRaftBackup,
@@ -200,7 +201,9 @@ export class BackupReconciler implements Reconciler {
       );
     }
     const keys = { ...backup.metadata, encryption: backup.spec.encryption, use: "write" } as const;
-    const problem = await whyNotUsableKeySecret(this.#client, keys, signal);
+    const problem =
+      whyNotPlaintext(backup, ready.cluster) ??
+      (await whyNotUsableKeySecret(this.#client, keys, signal));
     if (problem !== null) {
       return this.#statusWithoutJob(backup, { reason: "Refused", message: problem });
     }
@@ -309,6 +312,17 @@ export class BackupReconciler implements Reconciler {
 }
 
 const STARTING: JobOutcome = { kind: "running", state: "starting", problem: null };
+
+/** An older image does not notice that the folder above the kept snapshots is encrypted. */
+function whyNotPlaintext({ spec }: RaftBackup, cluster: RaftCluster): string | null {
+  const schedule = cluster.spec.backup;
+  return spec.keepForever === true &&
+    spec.encryption === undefined &&
+    schedule?.encryption !== undefined &&
+    placeOf(schedule.destination) === placeOf(spec.destination)
+    ? "the cluster's backups in this destination are encrypted, but this one has no spec.encryption: create it again with the value of the cluster's spec.backup.encryption"
+    : null;
+}
 
 function jobOf({ namespace, name }: RaftBackup["metadata"]): ObjectRef {
   return { kind: JOBS, namespace, name: backupJobName(name) };

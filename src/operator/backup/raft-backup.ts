@@ -50,3 +50,10 @@ export function folderOf(
   const folder = parts.flatMap((part) => part.split("/")).filter((part) => part !== "");
   return `${folder.join("/")}/`;
 }
+
+/** Returns a text that is equal for destinations that give a cluster the same folder. */
+export function placeOf(destination: Destination): string {
+  const { s3, volume } = destination;
+  const folder = folderOf(destination, { namespace: "", name: "", clusterID: "" });
+  return JSON.stringify([s3?.endpoint, s3?.bucket, volume?.claimName, folder]);
+}

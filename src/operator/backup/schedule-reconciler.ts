@@ -11,7 +11,8 @@ import { apiVersionOf } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { hasCustomMachine } from "../crd/custom-machine.ts";
 import { closedAs } from "../crd/closed-cluster.ts";
-import { type Destination, folderOf, toRaftBackup } from "./raft-backup.ts";
+import { placeOf, toRaftBackup } from "./raft-backup.ts";
+import { isKeptPath } from "../../utils/kept-backups.ts";
 import { planSchedule } from "./schedule.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 
@@ -24,13 +25,6 @@ const NOT_MADE_EVERY_MS = 60_000;
  * simply sleep until the next backup is due, because the system clock may be changed meanwhile.
  */
 const SLEEP_MAX_MS = 3_600_000;
-
-/** Returns a text that is equal for destinations that give a cluster the same folder. */
-function placeOf(destination: Destination): string {
-  const { s3, volume } = destination;
-  const folder = folderOf(destination, { namespace: "", name: "", clusterID: "" });
-  return JSON.stringify([s3?.endpoint, s3?.bucket, volume?.claimName, folder]);
-}
 
 /** Creates a RaftBackup whenever `spec.backup` of a cluster asks for one. */
 export class ScheduleReconciler implements Reconciler {
@@ -64,8 +58,13 @@ export class ScheduleReconciler implements Reconciler {
     const all = items.map(toRaftBackup);
     const backups = all.filter(({ metadata }) => metadata.labels?.[SCHEDULED_LABEL] === key.name);
     // A backup to another destination does not show that the schedule's destination works again.
+    // Nor does one of an earlier cluster, or a kept one, which a trial restore may not find.
+    const { clusterID } = cluster.status;
+    const isFound = (location = `/${clusterID}/`): boolean =>
+      location.includes(`/${clusterID}/`) && !isKeptPath(location);
     const others = all.filter(
-      ({ spec }) =>
+      ({ spec, status }) =>
+        isFound(status?.location) &&
         spec.clusterName === key.name &&
         placeOf(spec.destination) === placeOf(schedule.destination),
     );

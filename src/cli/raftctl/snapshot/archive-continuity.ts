@@ -46,5 +46,6 @@ export async function checkContinuity(
       `the archive has a gap from ${from} ${until === null ? "until its next snapshot" : `to ${until}`}, which cannot be restored because the archiver did not record it`,
     );
   }
-  return gaps;
+  // The result must fit into the termination message of a trial restore's pod.
+  return gaps.slice(-GAPS_NAMED_MAX);
 }
