@@ -123,13 +123,8 @@ export async function checkJump(run: Run, revision: number): Promise<void> {
   const copied = copiedRevision(log.note);
   const absentMs = clock.now() - (log.note.caughtUpAtMs ?? Number.POSITIVE_INFINITY);
   const writable = absentMs < 0 ? JUMP_MAX : JUMP_MIN + absentMs * REVISIONS_PER_MS_MAX;
-  // A tenant that moves into a RaftCluster raises its revision, which only root can tell.
-  if (
-    copied > 0 &&
-    revision - copied > Math.min(writable, JUMP_MAX) &&
-    (source.etcd !== null || source.hasUsers) &&
-    (await refilledTenants(run, copied)).length === 0
-  ) {
+  // A restored RaftCluster has a new id, and a tenant that moves in raises its revision as well.
+  if (source.etcd !== null && copied > 0 && revision - copied > Math.min(writable, JUMP_MAX)) {
     await stopAtFork(run, `its revision jumped from ${copied} to ${revision}, as in a restore`);
   }
 }

@@ -359,6 +359,10 @@ export class Mirror {
     try {
       const source = await connectSource(signal);
       if (!isDeepStrictEqual(source.id, plan.source)) {
+        // A restored primary has a new id. Its clients may be writing, but it must not be fenced,
+        // because the address could as well belong to an unrelated cluster by now.
+        board.isSourceWritten =
+          promoted.mode === "sourceIsGone" && source.id.clusterId !== facts.clusterId;
         return await show("the target is open, and the source's endpoints lead to another cluster");
       }
       using guard = new Guard({ source, target, clock }, plan, promoted);

@@ -35,6 +35,8 @@ export interface Side {
   /** Returns the sentence for a failure. Its advice names the options for this side. */
   readonly describe: (failure: EtcdFailure) => string;
   firstEndpoint: number;
+  /** True for a command, which gives up if it cannot connect, and so waits its whole timeout. */
+  readonly isPatient?: boolean;
 }
 
 /** A connection to one member. Calls of `keys` act as the side's tenant, if it has one. */
@@ -128,7 +130,9 @@ export class MemberLink {
     const connection = await new KvClient({
       ...options,
       endpoints: startingAt(side.firstEndpoint, options.endpoints),
-      connectMaxMs: CONNECT_MAX_MS,
+      ...(side.isPatient === true && this.#clusterId === null
+        ? {}
+        : { connectMaxMs: CONNECT_MAX_MS }),
       silenceMaxMs: SILENCE_MAX_MS,
       answerBytesMax: RESPONSE_BYTES_MAX,
       signal,

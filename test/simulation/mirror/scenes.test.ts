@@ -275,6 +275,22 @@ describe("a promoted mirror", () => {
       expect(scene.source.isWritable).toBe(true);
     }));
 
+  it("reports a restored source after a failover, but does not fence another cluster", () =>
+    play(["cluster", "cluster"], async (scene) => {
+      const { world, source, target, name } = scene;
+      await scene.catchUp();
+      source.cluster.downUntilMs = Number.POSITIVE_INFINITY;
+      scene.pods.delete();
+      await world.time.sleep(5000);
+      await scene.administrator.giveUpSource();
+      const restored = await SimKeyspace.create(world, "cluster", 3);
+      const pods = new Pods(world, { name, source: restored, target }, 1);
+      await world.time.sleep(10_000);
+
+      expect(pods.statuses()).toMatchObject([{ phase: "Promoted", reason: "SourceWritten" }]);
+      expect(restored.isWritable).toBe(true);
+    }));
+
   it("stays promoted and healthy while a restore has closed its target", () =>
     play(["etcd", "tenant"], async (scene) => {
       const { world, target, pods } = scene;

@@ -17,6 +17,7 @@ import {
   stateWithoutSource,
 } from "../../../mirror/requests.ts";
 import type { KeyspaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
+import { forked } from "../../../mirror/forks.ts";
 import { tenantGatesIn } from "../../../mirror/tenant-gates.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -368,6 +369,9 @@ function whyNotRequest({ plan, facts }: FoundMirror, isFenced: boolean): string 
   }
   if (plan.whyNotFence === BEHIND_PROXY) {
     return BEHIND_PROXY;
+  }
+  if (note?.fork !== undefined) {
+    return forked(note.fork).message;
   }
   if (note === null || note.position === null || note.phase === "Copying") {
     return "the mirror has not finished copying. Wait for the phase Following";

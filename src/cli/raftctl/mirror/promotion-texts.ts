@@ -92,7 +92,7 @@ export function lossOf(
         ]),
     plan.control === "none"
       ? "If the source still runs or returns, both copies accept writes. This source cannot be fenced."
-      : "If the source still runs or returns, both copies accept writes until the mirror reaches the source and fences it.",
+      : "If the source still runs or returns, both copies accept writes until the mirror reaches the source and fences it. A source that has been restored or recovered is a new cluster, which you must stop yourself.",
     "The revision rises by a billion, so clients will read everything again.",
   ];
 }

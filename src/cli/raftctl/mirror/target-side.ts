@@ -73,7 +73,7 @@ export async function withKeyspace<Result>(
   const ended = new AbortController();
   try {
     const side = await targetSide({ ...context, signal: ended.signal });
-    return await use(new GrpcStore(new MemberLink(side, ended.signal)));
+    return await use(new GrpcStore(new MemberLink({ ...side, isPatient: true }, ended.signal)));
   } catch (error) {
     if (error instanceof Overtaken) {
       throw new CliError(`${error.message}: run this command again`, EXIT_CODE.temporary);
