@@ -29,6 +29,11 @@ export class ChangeFeed implements Disposable {
     return this.#position;
   }
 
+  /** Must be called before long work, during which the source may compact the position. */
+  async open(): Promise<void> {
+    await this.#watch.open();
+  }
+
   /**
    * Hands over all changes up to the revision `goal`, and possibly some later ones.
    *

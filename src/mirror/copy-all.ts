@@ -33,6 +33,7 @@ export async function copyAll(
   const revision = await sourceRevision(run);
   await checkJump(run, revision);
   using backlog = new Backlog(run, { revision, atMs });
+  await backlog.feed.open();
   using later = new LaterChanges(run, backlog);
   {
     using spool = run.newSpool();

@@ -48,6 +48,9 @@ export async function keepUp(run: Run, plan: MirrorPlan, holdRun: () => Disposab
       await copyAll(run, work);
     } else {
       using feed = new ChangeFeed(run.source, position);
+      if (request !== null) {
+        await feed.open();
+      }
       await work(feed);
     }
   };

@@ -110,6 +110,8 @@ export type WatchNews =
   | { readonly kind: "lost"; readonly why: string };
 
 export interface SourceWatch extends Disposable {
+  /** Starts the watch before its first `next`. A compaction does not end a watch that keeps up. */
+  open(): Promise<void>;
   /** Waits for news. It is called only while the source is known to be further than the watch. */
   next(): Promise<WatchNews>;
 }

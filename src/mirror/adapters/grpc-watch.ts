@@ -33,26 +33,19 @@ export class GrpcSourceWatch implements SourceWatch {
     this.#fragmentedThrough = start.isFragmented ? Number.POSITIVE_INFINITY : 0;
   }
 
+  async open(): Promise<void> {
+    await this.#store.link.once(({ keys }) => Promise.resolve(void this.#watchOn(keys)));
+  }
+
   async next(): Promise<WatchNews> {
-    const { link, range } = this.#store;
-    return await link.once(async ({ keys }) => {
+    return await this.#store.link.once(async ({ keys }) => {
       using _limit = keys.traffic.whenStalled({ timeoutMs: STALLED_MS }, () =>
         this[Symbol.dispose](),
       );
-      // After another call has failed, the link has closed the connection of the last watch.
-      if (keys !== this.#connection) {
-        this[Symbol.dispose]();
-        [this.#watch, this.#connection] = [null, keys];
-      }
       for (;;) {
-        this.#watch ??= new GrpcChangeWatch(keys, {
-          firstRevision: this.#firstRevision,
-          signal: link.signal,
-          range,
-          isFragmented: this.#firstRevision <= this.#fragmentedThrough,
-        });
+        const watch = this.#watchOn(keys);
         try {
-          return this.#newsOf(await this.#watch.next(), this.#watch);
+          return this.#newsOf(await watch.next(), watch);
         } catch (error) {
           if (!(await this.#recover(error))) {
             const why = `the revisions from ${this.#firstRevision} change too many keys at once`;
@@ -65,6 +58,22 @@ export class GrpcSourceWatch implements SourceWatch {
 
   [Symbol.dispose](): void {
     this.#watch?.[Symbol.dispose]();
+  }
+
+  #watchOn(keys: PinnedConnection): GrpcChangeWatch {
+    const { link, range } = this.#store;
+    // After another call has failed, the link has closed the connection of the last watch.
+    if (keys !== this.#connection) {
+      this[Symbol.dispose]();
+      [this.#watch, this.#connection] = [null, keys];
+    }
+    this.#watch ??= new GrpcChangeWatch(keys, {
+      firstRevision: this.#firstRevision,
+      signal: link.signal,
+      range,
+      isFragmented: this.#firstRevision <= this.#fragmentedThrough,
+    });
+    return this.#watch;
   }
 
   #newsOf(first: WatchStep, watch: GrpcChangeWatch): WatchNews {

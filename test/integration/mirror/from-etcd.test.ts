@@ -98,6 +98,26 @@ describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
     await mirror.shows({ phase: "Promoted", reason: "SourceWritten" });
   });
 
+  it("completes its first copy although the source compacts meanwhile", async () => {
+    const [{ endpoint, client }, target] = await Promise.all([
+      startEtcd(etcd?.path ?? ""),
+      OwnedCluster.start(false),
+    ]);
+    for (let at = 0; at < 40; at += 1) {
+      await client.put(`key/${at}`, "x".repeat(100_000));
+    }
+    const mirror = await target.mirror("--from", endpoint, "--copy-rate-mib=1");
+    await mirror.shows({ message: expect.stringMatching(/^read \d|^following/) });
+    await client.delete("key/0");
+    await client.put("key/9", "new");
+    const codecs = [pb.CompactionRequest, pb.CompactionResponse] as const;
+    await client.call("etcdserverpb.KV/Compact", codecs, { revision: 43 });
+    await mirror.shows({ reason: "Following", position: 43 });
+    await target.promote();
+
+    expect(await recordsOf(target.shared.connect())).toEqual(await recordsOf(client));
+  });
+
   fullOnly?.it(
     "catches up with more than one response can hold, and can be discarded",
     async () => {

@@ -129,6 +129,7 @@ export class Connection implements Source, Target {
   watch(firstRevision: number): SourceWatch {
     let from = firstRevision;
     return {
+      open: () => Promise.resolve(),
       next: async () => {
         const news = await this.#read(() => newsFrom(this.#process.world, this.#keyspace, from));
         from = news.kind === "changes" ? news.through + 1 : from;
