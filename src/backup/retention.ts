@@ -26,12 +26,17 @@ interface NamedSnapshot extends TimedBackup {
   readonly likelyMs: number;
 }
 
+/** Whether a snapshot comes from the same cluster as the one that was just saved. */
+export type SnapshotOwner = "own" | "other" | "unknown";
+
 export interface PruneRequest {
   /** The snapshot that was just saved. */
   readonly key: string;
   readonly keep: number;
   readonly keepDays: number;
   readonly nowMs: number;
+  /** Tells whose a snapshot is. Leave it out only if no other cluster can write to the folder. */
+  readonly ownerOf?: (key: string) => Promise<SnapshotOwner>;
   /** Called for each snapshot as soon as it is deleted, with the reason. */
   readonly onDeleted?: (key: string, why: string) => void;
 }
@@ -43,7 +48,8 @@ type Pruned = Pick<BackupDestination, "list" | "storedTimes" | "delete">;
  * begins with the oldest, and stops at the first that cannot be deleted. It never deletes the new
  * snapshot, the snapshots that a continuous backup needs for point-in-time recovery, or files with
  * other names, such as compressed copies. A snapshot is too old only if its name and the
- * destination's clock both say so.
+ * destination's clock both say so. Snapshots that may be another cluster's are neither counted nor
+ * deleted. That includes a cluster that this one has replaced, since no backup proves the descent.
  */
 export async function pruneFolder(
   destination: Pruned,
@@ -52,11 +58,17 @@ export async function pruneFolder(
   const { key } = request;
   const folder = key.slice(0, key.lastIndexOf("/") + 1);
   const listed = new Set(await destination.list(folder));
-  const all = await newestFirst(destination, { ...request, folder, listed });
+  const owned: Record<SnapshotOwner, string[]> = { own: [], other: [], unknown: [] };
+  for (const one of listed) {
+    if (parseSnapshotName(one.slice(folder.length)) !== null) {
+      owned[one === key ? "own" : ((await request.ownerOf?.(one)) ?? "own")].push(one);
+    }
+  }
+  const all = await newestFirst(destination, { ...request, folder, listed, own: owned.own });
   const { outdated, doubted } = judge(all, request);
   const archived = snapshotsOfArchive([...listed].map((name) => name.slice(folder.length)));
   const compressed = storedNames([...listed].filter((name) => !name.endsWith(".snapshot")));
-  const left = new Set(all.map((snapshot) => snapshot.key));
+  const left = new Set(Object.values(owned).flat());
   const oldest = (): string => [...left].sort()[0] ?? key;
   let spared = 0;
   for (const { key: old, why } of outdated.toReversed()) {
@@ -86,6 +98,10 @@ export async function pruneFolder(
     }
   }
   const refusals = [
+    owned.other.length > 0 &&
+      `another cluster saved ${someText(owned.other, folder)}: give each cluster a folder of its own, or, if this cluster replaces the other, delete what you no longer need by hand`,
+    owned.unknown.length > 0 &&
+      `${someText(owned.unknown, folder)} cannot be read, and may come from another cluster: give the key or the permission to read, or delete what you no longer need by hand`,
     spared > 0 &&
       `${spared === 1 ? "one snapshot belongs" : `${spared} snapshots belong`} to an archive, whose changes could not be restored otherwise; let raftctl archive --keep-days (in Kubernetes, continuous.days) delete what is outdated, or give up the archive by stopping it and removing the subfolder changes/`,
     doubted > 0 &&
@@ -110,7 +126,15 @@ function judge(
   const storedNowMs = all.find((snapshot) => snapshot.key === key)?.storedMs;
   const outdated: { readonly key: string; readonly why: string }[] = [];
   let doubted = 0;
-  for (const [at, other] of all.filter((snapshot) => snapshot.key !== key).entries()) {
+  // After a rollback, revisions cannot confirm the place of a snapshot whose name is in the future,
+  // so it pushes out only others of its kind.
+  const hasRollback = all.some(({ isRewound }) => isRewound);
+  const newer = { all: 0, certain: 0 };
+  for (const other of all.filter((snapshot) => snapshot.key !== key)) {
+    const isCertain = !hasRollback || other.timeMs <= nowMs + SKEW_MAX_MS;
+    const at = isCertain ? newer.certain : newer.all;
+    newer.all += 1;
+    newer.certain += Number(isCertain);
     const ageAt = (now: number, ms: number): number =>
       now - (ms > now + SKEW_MAX_MS ? other.likelyMs : ms);
     const namedAgeMs = ageAt(nowMs, other.timeMs);
@@ -131,6 +155,11 @@ function judge(
     }
   }
   return { outdated, doubted };
+}
+
+function someText(keys: readonly string[], folder: string): string {
+  const last = keys.at(-1)?.slice(folder.length) ?? "";
+  return keys.length === 1 ? last : `${keys.length} snapshots up to ${last}`;
 }
 
 function daysText(days: number): string {
@@ -158,16 +187,20 @@ function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
   ]);
 }
 
-/** Returns the snapshots of a folder, the newest first, even if some come from a wrong clock. */
+/** Returns the cluster's snapshots, the newest first, even if some come from a wrong clock. */
 async function newestFirst(
   destination: Pruned,
-  facts: PruneRequest & { readonly folder: string; readonly listed: ReadonlySet<string> },
+  facts: PruneRequest & {
+    readonly folder: string;
+    readonly listed: ReadonlySet<string>;
+    readonly own: readonly string[];
+  },
 ): Promise<readonly NamedSnapshot[]> {
   const { folder, listed } = facts;
   const parse = (key: string): ReturnType<typeof parseSnapshotName> =>
     parseSnapshotName(key.slice(folder.length));
   const stored = await destination.storedTimes?.(folder, (key) => parse(key) !== null);
-  const snapshots = [...listed].flatMap((key) => {
+  const snapshots = facts.own.flatMap((key) => {
     const found = parse(key);
     const isRewound = listed.has(`${key}${REWOUND_SUFFIX}`);
     return found === null ? [] : [{ ...found, key, isRewound, storedMs: stored?.get(key) }];

@@ -39,10 +39,22 @@ export function withLikelyTimes<Backup extends TimedBackup>(
   const past = placed.filter(isPast).toSorted((a, b) => a.likelyMs - b.likelyMs);
   const rewind = past.findLastIndex(({ isRewound }) => isRewound);
   const recent = past.slice(Math.max(0, rewind));
-  return placed.map((one) => (isPast(one) ? one : { ...one, likelyMs: placeBefore(one, recent) }));
+  return placed.map((one) => {
+    if (!isPast(one)) {
+      return { ...one, likelyMs: placeBefore(one, recent) };
+    }
+    // If a destination's clock is always behind, all names are ahead, but none is in the future.
+    const others = one.timeMs > nowMs + SKEW_MAX_MS ? recent : recent.filter((b) => !isAhead(b));
+    return isAhead(one) ? { ...one, likelyMs: placeCopy(one, others, placed) } : one;
+  });
 }
 
 type Placed = TimedBackup & { readonly likelyMs: number };
+
+/** Whether the time in a backup's name is later than the time at which it was stored. */
+export function isAhead({ timeMs, storedMs = timeMs }: TimedBackup): boolean {
+  return timeMs - storedMs > SKEW_MAX_MS;
+}
 
 function clocksAgree({ timeMs, storedMs = timeMs }: TimedBackup): boolean {
   return timeMs - storedMs <= SKEW_MAX_MS && storedMs - timeMs <= UPLOAD_MAX_MS;
@@ -69,6 +81,26 @@ function placeBetween(
 
 function earlierTime({ timeMs, storedMs = timeMs }: TimedBackup): number {
   return Math.min(timeMs, storedMs);
+}
+
+/**
+ * Places a backup whose name is ahead. It may have been stored by a copy of the folder, long after
+ * it was made. So it goes before the first of the `recent` backups that has a higher revision, and
+ * before a rollback that was copied along with it and that no other backup explains.
+ */
+function placeCopy(backup: Placed, recent: readonly Placed[], all: readonly Placed[]): number {
+  if (backup.isRewound) {
+    return backup.likelyMs;
+  }
+  const abandons = (other: Placed): boolean =>
+    other.isRewound &&
+    (!clocksAgree(other) || backup.likelyMs - (other.storedMs ?? 0) <= SKEW_MAX_MS) &&
+    all.every((one) => one.revision <= other.revision || isAhead(one));
+  const last = recent.findLast((other) => !isAhead(other));
+  const next = recent.find(
+    (other) => other.revision > backup.revision || (other === last && abandons(other)),
+  );
+  return Math.min(backup.likelyMs, (next?.likelyMs ?? Infinity) - STEP_MS);
 }
 
 /**

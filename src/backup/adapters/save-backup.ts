@@ -4,7 +4,7 @@ import { archiveIndexOf } from "../archive/archive-index.ts";
 import { WrongKeysError } from "../archive/encryption-check.ts";
 import { onePiece } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
-import { claimFolder } from "../cluster-claims.ts";
+import { claimFolder, newestClaims } from "../cluster-claims.ts";
 import { writeHash } from "../snapshot-hash.ts";
 import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts";
 import type { Snapshot } from "../../snapshot-files/snapshot.ts";
@@ -18,6 +18,7 @@ import {
   type SnapshotRequest,
   type SnapshotSender,
 } from "./member-snapshot.ts";
+import { ownersIn } from "./snapshot-owners.ts";
 import { isFolderKey, readObject, type SnapshotObject, writeChecked } from "./snapshot-object.ts";
 
 /**
@@ -156,6 +157,18 @@ async function markAsNewest(
       { of: "snapshots", clusterId: saved.clusterId },
       claims,
     );
+    const previous = snapshots
+      .filter(({ name }) => name !== saved.name)
+      .toSorted((a, b) => b.timeMs - a.timeMs)[0];
+    const ownerOf = ownersIn({ ...folder, key: whole }, saved.clusterId);
+    if (
+      newestClaims(claims, "snapshots").some(({ clusterId }) => clusterId !== saved.clusterId) ||
+      (previous !== undefined && (await ownerOf(`${whole}${previous.name}`)) === "other")
+    ) {
+      notes.note(
+        "warning: the folder has the backups of another cluster, but restores from it now use this snapshot, and this cluster's archiver is admitted; unless this cluster replaces the other, move the snapshot to a folder of its own",
+      );
+    }
   } catch (error) {
     if (
       !(

@@ -1,7 +1,8 @@
 import { readdir, utimes, writeFile } from "node:fs/promises";
 import { generateHybridIdentity } from "age-encryption";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { parseSnapshotName } from "../../../src/backup/snapshot-names.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 import { SnapshotShell } from "./snapshot-shell.ts";
 
 const YEAR_MS = 365 * 86_400_000;
@@ -46,6 +47,26 @@ it("keeps the backups if this machine and its disk disagree with the member's cl
     expect(output).toContain("no post-quantum protection");
   }
   await shell.ok("raftctl snapshot status file --encryption-key classic");
+});
+
+it("prunes with only a public key, and spares the snapshots of another cluster", async () => {
+  const [shell, other] = await Promise.all([
+    SnapshotShell.withCluster(),
+    RaftCluster.bootstrap({}),
+  ]);
+  onTestFinished(() => other.close());
+  const save = `raftctl snapshot save b/ --keep 1 --json --recipient ${await shell.newKey("key")}`;
+  await shell.ok(save);
+  expect(JSON.parse(await shell.ok(`raftctl put a 1 >&2; ${save}`))).toMatchObject({
+    deletedCount: 1,
+  });
+
+  const { stdout, stderr } = await shell.run(
+    `${save} --endpoint ${other.node(1).addresses.client}`,
+  );
+  expect(JSON.parse(stdout)).toMatchObject({ deletedCount: 0 });
+  expect(stderr).toContain("the folder has the backups of another cluster");
+  expect(stderr).toContain("may come from another cluster");
 });
 
 it("spares a kept snapshot until it is released, and finds it for a restore", async () => {

@@ -158,6 +158,18 @@ describe("pruneFolder", () => {
     ).toEqual(["9", "8"]);
   });
 
+  it("lets no snapshot from the future push out others after a rollback", async () => {
+    const snapshots = [
+      [0, 4, ".rewound"],
+      [1, 3, ".rewound"],
+      [-9, 2, ".rewound"],
+      [3, 90],
+    ] as const;
+    const left = await revisionsLeft(snapshots, 2);
+    expect(left).toContain("3");
+    expect(left).not.toContain("90");
+  });
+
   it("does not prefer an old snapshot whose time is in the future", async () => {
     expect(
       await revisionsLeft(
@@ -241,6 +253,12 @@ describe("pruneFolder with wrong clocks", () => {
     const snapshots = [right(1, 3), right(2, 2), behind, right(4, 0)];
     const { deleted } = await prune(snapshots, { keep: 2 });
     expect(deleted.map((text) => text[0])).toEqual(["1", "2"]);
+  });
+
+  it("deletes a snapshot from the future in its turn in a folder that was copied", async () => {
+    const snapshots = [[2, -360, 0.1], [3, 3, 0.1], [4, 2, 0.1], [5, 1, 0.1], right(6, 0)] as const;
+    const { deleted } = await prune(snapshots, { keep: 2 });
+    expect(deleted.map((text) => text[0])).toEqual(["2", "3", "4"]);
   });
 
   it("keeps the order of the names in a folder that was copied", async () => {

@@ -31,10 +31,11 @@ import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
 import { takeOverBuffers } from "./buffer-takeover.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { ClusterSource } from "../../../backup/adapters/cluster-source.ts";
-import { type Command, integerOption } from "../shell/command-line.ts";
+import { type Command, integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { quoteWord } from "../shell/invocation.ts";
 import { pause } from "../../../utils/pause.ts";
+import { asKeptFolder } from "../snapshot/backup-path.ts";
 import { findFolder } from "../snapshot/snapshot-destination.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
 import { MIB } from "../../../utils/byte-units.ts";
@@ -64,6 +65,11 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const bytesMax =
     MIB * integerOption(command, "buffer-mib", { min: 1, max: 1e6, otherwise: 2048 });
   const address = listenAddress(command);
+  if ((await asKeptFolder(path.replace(/(?<=[^/])$/, "/"))) !== null) {
+    throw usage(
+      `${path} is for snapshots that are kept forever, but an archive deletes old ones: give another folder`,
+    );
+  }
   const found = await findFolder(context, path);
   using _closing = { [Symbol.dispose]: () => found.destination[Symbol.dispose]?.() };
   // Check that the encryption keys fit the backup folder before the continuous backup starts.

@@ -12,6 +12,7 @@ import { KEPT_FOLDER } from "../../../utils/kept-backups.ts";
 import { machineText } from "../../../model/saved-machine.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { newestFirst, withoutRemovedArchive } from "../snapshot/archived-state.ts";
+import { warnOfLosses } from "../snapshot/archive-continuity.ts";
 import { machineOfFolder } from "../snapshot/custom-backups.ts";
 import { usage } from "../shell/command-line.ts";
 import { type CommandContext, givenOptions } from "../shell/context.ts";
@@ -67,6 +68,9 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
     // files are only unreadable for now (in cold storage, or compressed in an unsupported format),
     // because those are missing from the listing and would be mistaken for deleted files.
     const listed = unreadable.length > 0 ? all : withoutRemovedArchive(all, note);
+    if (unreadable.length === 0) {
+      await warnOfLosses(folder, index, note);
+    }
     timeline = timelineText(timelineOf(listed));
     kept = listing.readable
       .filter((name) => name.startsWith(KEPT_FOLDER) && name.endsWith(".snapshot"))

@@ -1,7 +1,7 @@
 import type { ArchiveFolder, ArchiveIndex } from "../../../backup/archive/archive-index.ts";
 import { listTimedArchive } from "../../../backup/archive/checked-times.ts";
 import { historiesOf } from "../../../backup/archive/histories.ts";
-import { lostFiles } from "../../../backup/archive/lost-files.ts";
+import { type Loss, lostFiles } from "../../../backup/archive/lost-files.ts";
 import {
   timelineOf,
   type TimelineText,
@@ -25,16 +25,12 @@ export async function checkContinuity(
   listed: ArchiveIndex,
   note: (sentence: string) => void,
 ): Promise<TimelineText["gaps"]> {
-  // A listing is not atomic, so it may show a hole while an archiver uploads or deletes files.
-  const index = lostFiles(listed).length === 0 ? listed : await listTimedArchive(folder);
-  const losses = lostFiles(index);
+  const { index, losses } = await confirmedLosses(folder, listed);
   if (losses.length > 0) {
-    const named = losses.slice(0, LOSSES_NAMED_MAX).map(({ what }) => what);
-    const more = losses.length > named.length ? `; and ${losses.length - named.length} more` : "";
     const untilMs = losses.reduce((latest, loss) => Math.max(latest, loss.untilMs), 0);
     throw new BackupError(
       "MISSING",
-      `files of the archive in ${folder.destination.locationOf(folder.key)} are missing, so their period cannot be restored: ${named.join("; ")}${more}. Put them back, or give up that period by saving a new snapshot and moving those up to ${timeText(untilMs)} to another folder`,
+      `${lossText(folder, losses)}. Put them back, or give up that period by saving a new snapshot and moving those up to ${timeText(untilMs)} to another folder`,
     );
   }
   const { gaps } = timelineText(timelineOf(historiesOf(index)));
@@ -48,4 +44,36 @@ export async function checkContinuity(
   }
   // The result must fit into the termination message of a trial restore's pod.
   return gaps.slice(-GAPS_NAMED_MAX);
+}
+
+/**
+ * Warns of lost change files, because the newest state may be among them. What is left can still be
+ * restored.
+ *
+ * @throws BackupError
+ */
+export async function warnOfLosses(
+  folder: ArchiveFolder,
+  listed: ArchiveIndex,
+  note: (sentence: string) => void,
+): Promise<void> {
+  const { losses } = await confirmedLosses(folder, listed);
+  if (losses.length > 0) {
+    note(`warning: ${lossText(folder, losses)}`);
+  }
+}
+
+async function confirmedLosses(
+  folder: ArchiveFolder,
+  listed: ArchiveIndex,
+): Promise<{ readonly index: ArchiveIndex; readonly losses: readonly Loss[] }> {
+  // A listing is not atomic, so it may show a hole while an archiver uploads or deletes files.
+  const index = lostFiles(listed).length === 0 ? listed : await listTimedArchive(folder);
+  return { index, losses: lostFiles(index) };
+}
+
+function lossText({ destination, key }: ArchiveFolder, losses: readonly Loss[]): string {
+  const named = losses.slice(0, LOSSES_NAMED_MAX).map(({ what }) => what);
+  const more = losses.length > named.length ? `; and ${losses.length - named.length} more` : "";
+  return `files of the archive in ${destination.locationOf(key)} are missing, so their period cannot be restored: ${named.join("; ")}${more}`;
 }

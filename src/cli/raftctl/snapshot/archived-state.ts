@@ -21,6 +21,7 @@ import { type ChangeGroup, replayedSnapshot } from "../../../snapshot-files/repl
 import { haveSameKeys } from "../../../snapshot-files/same-keys.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../../model/format-versions.ts";
+import { warnOfLosses } from "./archive-continuity.ts";
 import { inLikelyOrder } from "./likely-order.ts";
 import { whyNoSnapshot } from "./saved-folder.ts";
 import { clusterOfSnapshot, headerOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
@@ -68,6 +69,7 @@ export async function openArchivedState(
   if (index.snapshots.length === 0) {
     throw new BackupError("MISSING", await whyNoSnapshot(folder));
   }
+  await warnOfLosses(folder, index, note);
   const all = historiesOf(index);
   const allowed =
     timeline !== undefined

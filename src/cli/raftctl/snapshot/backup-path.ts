@@ -1,4 +1,6 @@
 import { realpath, stat } from "node:fs/promises";
+import { normalize } from "node:path";
+import { isKeptPath } from "../../../utils/kept-backups.ts";
 import { errorCode } from "../../../utils/thrown.ts";
 import { usage } from "../shell/command-line.ts";
 
@@ -38,6 +40,25 @@ export async function parseBackupPath(path: string): Promise<BackupPath> {
   return { kind: "file" };
 }
 
+/**
+ * If a path leads to a folder of kept snapshots, however it is spelled, this returns a path of that
+ * folder which ends with its name and a slash. Otherwise it returns null.
+ *
+ * @throws CliError
+ */
+export async function asKeptFolder(path: string): Promise<string | null> {
+  const parsed = await parseBackupPath(path);
+  if (parsed.kind === "file") {
+    return null;
+  }
+  const spellings =
+    parsed.kind === "s3"
+      ? [path, `s3://${parsed.bucket}/${parsed.key}`]
+      : [normalize(parsed.path), ...(await realPaths(parsed.path))];
+  const folders = spellings.map((one) => one.replace(/\/?$/, "/"));
+  return folders.find(isKeptPath) ?? null;
+}
+
 function parseUrl(url: string): BackupPath {
   const [, bucket, typedKey = ""] = /^s3:\/\/([^/]+)(?:\/(.*))?$/is.exec(url) ?? [];
   if (bucket === undefined) {
@@ -55,6 +76,12 @@ function parseUrl(url: string): BackupPath {
   }
   const end = parts.length > 0 && /\/\.{0,2}$/.test(typedKey) ? "/" : "";
   return { kind: "s3", bucket, key: `${parts.join("/")}${end}`, typedKey };
+}
+
+/** Returns none if the path cannot be followed. Whoever opens the folder then reports why. */
+async function realPaths(path: string): Promise<readonly string[]> {
+  const [real] = await Promise.allSettled([realpath(path)]);
+  return real.status === "fulfilled" ? [real.value] : [];
 }
 
 async function isFolder(path: string): Promise<boolean> {

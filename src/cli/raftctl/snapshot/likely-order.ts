@@ -3,7 +3,7 @@ import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import type { History } from "../../../backup/archive/histories.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
-import { withLikelyTimes } from "../../../backup/wrong-clocks.ts";
+import { isAhead, SKEW_MAX_MS, withLikelyTimes } from "../../../backup/wrong-clocks.ts";
 
 /**
  * Corrects the order of a backup folder's histories, which are sorted by the times in their names,
@@ -12,6 +12,25 @@ import { withLikelyTimes } from "../../../backup/wrong-clocks.ts";
  * @throws BackupError
  */
 export async function inLikelyOrder(
+  folder: ArchiveFolder,
+  histories: readonly History[],
+  note: (sentence: string) => void,
+): Promise<readonly History[]> {
+  const sorted = await reordered(folder, histories, note);
+  const [newest] = sorted;
+  if (newest !== undefined && isInFuture(newest)) {
+    note(
+      `warning: the time of revision ${newest.revision} (${timeText(newest.untilMs)}) is in the future, so a clock is wrong and this may not be the newest backup`,
+    );
+  }
+  return sorted;
+}
+
+function isInFuture({ untilMs }: History): boolean {
+  return untilMs > Date.now() + SKEW_MAX_MS;
+}
+
+async function reordered(
   folder: ArchiveFolder,
   histories: readonly History[],
   note: (sentence: string) => void,
@@ -45,9 +64,14 @@ export async function inLikelyOrder(
   if (likely === named) {
     return sorted;
   }
-  // Revisions say nothing about the order of two clusters' backups.
+  // Revisions say little about the order of two clusters' backups, so the names decide, unless the
+  // latest name cannot be true.
+  const isMisnamed = isInFuture(named) || timed.slice(0, 1).some(isAhead);
   const [own, other] = await Promise.all([named, likely].map((one) => clusterOf(folder, one)));
-  if (own !== null && other !== null && own !== other) {
+  if (!isMisnamed && own !== null && other !== null && own !== other) {
+    note(
+      `warning: revision ${named.revision} of cluster ${own} counts as the newest because of its name, but revision ${likely.revision} of cluster ${other} was stored later`,
+    );
     return histories;
   }
   note(

@@ -5,7 +5,7 @@ import { pruneFolder, type PruneRequest } from "../../../backup/retention.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { SKEW_MAX_MS } from "../../../backup/wrong-clocks.ts";
 import { EtcdError, type EtcdFailure } from "../../../etcd-client/etcd-error.ts";
-import { isKeptPath, KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
+import { KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { clientTarget } from "../connect/client-target.ts";
 import { notesOf } from "../connect/failure-texts.ts";
@@ -17,6 +17,8 @@ import {
   type SnapshotRequest,
 } from "../../../backup/adapters/member-snapshot.ts";
 import { type BackupNotes, saveBackup } from "../../../backup/adapters/save-backup.ts";
+import { ownersIn } from "../../../backup/adapters/snapshot-owners.ts";
+import { asKeptFolder } from "./backup-path.ts";
 import { findDestination, findFolder, isFolderInBucket } from "./snapshot-destination.ts";
 import { SnapshotOutput } from "./snapshot-output.ts";
 import { asCliError, describeSnapshot, type PruneReport } from "./snapshot-status.ts";
@@ -32,8 +34,9 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
   const retention = retentionOf(context);
   let isForFolder = false;
   try {
-    if (context.command.flags.has("keep-forever") || (isKeptPath(path) && path.endsWith("/"))) {
-      await saveToFolder(context, await keptFolderAt(context, path, retention), null);
+    const kept = await asKeptFolder(path);
+    if (context.command.flags.has("keep-forever") || kept !== null) {
+      await saveToFolder(context, await keptFolderAt(context, kept ?? path, retention), null);
       return EXIT_CODE.ok;
     }
     const found = await folderAt(context, path);
@@ -90,8 +93,11 @@ async function saveToFolder(
   }
   const ownMs = Date.now();
   const nowMs = ownMs + Math.min(0, aheadMs);
+  const ownerOf = ownersIn(folder, saved.clusterId);
   const pruned =
-    retention === null ? {} : await prune(context, destination, { key, nowMs, ...retention });
+    retention === null
+      ? {}
+      : await prune(context, destination, { key, nowMs, ownerOf, ...retention });
   const wrongClock = `a clock is wrong: it is ${timeText(ownMs)} on the machine that saved the backup, but ${timeText(ownMs + aheadMs)} on the member`;
   const warnings = aheadMs === 0 ? [] : [wrongClock];
   describeSnapshot(context, { path: destination.locationOf(key), saved, warnings, ...pruned });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { assert, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { snapshotFile } from "../../../../../src/api/maintenance/snapshot-file.ts";
+import { ownersIn } from "../../../../../src/backup/adapters/snapshot-owners.ts";
 import { changeFileEntry } from "../../../../../src/backup/archive/archive-index.ts";
 import { joinPieces } from "../../../../../src/backup/backup-destination.ts";
 import { FolderDestination } from "../../../../../src/backup/folder-destination.ts";
@@ -31,13 +32,13 @@ beforeEach(async () => {
 });
 
 /** Saves a snapshot with its hash. Snapshots with the same value are states of one history. */
-async function save(hour: number, revision: number, value = "v"): Promise<string> {
+async function save(hour: number, revision: number, value = "v", clusterId = "c"): Promise<string> {
   const kv = new KvDriver();
   while (kv.machine.revision() < revision) {
     await kv.done(put(`k${kv.machine.revision()}`, value));
   }
   const { chunks } = kv.machine.openSnapshot({ chunkBytesMax: 1 << 16, signal });
-  const header = { program: "1", formatVersion: 6, clusterId: "c", revision };
+  const header = { program: "1", formatVersion: 6, clusterId, revision };
   const bytes = await joinPieces(snapshotFile(header, chunks));
   const name = snapshotName(at(hour), revision);
   await writeFile(join(folder, name), bytes);
@@ -77,9 +78,11 @@ async function expectNewest(revision: number, ...args: readonly string[]): Promi
   return results.map(([, text]) => text);
 }
 
-async function keepOnly(name: string): Promise<void> {
-  const request = { key: name, keep: 1, keepDays: Infinity, nowMs: at(9) };
-  await pruneFolder(new FolderDestination(folder), request);
+async function keepOnly(name: string, clusterId = "c"): Promise<string | null> {
+  const destination = new FolderDestination(folder);
+  const ownerOf = ownersIn({ destination, key: "" }, clusterId);
+  const request = { key: name, keep: 1, keepDays: Infinity, nowMs: at(9), ownerOf };
+  return (await pruneFolder(destination, request)).refusal;
 }
 
 /** Fills the folder with an archive of two timelines, and returns their last revisions. */
@@ -145,6 +148,16 @@ describe("the newest backup of a folder", () => {
     await writeChanges(0);
     expect(await restore()).toEqual(failed(78, "has no snapshot yet"));
   });
+});
+
+it("warns of a lost change file in a restore and in the list of backups", async () => {
+  const name = await save(1, 3);
+  shell(`touch changes/${name}.w.base changes/20260310T020000Z.w.1.uploaded`);
+  const warning = /warning: files of the archive .* the change file of 2026-03-10T02:00:00Z/;
+
+  for (const result of [await restore(), await runRaftctl("backups", folder)]) {
+    expect(result).toEqual([0, expect.stringMatching(warning)]);
+  }
 });
 
 it("restores the timeline that --timeline names", async () => {
@@ -300,12 +313,61 @@ it.each([[[]], [["--to-revision=2"]], [["--raise-revision-above=0"]]])(
   },
 );
 
+describe("--keep", () => {
+  const snapshots = async (): Promise<string[]> =>
+    (await readdir(folder)).filter((name) => name.endsWith(".snapshot")).sort();
+
+  it("deletes only the snapshots of the cluster that is saved", async () => {
+    const others = [await save(1, 2, "v", "other"), await save(2, 3, "v", "other")];
+    await save(3, 4);
+    const last = await save(4, 5);
+
+    expect(await keepOnly(last)).toContain("another cluster saved 2 snapshots");
+    expect(await snapshots()).toEqual([...others, last]);
+  });
+
+  it("deletes an unreadable snapshot only if a claim or the folder's name covers it", async () => {
+    const names = [await save(1, 2), await save(2, 3), await save(3, 4), await save(4, 5)];
+    const [before, first, , last = ""] = names;
+    for (const [hour, name] of names.entries()) {
+      shell(`echo x >${name}; touch -d @${at(hour + 1) / 1000} ${name}`);
+      shell(`touch -d @${at(hour + 1) / 1000 + 2} ${name}.hash`);
+    }
+    expect(await keepOnly(last)).toContain("3 snapshots up to");
+
+    shell(`touch -d @${at(2) / 1000 + 1} 1-c.cluster`);
+    await keepOnly(last, "other");
+    expect(await snapshots()).toContain(first);
+    expect(await keepOnly(last)).toContain(`${before} cannot be read`);
+    expect(await snapshots()).toEqual([before, last]);
+
+    expect(await keepOnly(last, "b")).toBeNull();
+    expect(await snapshots()).toEqual([last]);
+  });
+
+  it.each(["kept-forever", "kept-forever/.", "kept-forever//", "link", "link/"])(
+    "is refused for the kept snapshots in %s, and so is an archive",
+    async (path) => {
+      shell("mkdir kept-forever; ln -s kept-forever link");
+      expect(await runRaftctl("snapshot", "save", `${folder}${path}`, "--keep=1")).toEqual(
+        failed(64, "deletes no others"),
+      );
+      expect(await runRaftctl("archive", `${folder}${path}`)).toEqual(failed(64, "kept forever"));
+    },
+  );
+});
+
 describe("a snapshot from a wrong clock", () => {
   const YEAR_MS = 365 * 86_400_000;
 
   /** The values differ, so comparing keys cannot tell the order, as after a compaction. */
-  async function saveAt(revision: number, namedMs: number, storedMs: number): Promise<void> {
-    const saved = join(folder, await save(1, revision, `v${revision}`));
+  async function saveAt(
+    revision: number,
+    namedMs: number,
+    storedMs: number,
+    clusterId = "c",
+  ): Promise<void> {
+    const saved = join(folder, await save(1, revision, `v${revision}`, clusterId));
     const path = join(folder, snapshotName(namedMs, revision));
     await rename(saved, path);
     await rename(`${saved}.hash`, `${path}.hash`);
@@ -321,6 +383,29 @@ describe("a snapshot from a wrong clock", () => {
     await expectNewest(3);
     await saveAt(5, nowMs - 10_000, nowMs - 10_000);
     await expectNewest(5);
+  });
+
+  it.each([
+    ["", -20_000],
+    [" and a copy of the folder", 0],
+  ])("is not taken for the newest after a restore%s", async (_, storedMs) => {
+    const nowMs = Date.now();
+    await saveAt(3, nowMs + YEAR_MS, nowMs + storedMs);
+    for (const text of await expectNewest(3)) {
+      expect(text).toContain("is in the future");
+    }
+    await saveAt(5, nowMs - 10_000, nowMs - 10_000, "restored");
+    for (const text of await expectNewest(5)) {
+      expect(text).toContain("comes from a wrong clock");
+    }
+  });
+
+  it("is not taken for the newest in a copy if a rollback has abandoned it", async () => {
+    const nowMs = Date.now();
+    await saveAt(5, nowMs + YEAR_MS, nowMs);
+    await saveAt(3, at(2), nowMs, "restored");
+    await writeFile(join(folder, `${snapshotName(at(2), 3)}.rewound`), "5\n");
+    await expectNewest(3);
   });
 
   it("is taken for the newest although its name is a year behind", async () => {
