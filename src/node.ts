@@ -118,7 +118,7 @@ export class RaftNode {
       signal: options.signal,
       failsFast: options.failsFast,
     });
-    this.#parts.router.proposedBy(options.client ?? "");
+    this.#parts.router.wake();
     const { index, term, result } = await proposal.answer;
     assert(result !== null, "the command at index {} must have a result", index);
     return { index, term, result };
@@ -141,7 +141,7 @@ export class RaftNode {
       signal: options.signal,
       failsFast: options.failsFast,
     });
-    this.#parts.router.wake();
+    this.#parts.router.readOpened();
     return await readPoint;
   }
 

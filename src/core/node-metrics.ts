@@ -152,7 +152,7 @@ export class NodeMetrics {
     });
     this.pacedBatchesTotal = new Counter({
       name: "raft_paced_batches_total",
-      help: "Batches after which the leader made new writes wait, because it was short of CPU time",
+      help: "Always 0, because the leader no longer delays writes. It is kept for existing dashboards",
       registers,
     });
     this.ticksMissedTotal = new Counter({

@@ -428,6 +428,16 @@ export class OutputProcessor {
     return results;
   }
 
+  /** Sends messages that belong to no output, and that promise nothing about this node's disk. */
+  sendEarly(messages: readonly Message[]): void {
+    for (const message of messages) {
+      if (!this.#lateCommits.holdBack(message)) {
+        this.#sendNow(message);
+      }
+    }
+    this.#dependencies.transport.flush?.();
+  }
+
   #sendAll(output: RaftOutput, isDue: (message: OutboundMessage) => boolean): void {
     for (const outbound of output.outboundMessages) {
       const { message } = outbound;

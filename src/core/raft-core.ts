@@ -16,6 +16,7 @@ import {
   type RaftStatus,
   type RaftStorage,
   RawNode,
+  type ReadStanding,
   type Ready,
   type SoftState,
   type StepResult,
@@ -52,7 +53,7 @@ export interface RaftCoreDependencies {
  * 4. `finish` ends the round.
  *
  * Stepping the algorithm between the first and the last of these calls throws an InvariantError.
- * `applyConfChange`, `status` and `isLeader` may be called at any time.
+ * `applyConfChange` and the methods that only ask something may be called at any time.
  */
 export class RaftCore {
   readonly #rawNode: RawNode;
@@ -305,6 +306,20 @@ export class RaftCore {
   /** Returns true if linearizable reads are waiting for responses to this leader's heartbeats. */
   hasUnconfirmedReads(): boolean {
     return this.#rawNode.hasUnconfirmedReads;
+  }
+
+  hasEntriesToApply(): boolean {
+    return this.#rawNode.hasEntriesToApply;
+  }
+
+  /** Returns what this node may say about reads in its present state, not as of the last Ready. */
+  readStanding(): ReadStanding | null {
+    return this.#rawNode.readStanding();
+  }
+
+  /** Returns true if this follower may serve reads once it has applied the leader's read index. */
+  agreesUpTo(index: LogIndex): boolean {
+    return this.#rawNode.agreesUpTo(index);
   }
 
   /** Returns the leader that was known as of the last Ready, or null if none was. */

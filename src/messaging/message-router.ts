@@ -11,6 +11,7 @@ import type { PeerDirectory } from "../core/members/peer-directory.ts";
 import type { Proposals } from "../core/requests/proposals.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 import type { RaftOutput } from "../core/raft-output.ts";
+import type { EarlyReads } from "../core/requests/early-reads.ts";
 import type { Reads } from "../core/requests/reads.ts";
 import type { ServingWatch } from "../core/serving-watch.ts";
 import type { SlowDiskHandover } from "../core/leadership/slow-disk-handover.ts";
@@ -33,7 +34,6 @@ import { messageBytes } from "./message-size.ts";
 import { type ConfigChangeInput, ProposalRouter } from "./proposal-router.ts";
 import { TickSource } from "./tick-source.ts";
 import { TurnPacer } from "./turn-pacer.ts";
-import { WritePacer } from "./write-pacer.ts";
 
 export interface MessageRouterOptions {
   readonly nodeId: NodeId;
@@ -55,6 +55,7 @@ export interface MessageRouterDependencies {
   readonly processor: OutputProcessor;
   readonly proposals: Proposals;
   readonly reads: Reads;
+  readonly earlyReads: EarlyReads;
   readonly transfers: LeadershipTransfers;
   readonly leadership?: Pick<LeadershipListeners, "observe">;
   readonly serving: Pick<ServingWatch, "tick" | "observe" | "received" | "verdict">;
@@ -102,7 +103,6 @@ export class MessageRouter {
   readonly #unreachable = new Set<NodeId>();
   readonly #snapshotReports = new Map<NodeId, SnapshotOutcome>();
   readonly #ticks: TickSource;
-  readonly #writePacer: WritePacer;
   readonly #wakeUp = new WakeUp();
   readonly #countReceived: (type: Message["type"]) => void;
   #isStopping = false;
@@ -114,6 +114,8 @@ export class MessageRouter {
    * to. They are tried again after the next Ready.
    */
   #areReadsHeld = false;
+  /** True if the last turn has left the proposals waiting. */
+  #hasPutOffProposals = false;
 
   constructor(options: MessageRouterOptions, dependencies: MessageRouterDependencies) {
     this.#dependencies = dependencies;
@@ -128,9 +130,8 @@ export class MessageRouter {
     );
     this.#ticks = new TickSource(
       { tickMs: options.tickMs },
-      { clock: dependencies.clock, due: (delayMs) => this.#passTick(delayMs) },
+      { clock: dependencies.clock, due: () => this.#passTick() },
     );
-    this.#writePacer = new WritePacer({ clock: dependencies.clock, wake: () => this.wake() });
     this.#countReceived = dependencies.metrics.messagesReceivedTotal.tallyBy("type");
     dependencies.metrics.observeWith(() => this.#observe());
   }
@@ -158,6 +159,10 @@ export class MessageRouter {
   receive(input: ApplicationInput): void {
     switch (input.kind) {
       case "raftProtocol":
+        this.#countReceived(input.message.type);
+        if (this.#dependencies.earlyReads.receive(input.message)) {
+          return;
+        }
         this.#receiveMessage(input.message);
         break;
       case "configChange":
@@ -182,10 +187,12 @@ export class MessageRouter {
     this.#wakeUp.ring();
   }
 
-  /** Wakes the run loop for a new command, unless it is to wait for others. */
-  proposedBy(client: string): void {
-    this.#writePacer.proposedBy(client);
-    if (!this.#writePacer.isHolding) {
+  /** Has a new read confirmed, without the run loop if that is possible. */
+  readOpened(): void {
+    const { earlyReads } = this.#dependencies;
+    if (earlyReads.takesReads) {
+      earlyReads.advance();
+    } else {
       this.wake();
     }
   }
@@ -211,7 +218,8 @@ export class MessageRouter {
    * the Raft algorithm is never stepped again.
    */
   async run(): Promise<void> {
-    const { electionGuard, processor, snapshots, compactor, loopTasks } = this.#dependencies;
+    const { electionGuard, processor, snapshots, compactor, loopTasks, earlyReads } =
+      this.#dependencies;
     const countTurn = this.#dependencies.metrics.turnsTotal.tally({});
     const pacer = new TurnPacer(this.#dependencies);
     await processor.replay();
@@ -224,6 +232,7 @@ export class MessageRouter {
         countTurn();
         const isTick = this.#ticks.isDue;
         this.routeWaiting();
+        earlyReads.turned(this.#turnSinceMs);
         const processing = this.processRaftOutput();
         if (processing !== null) {
           await processing;
@@ -236,6 +245,9 @@ export class MessageRouter {
           await loopTasks.run();
         }
         this.#observeTransfers();
+        if (earlyReads.takesReads) {
+          earlyReads.advance();
+        }
         if (this.#hasWork()) {
           this.#wakeUp.ring();
         }
@@ -248,6 +260,7 @@ export class MessageRouter {
         }
       }
     } finally {
+      earlyReads.turned(null);
       this.#ticks.stop();
     }
   }
@@ -257,7 +270,8 @@ export class MessageRouter {
    * between reading and changing the algorithm's state.
    */
   routeWaiting(): void {
-    const { electionGuard, core, reads, transfers, snapshots, replication } = this.#dependencies;
+    const { electionGuard, core, reads, earlyReads, transfers, snapshots, replication } =
+      this.#dependencies;
     electionGuard.observe();
     // Reports about new peers, unreachable peers and snapshot transfers are rare, so skip this if
     // there are none: even clearing an empty map allocates a new table.
@@ -273,10 +287,10 @@ export class MessageRouter {
       }
       replication.tick();
       reads.tick();
+      earlyReads.tick();
       this.#proposalRouter.tick();
     }
-    const { isHolding } = this.#writePacer;
-    if (!isHolding) {
+    if (!earlyReads.isInUse) {
       this.#forwarded.routeWaiting();
     }
     // Pass all queued peer messages to the Raft algorithm. The loop ends even under a flood of
@@ -292,7 +306,15 @@ export class MessageRouter {
     if (transfers.isAnyPending || this.#configChanges.length > 0) {
       this.#routeAdminRequests();
     }
-    if (!isHolding) {
+    // An output is synced before it is applied, and reads wait for all that is committed. So while
+    // there are reads, committed entries get a turn of their own, which needs no sync.
+    this.#hasPutOffProposals =
+      !this.#hasPutOffProposals &&
+      earlyReads.isInUse &&
+      core.isLeader() &&
+      core.hasEntriesToApply();
+    if (!this.#hasPutOffProposals) {
+      this.#forwarded.routeWaiting();
       this.#proposalRouter.routeProposals();
     }
     this.#routeReads();
@@ -303,7 +325,7 @@ export class MessageRouter {
    * that comes without the snapshot's data is refused here.
    */
   routeMessage(message: Message): void {
-    const { electionGuard, core, formats, logger } = this.#dependencies;
+    const { electionGuard, core, formats, earlyReads, logger } = this.#dependencies;
     if (message.type === "snapshot") {
       logger.warn("a snapshot without its state is refused", {
         from: message.from,
@@ -316,7 +338,7 @@ export class MessageRouter {
         logger.warn("a forwarded change of the configuration is refused", { from: message.from });
         return;
       }
-      if (this.#writePacer.isHolding) {
+      if (earlyReads.isInUse) {
         this.#forwarded.postpone(message);
       } else {
         this.#forwarded.route(message);
@@ -357,29 +379,26 @@ export class MessageRouter {
    * raft-rs): sends the messages, persists the entries and applies those that are committed.
    */
   processRaftOutput(): Pending {
-    const { core, processor, crashPoint } = this.#dependencies;
+    const { core, processor, reads, storage, crashPoint } = this.#dependencies;
     const output = core.processReady();
     if (output === null) {
       return null;
     }
     crashPoint("node-after-ready");
-    const isAppending = output.role === "leader" && output.persistOps.entries.length > 0;
-    if (isAppending && this.#writePacer.appended()) {
-      this.#dependencies.metrics.pacedBatchesTotal.inc();
-    }
+    // A confirmed read depends only on the applied index, and on nothing that this output writes.
+    reads.confirmed(output.readStates, storage.appliedIndex());
     return andThen(processor.process(output), () => {
       const light = core.advanceAppend();
       this.#advanceApply(output);
-      return andThen(processor.process(light), () => this.#finishOutput(output, light));
+      return andThen(processor.process(light), () => this.#finishOutput(light));
     });
   }
 
-  #finishOutput(output: RaftOutput, light: RaftOutput): null {
-    const { core, reads, serving, storage } = this.#dependencies;
+  #finishOutput(light: RaftOutput): null {
+    const { core, serving } = this.#dependencies;
     this.#advanceApply(light);
     core.finish();
     this.#observeLeader();
-    reads.confirmed(output.readStates, storage.appliedIndex());
     serving.observe();
     this.#proposalRouter.release();
     this.#forwarded.release();
@@ -391,9 +410,8 @@ export class MessageRouter {
    * Wakes the run loop for a tick. The metric of missed ticks and the verdict on serving are
    * updated here and not in the loop, because the loop stands still while a write hangs.
    */
-  #passTick(delayMs: number): void {
+  #passTick(): void {
     const { metrics, serving } = this.#dependencies;
-    this.#writePacer.ticked(delayMs);
     serving.tick(this.turnMs);
     if (this.#ticks.missedCount > this.#observedMissedTicks) {
       metrics.ticksMissedTotal.inc(this.#ticks.missedCount - this.#observedMissedTicks);
@@ -404,7 +422,6 @@ export class MessageRouter {
 
   #receiveMessage(message: Message): void {
     const { metrics, serving, slowDisk } = this.#dependencies;
-    this.#countReceived(message.type);
     serving.received(message);
     slowDisk.received(message);
     if (!this.#inbox.push(message, messageBytes(message))) {
@@ -430,8 +447,8 @@ export class MessageRouter {
   }
 
   #routeReads(): void {
-    const { core, reads } = this.#dependencies;
-    if (!reads.isRoundDue || this.#areReadsHeld) {
+    const { core, reads, earlyReads } = this.#dependencies;
+    if (!reads.isRoundDue(earlyReads) || this.#areReadsHeld) {
       return;
     }
     const stepped = core.readIndex(reads.beginRound());
@@ -449,20 +466,21 @@ export class MessageRouter {
   }
 
   #hasWork(): boolean {
-    const { core, reads, transfers } = this.#dependencies;
+    const { core, reads, earlyReads, transfers } = this.#dependencies;
     return (
       this.#inbox.size > 0 ||
       this.#configChanges.length > 0 ||
       this.#ticks.isDue ||
       transfers.isStartDue ||
-      (!this.#writePacer.isHolding && (this.#proposalRouter.hasWork || this.#forwarded.hasWork)) ||
-      (reads.isRoundDue && !this.#areReadsHeld) ||
+      this.#proposalRouter.hasWork ||
+      this.#forwarded.hasWork ||
+      (reads.isRoundDue(earlyReads) && !this.#areReadsHeld) ||
       core.hasReady()
     );
   }
 
   #observeLeader(): void {
-    const { core, reads, metrics, logger, leadership } = this.#dependencies;
+    const { core, reads, earlyReads, metrics, logger, leadership } = this.#dependencies;
     const leader = core.leader();
     leadership?.observe(leader, core.term());
     if (leader === this.#observedLeader) {
@@ -477,6 +495,7 @@ export class MessageRouter {
     // The leader has changed, so a ReadIndex request that was sent to the old leader may never be
     // answered. Give it up, so that the waiting reads start a new one.
     reads.abandonRound();
+    earlyReads.abandonRound();
   }
 
   #observeTransfers(): void {

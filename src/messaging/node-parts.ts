@@ -14,6 +14,7 @@ import { type AppliedListener, OutputProcessor } from "../core/output-processor.
 import { PeerDirectory } from "../core/members/peer-directory.ts";
 import { Proposals } from "../core/requests/proposals.ts";
 import { RaftCore } from "../core/raft-core.ts";
+import { EarlyReads } from "../core/requests/early-reads.ts";
 import { Reads } from "../core/requests/reads.ts";
 import { drawStartNonce } from "../core/requests/request-id.ts";
 import { ServingWatch } from "../core/serving-watch.ts";
@@ -27,6 +28,7 @@ import { yieldToIo } from "../utils/clock.ts";
 import { NO_CRASH_POINTS } from "../utils/crash-point.ts";
 import { DeadlineTimers } from "../utils/deadline.ts";
 import { MessageRouter } from "./message-router.ts";
+import { TurnPacer } from "./turn-pacer.ts";
 
 /**
  * The most log entries that a learner may lag behind the leader and still be promoted to a voter.
@@ -47,6 +49,8 @@ const DEADLINE_STEP_MS = 10;
  * How long a leader with a slow disk waits for its transfer, each step of which waits for a sync.
  */
 const SLOW_TRANSFER_MS = 30_000;
+/** An early round of reads waits for other reads, but not for writes. */
+const NO_PROPOSALS = { queuedCount: 0, pendingCount: 0 };
 
 /** The parts of one node, already connected to each other. `RaftNode` starts and stops them. */
 export interface NodeParts {
@@ -204,7 +208,26 @@ export function createNodeParts(
     { core, storage, transport, clock, logger },
   );
   const leadership = new LeadershipListeners({ nodeId, term: core.term() });
-  const router = new MessageRouter(
+  const yields = { yieldToIo: dependencies.yieldToIo ?? yieldToIo };
+  const readPacer = new TurnPacer({ reads, proposals: NO_PROPOSALS, ...yields });
+  const earlyReads = new EarlyReads(
+    {
+      nodeId,
+      isEnabled: config.earlyReads === true,
+      electionMs: config.electionTicks * options.tickMs,
+      retryTicks: readRetryTicks(config),
+    },
+    {
+      core,
+      reads,
+      storage,
+      send: (messages) => processor.sendEarly(messages),
+      gather: () => readPacer.beforeTurn(true),
+      wake: () => router.wake(),
+      clock,
+    },
+  );
+  const router: MessageRouter = new MessageRouter(
     {
       nodeId,
       tickMs: options.tickMs,
@@ -215,6 +238,7 @@ export function createNodeParts(
       ...requests,
       electionGuard,
       leadership,
+      earlyReads,
       core,
       processor,
       serving,
@@ -226,7 +250,7 @@ export function createNodeParts(
       compactor,
       storage,
       clock,
-      yieldToIo: dependencies.yieldToIo ?? yieldToIo,
+      ...yields,
       logger,
       metrics,
       crashPoint,
@@ -273,7 +297,7 @@ function createRequests(
         nodeId,
         startNonce,
         pendingMax: limits.readsPendingMax,
-        retryTicks: Math.max(2, Math.ceil(options.electionTicks / 2)),
+        retryTicks: readRetryTicks(options),
       },
       { deadlines, metrics },
     ),
@@ -281,6 +305,10 @@ function createRequests(
     jointExits: new JointExits({ deadlines }),
     loopTasks: new LoopTasks(),
   };
+}
+
+function readRetryTicks({ electionTicks }: { readonly electionTicks: number }): number {
+  return Math.max(2, Math.ceil(electionTicks / 2));
 }
 
 function createListener(

@@ -8,7 +8,7 @@ import type { Clock } from "../utils/clock.ts";
 export class TickSource {
   readonly #tickMs: number;
   readonly #clock: Clock;
-  readonly #due: (delayMs: number) => void;
+  readonly #due: () => void;
   #timer: Disposable | null = null;
   #lastMs = 0;
   #isDue = false;
@@ -16,7 +16,7 @@ export class TickSource {
 
   constructor(
     options: { readonly tickMs: number },
-    dependencies: { readonly clock: Clock; readonly due: (delayMs: number) => void },
+    dependencies: { readonly clock: Clock; readonly due: () => void },
   ) {
     this.#tickMs = options.tickMs;
     this.#clock = dependencies.clock;
@@ -56,10 +56,9 @@ export class TickSource {
   #pass(): void {
     const nowMs = this.#clock.now();
     const passed = Math.max(1, Math.round((nowMs - this.#lastMs) / this.#tickMs));
-    const delayMs = nowMs - this.#lastMs - this.#tickMs;
     this.#lastMs = nowMs;
     this.#missedCount += this.#isDue ? passed : passed - 1;
     this.#isDue = true;
-    this.#due(delayMs);
+    this.#due();
   }
 }

@@ -133,6 +133,11 @@ export interface RaftConfig {
    */
   readonly followersConfirmReads?: boolean;
   /**
+   * If true, the node confirms linearizable reads beside its run loop where that is safe, so that
+   * they wait for no sync. The algorithm itself does not use this option.
+   */
+  readonly earlyReads?: boolean;
+  /**
    * A leader that steps down because it hears no quorum tells one of the silent voters to campaign
    * at once, and itself campaigns last. If only the way to the leader is broken, that saves the
    * others an election timeout. Default false, as in etcd and raft-rs.
@@ -185,6 +190,7 @@ export const DEFAULT_RAFT_CONFIG: Omit<RaftConfig, "nodeId" | "applied"> = {
   batchAppend: true,
   quietCommits: true,
   followersConfirmReads: true,
+  earlyReads: true,
   commitInVotes: true,
   lightReady: true,
   termsSkippedMax: 0,
@@ -246,6 +252,7 @@ const RULES: { readonly [Option in keyof RaftConfig]: Rule } = {
   batchAppend: TRUE_OR_FALSE,
   quietCommits: TRUE_OR_FALSE,
   followersConfirmReads: OPTIONAL_TRUE_OR_FALSE,
+  earlyReads: OPTIONAL_TRUE_OR_FALSE,
   namesSuccessor: OPTIONAL_TRUE_OR_FALSE,
   commitInVotes: TRUE_OR_FALSE,
   lightReady: TRUE_OR_FALSE,

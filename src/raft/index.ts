@@ -8,7 +8,9 @@ export type { RaftDependencies, RaftLogger } from "./dependencies.ts";
 export { DivergedError, type Divergence } from "./divergence.ts";
 export type { Message, MessageOf, MessageType } from "./message.ts";
 export type { ProgressStatus, Shortfall } from "./progress.ts";
+export { hasQuorum } from "./quorum.ts";
 export { type Proposal, RawNode } from "./raw-node.ts";
+export type { ReadStanding } from "./read-standing.ts";
 export type {
   LightReady,
   ReadState,

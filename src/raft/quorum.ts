@@ -105,3 +105,13 @@ export function jointVoteResult(voters: Voters, votes: ReadonlyMap<NodeId, boole
   }
   return incoming === "lost" || outgoing === "lost" ? "lost" : "pending";
 }
+
+/** Returns true if the members for which `counts` is true are a majority of each set of voters. */
+export function hasQuorum(
+  { voters, votersOutgoing }: Pick<ConfState, "voters" | "votersOutgoing">,
+  counts: (nodeId: NodeId) => boolean,
+): boolean {
+  return [voters, votersOutgoing].every(
+    (half) => half.length === 0 || half.filter(counts).length > half.length / 2,
+  );
+}

@@ -8,6 +8,7 @@ import { type ProposedEntry, propose, sendWaitingReads, standAside } from "./lea
 import { isMember } from "./membership.ts";
 import type { Message } from "./message.ts";
 import { Raft } from "./raft.ts";
+import { agreesUpTo, type ReadStanding, readStandingOf } from "./read-standing.ts";
 import type { LightReady, Ready, SoftState } from "./ready.ts";
 import { ignored, type ProposeResult, STEPPED, type StepResult } from "./results.ts";
 import { describeStatus, type RaftStatus } from "./status.ts";
@@ -409,6 +410,20 @@ export class RawNode {
   get hasUnconfirmedReads(): boolean {
     const { role } = this.#raft;
     return role.name === "leader" && role.reads.newestSequence() > 0;
+  }
+
+  /** True if the next Ready will have committed entries. */
+  get hasEntriesToApply(): boolean {
+    return this.#raft.log.hasNextCommittedEntries(!this.#lightReady);
+  }
+
+  /** This and `agreesUpTo` change nothing, and may be called while a Ready is outstanding. */
+  readStanding(): ReadStanding | null {
+    return readStandingOf(this.#raft, this.#durableTerm);
+  }
+
+  agreesUpTo(index: LogIndex): boolean {
+    return agreesUpTo(this.#raft, index);
   }
 
   // Internal steps.

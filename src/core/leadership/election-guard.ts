@@ -1,4 +1,4 @@
-import type { ConfState, Message, NodeId } from "../../raft/index.ts";
+import { hasQuorum, type Message, type NodeId } from "../../raft/index.ts";
 import type { Storage } from "../../storage/types.ts";
 import type { PeerContact, Transport } from "../../transport/types.ts";
 import type { Clock } from "../../utils/clock.ts";
@@ -222,13 +222,4 @@ export class ElectionGuard {
     const isElsewhere = [...contacts.values()].includes("elsewhere");
     return nowMs - this.#quorumSinceMs >= (isElsewhere ? WAIT_ELSEWHERE_MS : this.#waitMs);
   }
-}
-
-function hasQuorum(
-  { voters, votersOutgoing }: ConfState,
-  isHere: (nodeId: NodeId) => boolean,
-): boolean {
-  return [voters, votersOutgoing].every(
-    (half) => half.length === 0 || half.filter(isHere).length > half.length / 2,
-  );
 }

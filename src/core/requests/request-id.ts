@@ -25,7 +25,7 @@ const REQUEST_ID_VERSION = 1;
 const NODE_ID_OFFSET = 1;
 const NONCE_OFFSET = 9;
 const SEQUENCE_OFFSET = 17;
-const REQUEST_ID_BYTES = 25;
+export const REQUEST_ID_BYTES = 25;
 
 export function drawStartNonce(random: (bound: number) => number): number {
   return random(NONCE_BOUND_HALF) * NONCE_BOUND_HALF + random(NONCE_BOUND_HALF);

@@ -11,6 +11,7 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  * - `operator` and `administrator`: the same, with members changed by the one or the other.
  * - `elections`, `reads` and `members`: leave out everything unrelated, so that rare sequences of
  *   events occur within thousands of steps and not millions.
+ * - `slow-reads`: like `reads`, with slow syncs, transfers and changes of membership.
  * - `restored`: volumes are restored to older copies.
  * - `in-place`: the operator restores a backup in place. No seed draws it.
  * - `rows`: a row-based state machine, whose clients have sessions and whose rules change. No seed
@@ -30,6 +31,7 @@ export const PROFILES = [
   "administrator",
   "elections",
   "reads",
+  "slow-reads",
   "members",
   "restored",
   "in-place",
@@ -55,7 +57,8 @@ export function optionsOf(seed: number, given: Profile | undefined): SimOptions 
 
 function drawProfile(random: Random): Profile {
   return random.weighted([
-    [70, "any"],
+    [64, "any"],
+    [6, "slow-reads"],
     [6, "restored"],
     [10, "elections"],
     [6, "reads"],
@@ -89,6 +92,8 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       return focusOnElections(options, random);
     case "reads":
       return focusOnReads(options, random);
+    case "slow-reads":
+      return focusOnSlowReads(focusOnReads(options, random), random);
     case "members":
       return focusOnMembers(options, random);
     case "restored":
@@ -152,6 +157,19 @@ function focusOnReads(options: SimOptions, random: Random): SimOptions {
       thinkMeanUs: tickUs * random.pick([0.1, 0.3]),
       sessionPercent: 0,
     },
+  };
+}
+
+/** The run loops spend most of their time in syncs, so reads are confirmed beside them. */
+function focusOnSlowReads(options: SimOptions, random: Random): SimOptions {
+  const tickUs = options.tickMs * 1000;
+  return {
+    ...options,
+    membershipMeanUs: tickUs * random.pick([10, 40, Number.POSITIVE_INFINITY]),
+    raft: { ...options.raft, earlyReads: true },
+    network: { ...options.network, duplicatePercent: 20, stalePercent: random.pick([0, 3, 10]) },
+    disk: { ...options.disk, syncMeanUs: tickUs * random.pick([0.1, 0.3, 0.6]) },
+    faultWeights: onlyFaults({ leaveBehind: 8, partition: 3, transfer: 4, ambush: 2 }),
   };
 }
 

@@ -279,7 +279,9 @@ describe("ticks", () => {
 describe("close", () => {
   it("ends run, closes the transport, and tells apart what was appended", async () => {
     const transport = new FakeTransport();
-    const { node, storage, running } = await startLeader({ transport });
+    // An early read would be answered before the node is closed.
+    const raft = { earlyReads: false };
+    const { node, storage, running } = await startLeader({ transport, raft });
     const gate = new Gate();
     storage.beforeWrite = () => gate.wait();
     const appended = node.propose(bytes("a"), FOREVER);

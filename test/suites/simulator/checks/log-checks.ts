@@ -5,6 +5,7 @@ import type { World } from "../world.ts";
 import type { Check } from "./check.ts";
 import { Configurations } from "./configurations.ts";
 import { Durability } from "./durability.ts";
+import { EarlyReadRules } from "./early-reads.ts";
 import { Elections } from "./elections.ts";
 import { Ledger } from "./ledger.ts";
 import { Logs } from "./logs.ts";
@@ -50,6 +51,7 @@ export function createLogChecks(
       new Elections({ world, ledger, coverage, configurations }),
       new Logs({ world }),
       new Durability({ world }),
+      new EarlyReadRules({ world }),
     ],
   };
 }

@@ -19,6 +19,7 @@ function create(startNonce = 7): { readonly reads: Reads; readonly clock: Manual
   return { reads, clock };
 }
 
+const NO_EARLY_READS = { takesReads: false };
 const FOREVER = { deadlineMs: NEVER_MS, signal: undefined };
 
 describe("a read round", () => {
@@ -33,7 +34,7 @@ describe("a read round", () => {
 
     expect(await early).toBe(5);
     expect(late.state).toBe("pending");
-    expect(reads.isRoundDue).toBe(true);
+    expect(reads.isRoundDue(NO_EARLY_READS)).toBe(true);
   });
 
   it("lets a read wait until the state machine has applied its read point", async () => {
@@ -55,10 +56,10 @@ describe("a read round", () => {
     const first = reads.beginRound();
 
     for (let tick = 0; tick < 3; tick++) {
-      expect(reads.isRoundDue).toBe(false);
+      expect(reads.isRoundDue(NO_EARLY_READS)).toBe(false);
       reads.tick();
     }
-    expect(reads.isRoundDue).toBe(true);
+    expect(reads.isRoundDue(NO_EARLY_READS)).toBe(true);
     const second = reads.beginRound();
 
     expect(second).not.toEqual(first);
@@ -103,6 +104,6 @@ describe("a read round", () => {
 
     expect(await behind).toMatchObject({ detail: { code: "PROPOSAL_DROPPED", reason: "expired" } });
     expect(await leaderless).toMatchObject({ detail: { code: "NOT_LEADER", leader: null } });
-    expect([reads.pendingCount, reads.isRoundDue]).toEqual([0, false]);
+    expect([reads.pendingCount, reads.isRoundDue(NO_EARLY_READS)]).toEqual([0, false]);
   });
 });
