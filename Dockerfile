@@ -10,10 +10,12 @@ COPY package.json package-lock.json ./
 # No package gets to run a script: the binding's only looks whether its prebuilt binary fits, and the binary is loaded by that name at run time.
 RUN npm ci --ignore-scripts --no-audit --no-fund
 
-# RocksDB's binding, compiled where the package has no binary for the processor. This depends only on that package, so other changes do not repeat it.
+# RocksDB's binding, compiled on request, or where the package has no binary for the processor. This depends only on that package, so other changes do not repeat it.
 FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS binding
 # What the compiler may use. `x86-64-v2` is for x86 processors without AVX2, which the prebuilt binary needs.
 ARG PROCESSOR=""
+# Releases set this, because the prebuilt binary is a debug build of RocksDB.
+ARG COMPILE_ROCKSDB=""
 WORKDIR /app
 COPY scripts/rocksdb.mk scripts/
 COPY --from=packages /app/node_modules/rocksdb node_modules/rocksdb
@@ -23,7 +25,7 @@ ARG TARGETARCH
 RUN own=$(dpkg --print-architecture) target=${TARGETARCH:-$(dpkg --print-architecture)} \
  && case "$target" in arm64) cpu=aarch64 ;; *) cpu=x86-64 ;; esac \
  && mkdir -p node_modules/rocksdb/build/Release \
- && if [ -n "${PROCESSOR}" ] || [ ! -d "node_modules/rocksdb/prebuilds/linux-$(echo "$target" | sed s/amd64/x64/)" ]; then \
+ && if [ -n "${PROCESSOR}${COMPILE_ROCKSDB}" ] || [ ! -d "node_modules/rocksdb/prebuilds/linux-$(echo "$target" | sed s/amd64/x64/)" ]; then \
       dpkg --add-architecture "$target" \
       && apt-get update -qq \
       && apt-get install -y -qq --no-install-recommends make "libzstd-dev:$target" "$([ "$own" = "$target" ] && echo g++ || echo "g++-$cpu-linux-gnu")" \

@@ -1,6 +1,7 @@
-# Compiles RocksDB's binding from the sources in its package, for machines that the package has no
-# binary for: `make --file=scripts/rocksdb.mk`, or `npm run build:rocksdb`. The package's own build
-# file names one family of x86 processors, and libraries that are not needed here.
+# Compiles RocksDB's binding from the sources in its package, for releases and for machines that the
+# package has no binary for: `make --file=scripts/rocksdb.mk`, or `npm run build:rocksdb`. The
+# package's own build file leaves RocksDB's assertions and test hooks in, and names one family of x86
+# processors and libraries that are not needed here.
 #
 # Needs g++, make and libzstd-dev. PROCESSOR is what the compiler may use (-march).
 
@@ -25,7 +26,7 @@ endif
 PLATFORM := ROCKSDB_PLATFORM_POSIX ROCKSDB_LIB_IO_POSIX OS_LINUX ZSTD ROCKSDB_FALLOCATE_PRESENT \
   ROCKSDB_MALLOC_USABLE_SIZE ROCKSDB_PTHREAD_ADAPTIVE_MUTEX ROCKSDB_RANGESYNC_PRESENT \
   ROCKSDB_SCHED_GETCPU_PRESENT HAVE_UINT128_EXTENSION HAVE_ALIGNED_NEW
-CXXFLAGS := -std=c++20 -O2 -fPIC -w -march=$(PROCESSOR) -I$(SOURCES) -I$(SOURCES)/include \
+CXXFLAGS := -std=c++20 -O2 -DNDEBUG -fPIC -w -march=$(PROCESSOR) -I$(SOURCES) -I$(SOURCES)/include \
   $(PLATFORM:%=-D%=1) $(FEATURES)
 
 # Each folder is compiled as one file, because most of the time goes into headers that all of them

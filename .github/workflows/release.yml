@@ -48,6 +48,13 @@ jobs:
           username: ${{ github.actor }}
           password: ${{ secrets.GITHUB_TOKEN }}
       - run: npm ci
+      - name: Test RocksDB as the image will have it
+        run: |
+          sudo apt-get update -qq
+          sudo apt-get install -y -qq libzstd-dev
+          npm run build:rocksdb
+          npm run build
+          npx vitest run test/unit/storage test/integration/storage test/integration/damage
       - name: Publish
         env:
           GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}

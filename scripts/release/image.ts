@@ -76,6 +76,7 @@ function buildImage(release: Release, layout: string, options: readonly string[]
       `--platform=${ARCHITECTURES.map((name) => `linux/${name}`).join(",")}`,
       `--build-arg=BUILDPLATFORM=linux/${own}`,
       `--build-arg=ARCHITECTURES=${ARCHITECTURES.join(",")}`,
+      "--build-arg=COMPILE_ROCKSDB=yes",
       ...labelOptions(release),
       `--manifest=${list}`,
       ...options,

@@ -1,8 +1,8 @@
 /**
  * `npm run processors -- [x64] [arm64]`: whether nodes work with the RocksDB that this project
  * compiles itself: for any x86-64 processor, and for arm64, which is emulated. Both unless one is
- * named. Each gets a fresh clone, which runs the storage tests and the demo. The one for x86-64
- * also runs the soak test, and its speed is measured next to that of the prebuilt binary.
+ * named. Each gets a fresh clone, which runs the storage and damage tests and the demo. The one for
+ * x86-64 also runs the soak test, and its speed is measured next to that of the prebuilt binary.
  *
  * Exit codes: 0, 1 where something failed, 64 for a wrong name.
  */
@@ -17,6 +17,7 @@ type Steps = Readonly<Record<string, string>>;
 const EVERYWHERE: Steps = {
   "the storage tests":
     "node_modules/vitest/vitest.mjs run test/unit/storage test/integration/storage",
+  "the damage tests": "node_modules/vitest/vitest.mjs run test/integration/damage",
   "the demo": "dist/cli/raftctl.js demo",
 };
 const STEPS: Readonly<Record<Architecture, Steps>> = {
