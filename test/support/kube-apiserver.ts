@@ -23,7 +23,8 @@ export interface ApiAnswer {
 
 /** Where it keeps its objects. The files are named as in a Secret; `tls.crt` may be missing. */
 export interface ApiServerStore {
-  readonly address: string;
+  /** With null, further arguments must name the store. */
+  readonly address: string | null;
   readonly files: Readonly<Record<string, string>>;
 }
 
@@ -68,8 +69,9 @@ export class KubeApiServer implements AsyncDisposable {
     const child = spawn(
       program,
       [
-        `--etcd-servers=https://${address}`,
-        `--etcd-cafile=${join(folder, "ca.crt")}`,
+        ...(address === null
+          ? []
+          : [`--etcd-servers=https://${address}`, `--etcd-cafile=${join(folder, "ca.crt")}`]),
         ...("tls.crt" in files
           ? [
               `--etcd-certfile=${join(folder, "tls.crt")}`,

@@ -11,6 +11,8 @@ interface ClusterOptions {
   readonly tlsDir: string | null;
   /** Further options for every member. */
   readonly args?: readonly string[];
+  /** A command that is put before the program. */
+  readonly wrapper?: readonly string[];
 }
 
 /**
@@ -127,6 +129,7 @@ export class EtcdCluster implements Subject {
       name: `m${this.#members.length}`,
       tlsFolder: tlsDir ?? undefined,
       hasPeerTls: tlsDir !== null,
+      wrapper: this.#options.wrapper,
     });
   }
 

@@ -18,7 +18,10 @@
  *     --short              a few minutes, to see that it works: no figures to keep
  *     --single             one member each, and no failover
  *     --tls                clients and members connect by TLS, in both clusters
- *     --rounds N           5           --seconds N    3, after 1 of warming up
+ *     --sync-ms N          adds N ms to every sync of both stores, except with --tenants and
+ *                          --neighbours; needs strace
+ *     --rounds N           5, after one that is not counted
+ *     --seconds N          5, after 1 of warming up
  *     --clients 1,16,...   1, 16, 64, 256 and 1000 for put, get and mixed, 16 for list, else 64
  *     --by go,node         whose clients: etcd's clientv3 in Go, ours in Node.js; both
  *     --target leader|all  whom the clients are connected to; the leader
@@ -28,8 +31,10 @@
  *     --keys N             1000000 under one prefix
  *     --objects N          200000 of 10 to 20 kB, used as by kube-apiserver; needs Go
  *     --join N             3000 MB of values, after which a new member is added and timed
+ *     --control-plane N    2000 objects of 10 kB through a kube-apiserver, which the variable
+ *                          KUBE_APISERVER_BIN must name; only measured when asked for
  *     --tenants N,N,...    20, 40 and 80 control planes on three members with 1 GiB, by TLS, for
- *                          20 seconds each; needs Go. Without --only, those of these six that are
+ *                          20 seconds each; needs Go. Without --only, those of these that are
  *                          given are measured alone
  *     --model NAME         what each of these control planes does; recorded
  *                            recorded         the same as a real, idle one (tenants/record.ts)
@@ -57,6 +62,7 @@ import { join } from "node:path";
 import { findEtcd } from "../../support/etcd-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { type Operation, OPERATIONS } from "./calls.ts";
+import { formatControlPlane, measureControlPlane } from "./control-plane.ts";
 import { defaultPod, withOverrides } from "./default-pod.ts";
 import { AUTHORITY_VARIABLE } from "./endpoint.ts";
 import { EtcdCluster } from "./etcd.ts";
@@ -80,6 +86,7 @@ import {
   summarize,
 } from "./report.ts";
 import { type Cell, cellsOf, fill, type Row, runRounds } from "./rounds.ts";
+import { slowSyncsWrapper } from "./slow-syncs.ts";
 import { median } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
 import { describeModel, modelOf } from "./tenants/model.ts";
@@ -106,16 +113,17 @@ async function withSubjects<Found>(
 ): Promise<Found> {
   const { isSingle, programs, nodeArgs, runtimeFlags, hasEtcd } = options;
   const members = isSingle ? 1 : 3;
+  const wrapper = slowSyncsWrapper(options.syncMs);
   const subjects: Subject[] = [];
   try {
     for (const [at, program] of (programs.length === 0 ? [null] : programs).entries()) {
       const name = at === 0 ? "ours" : `ours ${at + 1}`;
       const own = { name, members, program, args: nodeArgs, runtimeFlags, tlsDir };
-      subjects.push(await OurCluster.start({ ...own, onUpset: fail }));
+      subjects.push(await OurCluster.start({ ...own, wrapper, onUpset: fail }));
     }
     const etcd = hasEtcd ? findEtcd() : null;
     if (etcd !== null) {
-      subjects.push(await EtcdCluster.start({ members, tlsDir }, etcd));
+      subjects.push(await EtcdCluster.start({ members, tlsDir, wrapper }, etcd));
     }
     return await use(subjects);
   } finally {
@@ -244,6 +252,8 @@ const SCALES: Readonly<Record<ScaleName, (bench: Bench, count: number) => Promis
     bench.say(`\n${formatObjects(figures, count)}`);
     return figures;
   },
+  "control-plane": (bench, count) =>
+    measureScale(bench, { measure: measureControlPlane, format: formatControlPlane }, count),
   join: (bench, count) => {
     const limitMib = defaultPod().memoryMib;
     const format = (figures: readonly JoinFigures[], megabytes: number): string =>

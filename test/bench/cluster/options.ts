@@ -9,7 +9,14 @@ import { MODEL_NAMES } from "./tenants/model.ts";
 import type { TenantOptions } from "./tenants/run.ts";
 
 /** What is measured apart from calls a second, each on fresh members. */
-export const SCALE_NAMES = ["watches", "leases", "keys", "objects", "join"] as const;
+export const SCALE_NAMES = [
+  "watches",
+  "leases",
+  "keys",
+  "objects",
+  "join",
+  "control-plane",
+] as const;
 export type ScaleName = (typeof SCALE_NAMES)[number];
 
 const PART_NAMES = [...OPERATION_NAMES, "failover", ...SCALE_NAMES, "tenants"] as const;
@@ -33,6 +40,8 @@ export interface BenchOptions {
   readonly target: Target;
   readonly isSingle: boolean;
   readonly hasTls: boolean;
+  /** The delay that is added to every sync of both stores. */
+  readonly syncMs: number;
   readonly programs: readonly string[];
   readonly nodeArgs: readonly string[];
   readonly runtimeFlags: readonly string[];
@@ -42,13 +51,14 @@ export interface BenchOptions {
 
 const FULL = {
   rounds: "5",
-  seconds: "3",
+  seconds: "5",
   kills: "5",
   watches: "10000",
   leases: "100000",
   keys: "1000000",
   objects: "200000",
   join: "3000",
+  "control-plane": "2000",
   tenants: "20,40,80",
 };
 /** To see that everything works: too little for figures. */
@@ -61,6 +71,7 @@ const SHORT: typeof FULL = {
   keys: "10000",
   objects: "2000",
   join: "30",
+  "control-plane": "20",
   tenants: "1,2",
 };
 
@@ -103,6 +114,8 @@ function read(args: readonly string[]): BenchOptions {
       keys: { type: "string" },
       objects: { type: "string" },
       join: { type: "string" },
+      "control-plane": { type: "string" },
+      "sync-ms": { type: "string", default: "0" },
       tenants: { type: "string" },
       model: { type: "string" },
       neighbours: { type: "boolean", default: false },
@@ -125,13 +138,17 @@ function read(args: readonly string[]): BenchOptions {
     values.only === undefined
       ? counted.length > 0 || values.neighbours
         ? counted
-        : PART_NAMES
+        : // A control plane needs a kube-apiserver, so it is measured only on request.
+          PART_NAMES.filter((name) => name !== "control-plane")
       : namesOf("only", values.only, PART_NAMES);
   if (!values.neighbours && (values.rows ?? values.variants) !== undefined) {
     throw new Error("--rows and --variants select parts of --neighbours: add that option");
   }
   if (values.neighbours && (values.single || values.tls)) {
     throw new Error("--neighbours runs three members without TLS: leave out --single and --tls");
+  }
+  if (values.tls && parts.includes("control-plane")) {
+    throw new Error("--control-plane runs without TLS: leave out --tls");
   }
   const neighbours = {
     behaviours: namesOf("rows", values.rows ?? BEHAVIOUR_NAMES.join(","), BEHAVIOUR_NAMES),
@@ -173,6 +190,7 @@ function read(args: readonly string[]): BenchOptions {
     target: namesOf("target", values.target, TARGETS)[0] ?? "leader",
     isSingle: values.single,
     hasTls: values.tls,
+    syncMs: countOf("sync-ms", values["sync-ms"], 0),
     programs: values.program,
     nodeArgs: values.node,
     runtimeFlags: values.runtime,

@@ -37,6 +37,8 @@ export interface OurOptions {
   readonly tlsDir: string | null;
   /** Of the runtime, for a profile: `--cpu-prof`. */
   readonly runtimeFlags: readonly string[];
+  /** A command that is put before the runtime. */
+  readonly wrapper?: readonly string[];
   /** Of the RaftCluster whose pods they are like; by default, it sets nothing. */
   readonly spec?: object;
   /** The write that shows that a member works, if it does not run the key-value store. */
@@ -186,7 +188,7 @@ export class OurCluster implements Subject {
   }
 
   async #startStopped(): Promise<void> {
-    const { args, program, runtimeFlags, tlsDir } = this.#options;
+    const { args, program, runtimeFlags, tlsDir, wrapper = [] } = this.#options;
     const { environment, historyBounds } = this.#pod;
     for (const place of this.#places.filter(({ node }) => node === null)) {
       await mkdir(place.folder, { recursive: true });
@@ -201,7 +203,7 @@ export class OurCluster implements Subject {
         ],
         environment,
         ...(program === null ? {} : { program }),
-        ...(runtimeFlags.length === 0 ? {} : { wrapper: wrapperFor(runtimeFlags) }),
+        wrapper: [...wrapper, ...(runtimeFlags.length === 0 ? [] : wrapperFor(runtimeFlags))],
       });
       if (!(await node.listening())) {
         throw new Error(`raft-node did not start:\n${node.logLines.join("\n")}`);

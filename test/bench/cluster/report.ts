@@ -1,7 +1,7 @@
 import { type Operation, OPERATIONS } from "./calls.ts";
 import { memoryMib } from "./process-usage.ts";
 import type { Measurement, Row } from "./rounds.ts";
-import { median } from "./statistics.ts";
+import { median, quantile } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
 import { formatTable } from "./table.ts";
 
@@ -57,6 +57,8 @@ export function summarize(measurements: readonly Measurement[]): SideFigures {
 export interface Ratios {
   /** Above 1 the first one is better; of the others, below 1. */
   readonly perSecond: number;
+  /** The lowest and the highest ratio of the rates within one round. */
+  readonly perSecondRange: readonly [number, number];
   readonly p50: number;
   readonly p99: number;
   /** Of all members together, for a request. */
@@ -64,22 +66,19 @@ export interface Ratios {
   readonly memory: number;
 }
 
-/**
- * The medians of the rounds' ratios: what a noisy minute did to both sides of a round is no
- * difference.
- */
+/** Divides the medians of the two sides, so that each ratio follows from the printed figures. */
 export function ratiosOf({ measurements }: Pick<Row, "measurements">): Ratios {
   const [ours = [], theirs = []] = measurements;
-  const of = (pick: (found: Measurement) => number): number =>
-    median(
-      ours.flatMap((found, round) => {
-        const other = theirs[round];
-        const ratio = other === undefined ? Number.NaN : pick(found) / pick(other);
-        return Number.isFinite(ratio) ? [ratio] : [];
-      }),
-    );
+  const of = (pick: (found: Measurement) => number): number => {
+    const ratio = median(ours.map(pick)) / median(theirs.map(pick));
+    return Number.isFinite(ratio) ? ratio : Number.NaN;
+  };
+  const ofRounds = ours
+    .map(({ perSecond }, round) => perSecond / (theirs[round]?.perSecond ?? Number.NaN))
+    .filter((ratio) => Number.isFinite(ratio));
   return {
     perSecond: of(({ perSecond }) => perSecond),
+    perSecondRange: [quantile(ofRounds, 0), quantile(ofRounds, 1)],
     p50: of(({ p50Ms }) => p50Ms),
     p99: of(({ p99Ms }) => p99Ms),
     cpu: of(({ memberCpuUs }) => memberCpuUs.reduce((sum, us) => sum + us, 0)),
@@ -88,14 +87,14 @@ export function ratiosOf({ measurements }: Pick<Row, "measurements">): Ratios {
 }
 
 const SIDE_HEAD = ["a second", "p50 ms", "p99 ms", "CPU us a call", "kB", "MiB", "load"] as const;
-const RATIO_HEAD = ["a second", "p50", "p99", "CPU", "memory"] as const;
+const RATIO_HEAD = ["a second", "from", "to", "p50", "p99", "CPU", "memory"] as const;
 
 /** What the columns mean. */
 export const LEGEND: string = [
   "CPU us a call: of the leader, then of the others. MiB: of the leader after the load.",
   "kB: what the leader writes to files for a call.",
   "load: CPU of the load generator, 100 % is one core.",
-  "ratios: the first to the second, medians of the rounds' ratios; more a second is better, less of the others.",
+  "ratios: the first median to the second, and the range of the rounds' ratios of rates; more a second is better, less of the others.",
 ].join("\n");
 
 /** The figures of one kind of operation: a line for each generator and number of clients. */
@@ -120,8 +119,10 @@ export function formatRows(
 /** All ratios, one line for each kind of load. */
 export function formatRatios(rows: readonly Row[]): string {
   const lines = rows.map((row) => {
-    const { perSecond, p50, p99, cpu, memory } = ratiosOf(row);
-    const ratios = [perSecond, p50, p99, cpu, memory].map((ratio) => digits(ratio, 2));
+    const { perSecond, perSecondRange, p50, p99, cpu, memory } = ratiosOf(row);
+    const ratios = [perSecond, ...perSecondRange, p50, p99, cpu, memory].map((ratio) =>
+      digits(ratio, 2),
+    );
     return [row.operation, row.generator.name, String(row.clients), ...ratios];
   });
   return formatTable([["ratio", "client", "clients", ...RATIO_HEAD], ...lines]);

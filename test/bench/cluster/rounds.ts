@@ -126,16 +126,19 @@ export async function runRounds(
     measurements: subjects.map((): Measurement[] => []),
   }));
   let run = 0;
-  for (let round = 0; round < rounds; round += 1) {
+  // Round 0 lets V8 compile the code of each load, and is not counted.
+  for (let round = 0; round <= rounds; round += 1) {
     for (const { measurements, ...cell } of rows) {
       run += 1;
       const order = subjects.map((subject, at) => ({ subject, at }));
       for (const { subject, at } of round % 2 === 0 ? order : order.reverse()) {
         const found = await measure(subject, { ...cell, seconds, target, run });
-        measurements[at]?.push(found);
+        if (round > 0) {
+          measurements[at]?.push(found);
+        }
         const { clients, generator, operation } = cell;
         progress(
-          `  round ${round + 1}/${rounds}, ${String(clients).padStart(4)} clients in ${generator.name.padEnd(4)}, ${subject.name.padEnd(14)} ${found.perSecond.toFixed(0).padStart(6)} ${operation} a second`,
+          `  round ${round}/${rounds}, ${String(clients).padStart(4)} clients in ${generator.name.padEnd(4)}, ${subject.name.padEnd(14)} ${found.perSecond.toFixed(0).padStart(6)} ${operation} a second`,
         );
       }
     }

@@ -57,11 +57,11 @@ describe("the report of the bench", () => {
     });
   });
 
-  it("compares round by round, and not the medians of each side", () => {
+  it("divides the medians of the two sides, and gives the range of the rounds", () => {
     const ours = [measurement(200), measurement(1000), measurement(300)];
     const theirs = [measurement(100), measurement(250), measurement(300)];
 
-    expect(ratiosOf(row([ours, theirs])).perSecond).toBe(2);
+    expect(ratiosOf(row([ours, theirs]))).toMatchObject({ perSecond: 1.2, perSecondRange: [1, 4] });
   });
 
   it("compares the CPU time of all members, and the leader's memory", () => {
@@ -70,6 +70,7 @@ describe("the report of the bench", () => {
 
     expect(ratiosOf(row([ours, theirs]))).toEqual({
       perSecond: 1,
+      perSecondRange: [1, 1],
       p50: 1,
       p99: 0.25,
       cpu: 2,
@@ -80,7 +81,7 @@ describe("the report of the bench", () => {
   it("has no ratio without a second side, or without calls in a round", () => {
     expect(ratiosOf(row([[measurement(1)]])).perSecond).toBeNaN();
     expect(ratiosOf(row([[measurement(1)], [measurement(0)]])).perSecond).toBeNaN();
-    expect(formatRatios([row([[measurement(1)]])]).split("\n")[1]).toMatch(/put +go +64( +-){5}$/);
+    expect(formatRatios([row([[measurement(1)]])]).split("\n")[1]).toMatch(/put +go +64( +-){7}$/);
   });
 
   it("prints a line for each load, with the figures of both sides", () => {
