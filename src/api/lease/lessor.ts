@@ -20,9 +20,9 @@ const LOOK_INTERVAL_MS = 500;
  */
 const STEP_MAX_MS: number = 2 * LOOK_INTERVAL_MS;
 /**
- * No renewal is confirmed while the run loop waits for the disk, so only about this much of each
- * turn of the loop counts against the leases. Turns on a merely slow disk therefore count in full,
- * and even the slowest disk lets unrenewed leases expire.
+ * No renewal is confirmed once the run loop has waited for the disk for an election timeout, so
+ * only about this much of each turn counts against the leases. Turns on a merely slow disk
+ * therefore count in full, and even the slowest disk lets unrenewed leases expire.
  */
 const TURN_MAX_MS = 1000;
 /**

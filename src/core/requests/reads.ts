@@ -57,6 +57,7 @@ export class Reads {
   #unconfirmedCount = 0;
   #isRoundRequested = false;
   #lastBegunRound = 0;
+  #appliedIndex: LogIndex = 0;
   readonly #lastConfirmed = { round: 0, index: 0 };
 
   constructor(options: ReadsOptions, dependencies: ReadsDependencies) {
@@ -158,7 +159,8 @@ export class Reads {
     appliedIndex: LogIndex,
   ): void {
     this.#confirmWaiters(round, index);
-    this.applied(appliedIndex);
+    // In the middle of a turn, the storage may have rows that the state machine has not taken up.
+    this.applied(Math.min(appliedIndex, this.#appliedIndex));
   }
 
   /**
@@ -198,6 +200,7 @@ export class Reads {
    * now applied.
    */
   applied(index: LogIndex): void {
+    this.#appliedIndex = index;
     if (this.#waiters.size === this.#unconfirmedCount) {
       return;
     }

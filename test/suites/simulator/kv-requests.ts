@@ -50,13 +50,15 @@ export class KvRequests implements GroupRequests {
   }
 
   async #read(input: GroupInput): Promise<Outcome<GroupOutput>> {
-    const { application } = this.#simulation;
+    const { application, checks } = this.#simulation;
     const isSerializable = this.#random.chance(15);
     const outcome = await this.#calls.ask(
       JSON.stringify(input),
-      async ({ node, machine }, deadlineMs) => {
+      async ({ node, machine }, deadlineMs, life) => {
         if (!isSerializable) {
-          await node.read({ deadlineMs, failsFast: true });
+          const read = { deadlineMs, failsFast: true };
+          checks.reading(life, read);
+          checks.hasRead(life, read, await node.read(read));
         }
         const { signal } = new AbortController();
         const query = application.encodeRead(input.group);

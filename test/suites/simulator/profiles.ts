@@ -169,7 +169,7 @@ function focusOnSlowReads(options: SimOptions, random: Random): SimOptions {
     raft: { ...options.raft, earlyReads: true },
     network: { ...options.network, duplicatePercent: 20, stalePercent: random.pick([0, 3, 10]) },
     disk: { ...options.disk, syncMeanUs: tickUs * random.pick([0.1, 0.3, 0.6]) },
-    faultWeights: onlyFaults({ leaveBehind: 8, partition: 3, transfer: 4, ambush: 2 }),
+    faultWeights: onlyFaults({ leaveBehind: 4, partition: 8, transfer: 4, ambush: 2 }),
   };
 }
 

@@ -30,6 +30,9 @@ export interface Check {
   applying?(life: Life, operations: ApplyOperations): void;
   applied?(life: Life, operations: ApplyOperations): void;
   answered?(life: Life, answer: ProposalAnswered): void;
+  /** A client's linearizable read begins. The object stands for this one read. */
+  reading?(life: Life, read: object): void;
+  hasRead?(life: Life, read: object, index: number): void;
 }
 
 type Hook = keyof Check;
@@ -133,6 +136,18 @@ export class Checks implements Required<Check> {
     }
   }
 
+  reading(life: Life, read: object): void {
+    for (const check of this.#of("reading", life)) {
+      check.reading?.(life, read);
+    }
+  }
+
+  hasRead(life: Life, read: object, index: number): void {
+    for (const check of this.#of("hasRead", life)) {
+      check.hasRead?.(life, read, index);
+    }
+  }
+
   #of(hook: Hook, life: Life): readonly Check[] {
     const checks = this.#byHook.get(hook) ?? [];
     return checks.length === 0 || this.#ignores(life) ? [] : checks;
@@ -150,4 +165,6 @@ const HOOKS: readonly Hook[] = [
   "applying",
   "applied",
   "answered",
+  "reading",
+  "hasRead",
 ];

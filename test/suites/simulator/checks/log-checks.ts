@@ -9,6 +9,7 @@ import { EarlyReadRules } from "./early-reads.ts";
 import { Elections } from "./elections.ts";
 import { Ledger } from "./ledger.ts";
 import { Logs } from "./logs.ts";
+import { ReadFreshness } from "./read-freshness.ts";
 
 /** What the first member of a cluster has applied. */
 export interface FirstState {
@@ -52,6 +53,7 @@ export function createLogChecks(
       new Logs({ world }),
       new Durability({ world }),
       new EarlyReadRules({ world }),
+      new ReadFreshness({ world, ledger }),
     ],
   };
 }

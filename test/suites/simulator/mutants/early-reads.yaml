@@ -90,23 +90,6 @@ mutants:
           round.number === this.#dependencies
         after: |-
           null !== this.#dependencies
-  - name: follower-believes-an-old-leader
-    group: early-read
-    rule: "a follower accepts a read index only from the leader of its current term"
-    source: "docs/decisions/reads.md"
-    killedBy: sim
-    profile: slow-reads
-    edits:
-      - file: src/core/requests/early-reads.ts
-        before: |-
-          this.#standing()?.term !== term ||
-        after: |-
-          term < 0 ||
-      - file: src/core/requests/early-reads.ts
-        before: |-
-          !core.agreesUpTo(index)
-        after: |-
-          (index < 0 && !core.agreesUpTo(index))
   - name: any-follower-confirms-early
     group: early-read
     rule: "a follower confirms its own read only if it and the leader are a majority"

@@ -22,6 +22,21 @@ function create(startNonce = 7): { readonly reads: Reads; readonly clock: Manual
 const NO_EARLY_READS = { takesReads: false };
 const FOREVER = { deadlineMs: NEVER_MS, signal: undefined };
 
+describe("an early round", () => {
+  it("serves no read from rows that the state machine has not taken up yet", async () => {
+    const { reads } = create();
+    const read = reads.open(FOREVER);
+    reads.applied(4);
+
+    reads.confirmedEarly({ round: reads.beginEarlyRound().number, index: 9 }, 9);
+    expect(reads.pendingCount).toBe(1);
+
+    reads.applied(9);
+    expect(await read).toBe(9);
+    expect(reads.lastConfirmed.round).toBe(0);
+  });
+});
+
 describe("a read round", () => {
   it("serves those that waited when it began, not those that came later", async () => {
     const { reads } = create();
