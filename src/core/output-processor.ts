@@ -30,7 +30,7 @@ import type { AppliedEntry } from "./requests/proposals.ts";
 import { isPersistEmpty, type OutboundMessage, type RaftOutput } from "./raft-output.ts";
 import { LateCommits } from "./leadership/late-commits.ts";
 import type { LogSync } from "./leadership/slow-disk-handover.ts";
-import { SpareHeartbeats } from "./leadership/spare-heartbeats.ts";
+import { SpareHeartbeats } from "./requests/spare-heartbeats.ts";
 import type { StateMarks } from "./state-marks.ts";
 
 /** Is notified of applied entries and installed snapshots, once they are on disk. */

@@ -8,7 +8,7 @@ import {
 import type { Storage } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Pending } from "../../utils/pending.ts";
-import { SpareHeartbeats } from "../leadership/spare-heartbeats.ts";
+import { SpareHeartbeats } from "./spare-heartbeats.ts";
 import type { RaftCore } from "../raft-core.ts";
 import { isEarlyContext, type Reads } from "./reads.ts";
 

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { SpareHeartbeats } from "../../../../src/core/leadership/spare-heartbeats.ts";
+import { SpareHeartbeats } from "../../../../src/core/requests/spare-heartbeats.ts";
 import type { Message, MessageOf, NodeId } from "../../../../src/raft/index.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 
