@@ -385,6 +385,12 @@ export class RaftNode {
     return { nodeId, clusterId, term: this.#parts.core.term() };
   }
 
+  /** Says who leads and whether this node can serve. It is much cheaper than `status`. */
+  leadership(): Pick<NodeStatus, "nodeId" | "leader" | "serving"> {
+    const { core, serving } = this.#parts;
+    return { nodeId: this.#options.nodeId, leader: core.leader(), serving: serving.verdict };
+  }
+
   /**
    * Returns true if this node is a member of the cluster. It is not one before a leader has sent it
    * a configuration, or after its removal, and can then serve no client.

@@ -1,5 +1,6 @@
 import { RPC_CODE, type RpcCode, RpcError } from "../grpc/rpc-error.ts";
 import type { RpcContext, RpcMethod } from "../grpc/rpc.ts";
+import { relay, type RelayHooks } from "../utils/relay.ts";
 import { NO_LEADER_TEXT, toEtcdStatus } from "./status.ts";
 
 /**
@@ -13,6 +14,11 @@ const OWN_FAULTS: ReadonlyMap<RpcCode, RpcCode> = new Map([
   // INTERNAL, so that the server still logs the error.
   [RPC_CODE.DATA_LOSS, RPC_CODE.INTERNAL],
 ]);
+
+const RESUMING: RelayHooks<Uint8Array, Uint8Array> = {
+  map: (response) => response,
+  failed: toResumable,
+};
 
 /**
  * Wraps a stream that clients can resume at another member, such as a watch or a lease keep-alive,
@@ -28,13 +34,8 @@ export function resumable(method: RpcMethod): RpcMethod {
   }
   return {
     ...method,
-    call: async function* call(requests: AsyncIterable<Uint8Array>, context: RpcContext) {
-      try {
-        yield* method.call(requests, context);
-      } catch (error) {
-        throw toResumable(error);
-      }
-    },
+    call: (requests: AsyncIterable<Uint8Array>, context: RpcContext) =>
+      relay(() => method.call(requests, context), RESUMING),
   };
 }
 

@@ -11,6 +11,7 @@ export type ServedNode = Pick<
   RaftNode,
   | "status"
   | "position"
+  | "leadership"
   | "appliedState"
   | "addLearner"
   | "transferLeadership"
@@ -37,6 +38,7 @@ export function servedNodeOf(node: RaftNode): ServedNode {
       node.read({ deadlineMs, signal, failsFast }),
     status: () => node.status(),
     position: () => node.position(),
+    leadership: () => node.leadership(),
     appliedState: () => node.appliedState(),
     addLearner: (request) => node.addLearner(request),
     addPeer: (request) => node.addPeer(request),

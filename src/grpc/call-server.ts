@@ -298,13 +298,16 @@ export class CallServer {
       const { listener } = route;
       new UnaryCall(options, shared, listener).limitBy(clientDeadlineMs);
     } else {
-      const call: StreamCall = new StreamCall(options, {
-        ...shared,
-        messageAllowance: this.messageAllowance,
-        limitWait: () => this.#limitUnread(call, route),
-      });
+      // V8 is slow to extend an object that it has copied by spreading.
+      const call: StreamCall = new StreamCall(
+        options,
+        Object.assign(shared, {
+          messageAllowance: this.messageAllowance,
+          limitWait: () => this.#limitUnread(call, route),
+        }),
+      );
       call.limitBy(clientDeadlineMs);
-      this.#serveStream(call, route);
+      this.#serveStream(call, route).catch((error: unknown) => this.#tellNotEnded(call, error));
     }
   }
 
@@ -370,29 +373,32 @@ export class CallServer {
     }
   }
 
-  #serveStream(call: StreamCall, route: ServedMethod & { readonly method: StreamMethod }): void {
+  async #serveStream(
+    call: StreamCall,
+    route: ServedMethod & { readonly method: StreamMethod },
+  ): Promise<void> {
     this.#begin(route);
     this.#streams.add(call);
-    call.trace = route.trace?.(call);
-    runStream(call, route.method)
-      .then(
-        () => {
-          route.calls.end(RPC_CODE.OK, null);
-          call.end();
-          call.trace?.end(RPC_CODE.OK);
-        },
-        (error: unknown) => {
-          const failure = this.#failure(error, call, route.toStatus);
-          route.calls.end(failure.code, null);
-          call.fail(failure);
-          call.trace?.end(failure.code);
-        },
-      )
-      .finally(() => {
-        this.#streams.delete(call);
-        this.#end(call, route);
-      })
-      .catch((error: unknown) => this.#tellNotEnded(call, error));
+    try {
+      call.trace = route.trace?.(call);
+      let failure: RpcError | null = null;
+      try {
+        await runStream(call, route.method);
+      } catch (error) {
+        failure = this.#failure(error, call, route.toStatus);
+      }
+      const code = failure?.code ?? RPC_CODE.OK;
+      route.calls.end(code, null);
+      if (failure === null) {
+        call.end();
+      } else {
+        call.fail(failure);
+      }
+      call.trace?.end(code);
+    } finally {
+      this.#streams.delete(call);
+      this.#end(call, route);
+    }
   }
 
   #tellNotEnded(call: Http2Call, error: unknown): void {

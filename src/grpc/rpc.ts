@@ -6,8 +6,9 @@ import type { Caller } from "../model/caller.ts";
 import { limitFields } from "./field-limit.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 import { assert } from "../utils/assert.ts";
+import { relay } from "../utils/relay.ts";
 import { errorText } from "../utils/thrown.ts";
-import type { UnreadCall } from "./unread-limit.ts";
+import type { UnreadCall, UnreadRule } from "./unread-limit.ts";
 import { UntilStopped } from "./until-stopped.ts";
 
 /**
@@ -27,11 +28,11 @@ export interface RpcContext extends UnreadCall {
    */
   readonly signal: AbortSignal;
   /**
-   * Aborted when the server ends a streaming call before its client does, and missing if the server
-   * never will. The context's `signal` property is aborted then too, but reading it creates an
-   * AbortSignal for each call. A handler that watches only this signal avoids that allocation.
+   * Calls `callback` when the server ends a streaming call before its client does, or at once if it
+   * already has. It is missing if the server never will. `signal` is aborted then too, but creating
+   * an AbortSignal costs more than the rest of a short stream.
    */
-  readonly serverLimit?: AbortSignal;
+  onServerEnd?(callback: (reason: unknown) => void): void;
   /** Aborted when the process stops: a stream then reads no new requests and ends. */
   readonly stopping: AbortSignal;
   /**
@@ -239,7 +240,7 @@ export function longUnaryMethod<Request, Response>(
   ): AsyncIterable<Response> {
     const request = await onlyRequest(method.name, requests);
     using untilStopped = new UntilStopped(context);
-    yield await call(request, withSignal(context, untilStopped.signal));
+    yield await call(request, new InnerContext(context, () => untilStopped.signal));
   }
   return servedAsStream(method, answer);
 }
@@ -260,27 +261,61 @@ export async function onlyRequest<Request>(
   return first.value;
 }
 
-/** Returns a copy of a call's context that has a different abort signal. */
-export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext {
-  return {
-    deadlineMs: context.deadlineMs,
-    signal,
-    stopping: context.stopping,
-    peer: context.peer,
-    identity: context.identity,
-    caller: context.caller,
-    party: context.party,
-    header: (name) => context.header(name),
-    setTrailer: (name, value) => context.setTrailer(name, value),
-    onEnd: (callback) => context.onEnd(callback),
-    disconnectUnread: (rule) => context.disconnectUnread(rule),
-    get takenBytes() {
-      return context.takenBytes;
-    },
-    takesParts: context.takesParts === true,
-    trace: context.trace,
-    write: context.write,
-  };
+/** A call's context with a different abort signal, which is created when it is first read. */
+export class InnerContext implements RpcContext {
+  readonly deadlineMs: number;
+  readonly stopping: AbortSignal;
+  readonly identity: Identity | null;
+  caller: Caller | null;
+  party: Party;
+  readonly takesParts: boolean;
+  readonly trace: CallTrace | undefined;
+  readonly write: WriteResponse | undefined;
+  readonly #outer: RpcContext;
+  readonly #createSignal: () => AbortSignal;
+  #signal: AbortSignal | null = null;
+
+  constructor(outer: RpcContext, createSignal: () => AbortSignal) {
+    this.deadlineMs = outer.deadlineMs;
+    this.stopping = outer.stopping;
+    this.identity = outer.identity;
+    this.caller = outer.caller;
+    this.party = outer.party;
+    this.takesParts = outer.takesParts === true;
+    this.trace = outer.trace;
+    this.write = outer.write;
+    this.#outer = outer;
+    this.#createSignal = createSignal;
+  }
+
+  get signal(): AbortSignal {
+    this.#signal ??= this.#createSignal();
+    return this.#signal;
+  }
+
+  get peer(): string {
+    return this.#outer.peer;
+  }
+
+  get takenBytes(): number | undefined {
+    return this.#outer.takenBytes;
+  }
+
+  header(name: string): string | null {
+    return this.#outer.header(name);
+  }
+
+  setTrailer(name: string, value: string): void {
+    this.#outer.setTrailer(name, value);
+  }
+
+  onEnd(callback: () => void): void {
+    this.#outer.onEnd(callback);
+  }
+
+  disconnectUnread(rule: UnreadRule): void {
+    this.#outer.disconnectUnread(rule);
+  }
 }
 
 /** Defines a streaming method, with any number of requests and responses. */
@@ -298,24 +333,23 @@ function servedAsStream<Request, Response>(
   call: StreamHandler<Request, Response>,
   mayPause = false,
 ): RpcMethod {
-  async function* encoded(responses: AsyncIterable<Response>): AsyncIterable<Uint8Array> {
-    for await (const response of responses) {
-      yield method.response.encode(response).finish();
-    }
-  }
+  const encoding = { map: (response: Response) => method.response.encode(response).finish() };
   return {
     kind: "stream",
     name: method.name,
     shape: method.shape,
     mayPause,
-    call: (requests, context) => encoded(call(decoded(method, requests, context), context)),
+    call: (requests, context) => {
+      const responses = call(decoded(method, requests, context), context);
+      return relay(() => responses, encoding);
+    },
   };
 }
 
 /**
  * Defines a streaming method that writes its encoded responses straight to the call. The wrappers
  * of its service see only how it ends. This suits streams that are many and mostly idle: a yielded
- * response costs several promises in each wrapper, and stays in memory until the next one.
+ * response costs promises in each wrapper, and a generator keeps it in memory until the next one.
  */
 export function writingMethod<Request>(
   method: ServerMethod<Request, never, "bidi_stream">,
@@ -341,14 +375,12 @@ export function writingMethod<Request>(
   };
 }
 
-async function* decoded<Request>(
+function decoded<Request>(
   method: ServerMethod<Request, never, RpcShape>,
   requests: AsyncIterable<Uint8Array>,
   context: RpcContext,
 ): AsyncIterable<Request> {
-  for await (const bytes of requests) {
-    yield decodeRequest(method, bytes, context);
-  }
+  return relay(() => requests, { map: (bytes) => decodeRequest(method, bytes, context) });
 }
 
 /**

@@ -38,7 +38,7 @@ function withAppliedState(node: Partial<ServedNode>): Partial<ServedNode> {
   const { status } = node;
   return status === undefined || "appliedState" in node
     ? node
-    : { ...node, appliedState: () => status() };
+    : { ...node, appliedState: () => status(), leadership: () => status() };
 }
 
 /** Throws the error in place of the node for as long as there is one. */

@@ -51,7 +51,7 @@ export interface LeaseSource {
 }
 
 export interface LeaseTimesDependencies {
-  readonly node: Pick<RaftNode, "status">;
+  readonly node: Pick<RaftNode, "leadership">;
   readonly lessor: LeaseSource;
   readonly member: (nodeId: NodeId) => LeaseSource;
   readonly clock: Pick<Clock, "now" | "after" | "every">;
@@ -105,13 +105,13 @@ export class LeaseTimes implements Disposable {
   /**
    * Renews a lease. Resolves with its remaining milliseconds, or with null for an unknown lease.
    */
-  async renew(id: LeaseId, options: { readonly deadlineMs: number }): Promise<number | null> {
-    return await this.#ask({ id, isRenewal: true }, options);
+  renew(id: LeaseId, options: { readonly deadlineMs: number }): Promise<number | null> {
+    return this.#ask({ id, isRenewal: true }, options);
   }
 
   /** Resolves with the lease's remaining milliseconds, or with null for an unknown lease. */
-  async left(id: LeaseId, options: { readonly deadlineMs: number }): Promise<number | null> {
-    return await this.#ask({ id, isRenewal: false }, options);
+  left(id: LeaseId, options: { readonly deadlineMs: number }): Promise<number | null> {
+    return this.#ask({ id, isRenewal: false }, options);
   }
 
   /**
@@ -120,20 +120,22 @@ export class LeaseTimes implements Disposable {
    *
    * @throws RaftError NOT_LEADER at the deadline, PROPOSAL_DROPPED (queueFull), STOPPED.
    */
-  async #ask(
+  #ask(
     question: LeaseQuestion,
     { deadlineMs }: { readonly deadlineMs: number },
   ): Promise<number | null> {
     if (this.#isClosed) {
-      throw stopped();
+      return Promise.reject(stopped());
     }
     if (this.#waiting.length >= WAITING_MAX) {
-      throw new RaftError(
-        `${WAITING_MAX} lease requests are already waiting for the leader: try again later`,
-        {
-          code: "PROPOSAL_DROPPED",
-          reason: "queueFull",
-        },
+      return Promise.reject(
+        new RaftError(
+          `${WAITING_MAX} lease requests are already waiting for the leader: try again later`,
+          {
+            code: "PROPOSAL_DROPPED",
+            reason: "queueFull",
+          },
+        ),
       );
     }
     const answer = new Promise<number | null>((resolve, reject) => {
@@ -144,7 +146,7 @@ export class LeaseTimes implements Disposable {
     } else if (this.#gathering !== null && this.#waiting.length >= this.#gathering.count) {
       this.#gathering.resolve();
     }
-    return await answer;
+    return answer;
   }
 
   async #askAll(): Promise<void> {
@@ -173,7 +175,7 @@ export class LeaseTimes implements Disposable {
    */
   async #askLeader(batch: readonly Waiting[]): Promise<readonly Waiting[]> {
     const { node, clock, lessor, member } = this.#dependencies;
-    const { leader, nodeId } = node.status();
+    const { leader, nodeId } = node.leadership();
     try {
       if (leader === null) {
         throw new RaftError("no leader is known at the moment", { code: "NOT_LEADER", leader });
@@ -202,6 +204,10 @@ export class LeaseTimes implements Disposable {
         }
         return leftMs === "later";
       });
+      if (unanswered.length === 0) {
+        // The errors below collect stack traces, which would cost more than the batch itself.
+        return unanswered;
+      }
       return this.#failLate(unanswered, {
         leader,
         cause: new Error("the lease has run out, or would before the answer arrives"),
@@ -219,7 +225,7 @@ export class LeaseTimes implements Disposable {
     const { node, clock } = this.#dependencies;
     const { promise: deposed, reject } = createDeferred<never>();
     using _looking = clock.every(LOOK_INTERVAL_MS, () => {
-      if (node.status().leader !== leader) {
+      if (node.leadership().leader !== leader) {
         reject(new Error(`node ${leader} does not lead any more`));
       }
     });

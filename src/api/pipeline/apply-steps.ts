@@ -1,5 +1,6 @@
 import type { RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
-import type { CallStep, Enter, Messages, StepMethod } from "./call-step.ts";
+import { relay } from "../../utils/relay.ts";
+import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
 
 type Entered = ReturnType<Enter>;
 type UnaryCall = Extract<RpcMethod, { kind: "unary" }>["call"];
@@ -60,23 +61,34 @@ function beforeUnary(next: UnaryCall, enter: Enter): UnaryCall {
 }
 
 function beforeStream(next: StreamCall, enter: Enter): StreamCall {
-  async function* run(entered: Entered, requests: Messages, context: RpcContext): Messages {
-    const visit = entered instanceof Promise ? await entered : entered;
-    try {
-      const stream = (inner: Messages): Messages => next(inner, visit?.context ?? context);
-      for await (const response of visit?.around?.(requests, stream) ?? stream(requests)) {
-        visit?.response?.(response.byteLength);
-        yield response;
-      }
-    } catch (error) {
-      visit?.failed?.(error);
-      throw error;
-    } finally {
-      visit?.leave?.();
+  function run(visit: Visit | null, requests: Messages, context: RpcContext): Messages {
+    if (visit === null) {
+      return next(requests, context);
     }
+    const stream = (inner: Messages): Messages => next(inner, visit.context ?? context);
+    return relay(() => visit.around?.(requests, stream) ?? stream(requests), {
+      map: (response) => {
+        visit.response?.(response.byteLength);
+        return response;
+      },
+      failed: (error) => {
+        visit.failed?.(error);
+        return error;
+      },
+      ended: () => visit.leave?.(),
+    });
+  }
+  async function* runLater(
+    entered: Promise<Visit | null>,
+    requests: Messages,
+    context: RpcContext,
+  ): Messages {
+    yield* run(await entered, requests, context);
   }
   return (requests, context) => {
     const entered = enter(context, 0);
-    return entered === null ? next(requests, context) : run(entered, requests, context);
+    return entered instanceof Promise
+      ? runLater(entered, requests, context)
+      : run(entered, requests, context);
   };
 }

@@ -1,5 +1,5 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { type RpcContext, withSignal } from "../../grpc/rpc.ts";
+import { InnerContext, type RpcContext } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { PolledStreams } from "../polled-streams.ts";
@@ -50,7 +50,7 @@ interface LeaderDependencies extends Pick<NodeAccess, "running"> {
 export function requireLeader(dependencies: LeaderDependencies): CallStep {
   const streams = new LeaderStreams(dependencies);
   const checkLeader = (context: RpcContext): null => {
-    if (requiresLeader(context) && dependencies.running().node.status().leader === null) {
+    if (requiresLeader(context) && dependencies.running().node.leadership().leader === null) {
       throw noLeader();
     }
     return null;
@@ -67,7 +67,7 @@ export function requireLeader(dependencies: LeaderDependencies): CallStep {
         return null;
       }
       checkLeader(context);
-      const { serving } = node.status();
+      const { serving } = node.leadership();
       if (serving.kind !== "refusing") {
         return streams.add(context);
       }
@@ -133,10 +133,41 @@ class Returns {
   }
 }
 
+/** The context of a stream that needs the leader, through which the server can end the stream. */
+class LeaderStream extends InnerContext {
+  readonly isRequired: boolean;
+  #failure: { readonly reason: unknown } | null = null;
+  readonly #callbacks: ((reason: unknown) => void)[] = [];
+
+  constructor(context: RpcContext) {
+    super(context, () => {
+      const leaderless = new AbortController();
+      this.onServerEnd((reason) => leaderless.abort(reason));
+      return AbortSignal.any([context.signal, leaderless.signal]);
+    });
+    this.isRequired = requiresLeader(context);
+  }
+
+  onServerEnd(callback: (reason: unknown) => void): void {
+    if (this.#failure === null) {
+      this.#callbacks.push(callback);
+    } else {
+      callback(this.#failure.reason);
+    }
+  }
+
+  fail(reason: unknown): void {
+    this.#failure ??= { reason };
+    for (const callback of this.#callbacks.splice(0)) {
+      callback(reason);
+    }
+  }
+}
+
 /** Tracks the open gRPC streams that need the leader, and ends them if this node has lost it. */
 class LeaderStreams {
   readonly #dependencies: LeaderDependencies;
-  readonly #open: PolledStreams<{ readonly isRequired: boolean; fail(reason: unknown): void }>;
+  readonly #open: PolledStreams<LeaderStream>;
   #leaderSeenMs = 0;
 
   constructor(dependencies: LeaderDependencies) {
@@ -148,17 +179,9 @@ class LeaderStreams {
     if (this.#open.streams.size === 0) {
       this.#leaderSeenMs = this.#dependencies.clock.now();
     }
-    const leaderless = new AbortController();
-    const stream = {
-      isRequired: requiresLeader(context),
-      fail: (reason: unknown) => leaderless.abort(reason),
-    };
-    const signal = AbortSignal.any([context.signal, leaderless.signal]);
+    const stream = new LeaderStream(context);
     this.#open.add(stream);
-    return {
-      context: { ...withSignal(context, signal), serverLimit: leaderless.signal },
-      leave: () => this.#open.delete(stream),
-    };
+    return { context: stream, leave: () => this.#open.delete(stream) };
   }
 
   #look(): void {

@@ -4,6 +4,7 @@ import type { Hold } from "../../fairness/holds.ts";
 import { CALLS_PER_ITERATION } from "../../grpc/limits.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { IterationAllowance } from "../../utils/iteration-allowance.ts";
+import { relay } from "../../utils/relay.ts";
 import { StorageLimitError } from "../tenants/storage-limit.ts";
 import type { UserMeter, UserMeters } from "../tenants/user-meters.ts";
 import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
@@ -120,30 +121,26 @@ async function* pace(requests: Messages, context: RpcContext, current: () => Use
  * renewals of all other leases on the stream. A client that repeats a renewal beyond its rate limit
  * gets a late response instead. The responses come in the order of the requests.
  */
-async function* renew(
+function renew(
   requests: Messages,
   call: (requests: Messages) => Messages,
   current: () => UserMeter,
 ): Messages {
   const delays: (Promise<void> | null)[] = [];
-  async function* charged(): Messages {
-    const excess = new IterationAllowance({ units: CALLS_PER_ITERATION });
-    for await (const request of requests) {
+  const excess = new IterationAllowance({ units: CALLS_PER_ITERATION });
+  const paced = (request: Uint8Array): Uint8Array | Promise<Uint8Array> =>
+    excess.take(1) ? request : excess.renewal().then(() => paced(request));
+  const charged = relay(() => requests, {
+    map: (request) => {
       const { calls, work, renewals } = current();
       const isWithinShare = work.chargeRequest(request.byteLength);
       const isWithinRate = calls.chargeRequest(request.byteLength);
       const isRepeated = !renewals.isNeeded(request);
       delays.push(isRepeated && !isWithinRate ? renewals.nextPeriod() : null);
-      if (isRepeated && !isWithinShare) {
-        while (!excess.take(1)) {
-          await excess.renewal();
-        }
-      }
-      yield request;
-    }
-  }
-  for await (const response of call(charged())) {
-    await delays.shift();
-    yield response;
-  }
+      return isRepeated && !isWithinShare ? paced(request) : request;
+    },
+  });
+  return relay(() => call(charged), {
+    map: (response) => delays.shift()?.then(() => response) ?? response,
+  });
 }

@@ -252,10 +252,11 @@ function checkSessionsKept(stateMachine: StateMachine): void {
  * which case the proposal is forwarded to the new leader.
  */
 function checkLeader(node: ServedNode): void {
-  const { leader, nodeId, memberBook } = node.status();
+  const { leader, nodeId } = node.leadership();
   if (leader === nodeId) {
     return;
   }
+  const { memberBook } = node.status();
   const address = memberBook.members.find((member) => member.nodeId === leader)?.address;
   const message =
     leader === null

@@ -125,7 +125,7 @@ class LeaseService {
   ): AsyncIterable<etcdserverpb.LeaseKeepAliveResponse.$Shape> {
     const { requestTimeoutMs, streamProposalsMax } = this.#options;
     const { access, clock } = this.#dependencies;
-    return new ProposalStream<
+    const stream = new ProposalStream<
       etcdserverpb.LeaseKeepAliveRequest,
       etcdserverpb.LeaseKeepAliveResponse.$Shape
     >(
@@ -135,27 +135,29 @@ class LeaseService {
       {
         requests,
         stopping: context.stopping,
-        // Leases cannot be renewed without a leader. If the client requires a leader, `serverLimit`
-        // is aborted once this node has known none for a while. That ends the keep-alive stream
-        // promptly, so the client can try another member.
-        ...(context.serverLimit === undefined ? {} : { signal: context.serverLimit }),
         propose: async ({ ID }) => {
           const id = translationOf(context).lease(ID);
-          const { leases } = runningKv(access);
+          const running = runningKv(access);
+          const { machine, leases } = running;
           // The response header, which holds the store's current revision, is created before the
           // lease is renewed. If it were created afterwards, the lease could be revoked in between,
           // and the client would see it alive at a revision at which it was already gone.
           const header = this.#header();
           const limit = { deadlineMs: stepDeadline(context, { clock, requestTimeoutMs }) };
-          const isKnown = await isLeaseKnown(id, limit, runningKv(access));
-          checkLeases([id], { caller: context.caller, use: "write" }, runningKv(access).machine);
+          const isKnown =
+            machine.leases().get(id) !== null || (await isLeaseKnown(id, limit, running));
+          checkLeases([id], { caller: context.caller, use: "write" }, machine);
           const leftMs = isKnown ? await leases.times.renew(id, limit) : null;
           // A renewal in a closed keyspace would not reach the copy that serves the clients.
           checkOpen(context, runningKv(access).machine.auth.state, "stream");
           return { header, ID, TTL: leftMs === null ? 0 : Math.floor(leftMs / 1000) };
         },
       },
-    ).answers();
+    );
+    // Leases cannot be renewed without a leader. The pipeline ends the stream once this member has
+    // lost it, so that the client can try another member.
+    context.onServerEnd?.((reason) => stream.fail(reason));
+    return stream.answers();
   }
 
   async timeToLive(

@@ -1,5 +1,5 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
+import { onSharedAbort } from "../../utils/on-abort.ts";
 
 const STOPPING =
   "this node is stopping: proposals answered on this stream are done, no others were accepted";
@@ -24,11 +24,6 @@ export interface ProposalStreamDependencies<Request, Response> {
    */
   readonly propose: (request: Request) => Promise<Response>;
   readonly stopping: AbortSignal;
-  /**
-   * Aborting this signal ends the stream at once with the abort reason, even with proposals in
-   * flight.
-   */
-  readonly signal?: AbortSignal;
 }
 
 /**
@@ -58,7 +53,7 @@ export class ProposalStream<Request, Response> {
   #failure: { readonly error: unknown } | null = null;
   #ending: RpcError | null = null;
   #isAbandoned = false;
-  #wakers: (() => void)[] = [];
+  readonly #wakers: (() => void)[] = [];
 
   constructor(
     options: ProposalStreamOptions,
@@ -74,14 +69,17 @@ export class ProposalStream<Request, Response> {
     this.#wake();
   }
 
+  /** Ends the stream with `error`, without waiting for the proposals in flight. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#wake();
+  }
+
   /** Starts reading requests and yields their responses. Call this only once. */
   async *answers(): AsyncIterable<Response> {
-    const { stopping, signal } = this.#dependencies;
-    signal?.throwIfAborted();
-    using _aborting =
-      signal === undefined ? null : onAbort(signal, () => this.#fail(signal.reason));
+    const { stopping } = this.#dependencies;
     using _listening = onSharedAbort(stopping, () => this.#wake());
-    this.#readRequests().catch((error: unknown) => this.#fail(error));
+    void this.#readRequests();
     try {
       for (;;) {
         const answer = this.#answers[0]?.answer ?? null;
@@ -108,20 +106,24 @@ export class ProposalStream<Request, Response> {
   }
 
   async #readRequests(): Promise<void> {
-    for await (const request of this.#dependencies.requests) {
-      if (this.#isClosed()) {
-        return;
-      }
-      this.#start(request);
-      while (this.#untaken >= this.#options.inFlightMax) {
+    try {
+      for await (const request of this.#dependencies.requests) {
         if (this.#isClosed()) {
           return;
         }
-        await this.#change();
+        this.#start(request);
+        while (this.#untaken >= this.#options.inFlightMax) {
+          if (this.#isClosed()) {
+            return;
+          }
+          await this.#change();
+        }
       }
+      this.#requestsEnded = true;
+      this.#wake();
+    } catch (error) {
+      this.fail(error);
     }
-    this.#requestsEnded = true;
-    this.#wake();
   }
 
   #isClosed(): boolean {
@@ -137,36 +139,30 @@ export class ProposalStream<Request, Response> {
     if (isInOrder) {
       this.#answers.push(slot);
     }
-    this.#dependencies
-      .propose(request)
-      .then((response) => {
+    this.#dependencies.propose(request).then(
+      (response) => {
         slot.answer = { response };
         if (!isInOrder) {
           this.#answers.push(slot);
         }
-      })
-      .catch((error: unknown) => this.#fail(error))
-      .finally(() => {
         this.#inFlight -= 1;
         this.#wake();
-      });
-  }
-
-  #fail(error: unknown): void {
-    this.#failure ??= { error };
-    this.#wake();
+      },
+      (error: unknown) => {
+        this.#inFlight -= 1;
+        this.fail(error);
+      },
+    );
   }
 
   #wake(): void {
-    const wakers = this.#wakers;
-    this.#wakers = [];
-    for (const waker of wakers) {
+    for (let waker = this.#wakers.pop(); waker !== undefined; waker = this.#wakers.pop()) {
       waker();
     }
   }
 
-  async #change(): Promise<void> {
-    await new Promise<void>((resolve) => {
+  #change(): Promise<void> {
+    return new Promise((resolve) => {
       this.#wakers.push(resolve);
     });
   }

@@ -1,6 +1,7 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { LeaseTimes } from "../../../../src/api/lease/lease-times.ts";
 import type { LeaseQuestion, LeaseTime } from "../../../../src/api/lease/lessor.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { FAKE_STATUS } from "../../../support/service-fakes.ts";
 import { settled } from "./lease-cluster.ts";
@@ -48,7 +49,7 @@ function setup() {
       clock,
       lessor: source(SELF),
       member: source,
-      node: { status: () => ({ ...FAKE_STATUS, leader: state.leader }) },
+      node: { leadership: () => ({ ...FAKE_STATUS, leader: state.leader }) },
     },
   );
   return { clock, asked, state, times };
@@ -226,4 +227,27 @@ describe("questions about the times of leases", () => {
     await waiting;
     await expect(times.renew(3, LATER)).rejects.toMatchObject({ code: "STOPPED" });
   });
+});
+
+it("builds no error for a batch that the leader has answered", async () => {
+  const { asked, times } = setup();
+  let errors = 0;
+  // The constructor of a RaftError calls its prototype, which is Error.
+  class CountedError extends Error {
+    constructor(...parts: ConstructorParameters<typeof Error>) {
+      super(...parts);
+      errors += 1;
+    }
+  }
+  Object.setPrototypeOf(RaftError, CountedError);
+  onTestFinished(() => void Object.setPrototypeOf(RaftError, Error));
+  const renewed = times.renew(1, LATER);
+  await asked[0]?.answer(5000);
+
+  expect([await renewed, errors]).toEqual([5000, 0]);
+
+  const late = times.renew(1, { deadlineMs: 0 }).catch((error: unknown) => error);
+  await asked[1]?.answer("ending");
+
+  expect([await late, errors]).toMatchObject([{ code: "NOT_LEADER" }, 1]);
 });

@@ -3,7 +3,7 @@ import { applySteps } from "../../../../src/api/pipeline/apply-steps.ts";
 import { requireLeader } from "../../../../src/api/pipeline/require-leader.ts";
 import { toEtcdStatus } from "../../../../src/api/status.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
-import type { RpcService } from "../../../../src/grpc/rpc.ts";
+import type { RpcContext, RpcService } from "../../../../src/grpc/rpc.ts";
 import type { NodeStatus } from "../../../../src/node.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
@@ -112,5 +112,71 @@ describe("a new stream at a member that knows a leader but refuses clients", () 
 
   it("is accepted if it does not need the leader", async () => {
     expect(await callUnary(refusing(0), "Watch", REQUEST)).toBe(ANSWER);
+  });
+});
+
+describe("an open stream that requires a leader", () => {
+  async function open() {
+    const clock = new ManualClock();
+    const state = { leader: 3 as number | null, signalReads: 0 };
+    const contexts: RpcContext[] = [];
+    const call = (_requests: unknown, context: RpcContext) => {
+      contexts.push(context);
+      return answerOnce();
+    };
+    const node = { status: () => ({ ...FAKE_STATUS, leader: state.leader }) };
+    const [method] = applySteps(
+      { name: "etcdserverpb.Lease", methods: [{ kind: "stream", name: "LeaseKeepAlive", call }] },
+      [requireLeader({ ...fakeAccess({ node }), clock })],
+      { isEtcd: true },
+    ).methods;
+    const client = new AbortController();
+    const outer = {
+      ...requiring,
+      get signal(): AbortSignal {
+        state.signalReads += 1;
+        return client.signal;
+      },
+    };
+    if (method?.kind === "stream") {
+      await method.call(answerOnce(), outer)[Symbol.asyncIterator]().next();
+    }
+    const loseLeader = (): void => {
+      state.leader = null;
+      clock.advance(4000);
+    };
+    return { context: contexts[0]!, state, client, loseLeader };
+  }
+  const noLeader = { message: "etcdserver: no leader" };
+
+  it("is told that the leader is lost, without the cost of an AbortSignal", async () => {
+    const { context, state, loseLeader } = await open();
+    const reasons: unknown[] = [];
+
+    context.onServerEnd?.((reason) => void reasons.push(reason));
+    loseLeader();
+    context.onServerEnd?.((reason) => void reasons.push(reason));
+
+    expect(reasons).toMatchObject([noLeader, noLeader]);
+    expect(state.signalReads).toBe(0);
+  });
+
+  it("has an aborted signal, whether that was read before or after the loss", async () => {
+    const [early, late] = [await open(), await open()];
+    const { signal } = early.context;
+
+    early.loseLeader();
+    late.loseLeader();
+
+    expect([signal.reason, late.context.signal.reason]).toMatchObject([noLeader, noLeader]);
+  });
+
+  it("has an aborted signal when its client has left", async () => {
+    const { context, client } = await open();
+    const { signal } = context;
+
+    client.abort("left");
+
+    expect(signal.reason).toBe("left");
   });
 });

@@ -34,7 +34,12 @@ function setup({ leasesMax = 100, answerBytesMax = 100_000 } = {}) {
   cluster.clock.advance(500);
   const times = new LeaseTimes(
     { electionTimeoutMs: 1000 },
-    { ...dependencies, lessor, member: () => lessor },
+    {
+      ...dependencies,
+      node: { leadership: dependencies.node.status },
+      lessor,
+      member: () => lessor,
+    },
   );
   const { node, machine } = dependencies;
   const leases = { times, lessor, ttlMin: 2, leasesMax };

@@ -1,0 +1,98 @@
+export interface RelayHooks<In, Out> {
+  /** Converts each item. If it fails, the source is closed and the relay fails too. */
+  map(item: In): Out | Promise<Out>;
+  /** Returns the error with which the relay fails when its source or `map` has failed. */
+  failed?(error: unknown): unknown;
+  /** Is called once, when the relay has finished, has failed or was closed by its reader. */
+  ended?(): void;
+}
+
+/**
+ * Passes on the items of the source that `open` returns when the first item is requested. It does
+ * the job of an async generator around a `for await` loop, but costs one promise for each item
+ * instead of four, and does not keep the last item in memory while it waits for the next.
+ */
+export function relay<In, Out>(
+  open: () => AsyncIterable<In>,
+  hooks: RelayHooks<In, Out>,
+): AsyncIterable<Out> {
+  return new Relay(open, hooks);
+}
+
+const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };
+
+function yielded<Out>(value: Out): IteratorResult<Out> {
+  return { done: false, value };
+}
+
+class Relay<In, Out> implements AsyncIterableIterator<Out> {
+  readonly #open: () => AsyncIterable<In>;
+  readonly #hooks: RelayHooks<In, Out>;
+  #source: AsyncIterator<In> | null = null;
+  #hasEnded = false;
+
+  constructor(open: () => AsyncIterable<In>, hooks: RelayHooks<In, Out>) {
+    this.#open = open;
+    this.#hooks = hooks;
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  next(): Promise<IteratorResult<Out>> {
+    if (this.#hasEnded) {
+      return Promise.resolve(DONE);
+    }
+    try {
+      this.#source ??= this.#open()[Symbol.asyncIterator]();
+      return this.#source.next().then(this.#pass, this.#fail);
+    } catch (error) {
+      return this.#closeAndFail(error);
+    }
+  }
+
+  async return(): Promise<IteratorResult<Out>> {
+    if (!this.#hasEnded) {
+      await this.#source?.return?.().catch(this.#fail);
+      this.#end();
+    }
+    return DONE;
+  }
+
+  readonly #pass = (
+    next: IteratorResult<In>,
+  ): IteratorResult<Out> | Promise<IteratorResult<Out>> => {
+    if (next.done === true) {
+      this.#end();
+      return DONE;
+    }
+    try {
+      const item = this.#hooks.map(next.value);
+      return item instanceof Promise
+        ? item.then(yielded, (error: unknown) => this.#closeAndFail(error))
+        : yielded(item);
+    } catch (error) {
+      return this.#closeAndFail(error);
+    }
+  };
+
+  readonly #fail = (error: unknown): never => {
+    const failure = this.#hooks.failed === undefined ? error : this.#hooks.failed(error);
+    this.#end();
+    throw failure;
+  };
+
+  /** As in a `for await` loop, the first error is reported even if closing fails too. */
+  async #closeAndFail(error: unknown): Promise<never> {
+    await Promise.allSettled([this.#source?.return?.()]);
+    return this.#fail(error);
+  }
+
+  #end(): void {
+    if (!this.#hasEnded) {
+      this.#hasEnded = true;
+      this.#hooks.ended?.();
+    }
+  }
+}
