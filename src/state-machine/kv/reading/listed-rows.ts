@@ -9,7 +9,7 @@ import {
   toStringBounds,
 } from "../rows/key-bounds.ts";
 import type { LocatedRecord, PastRecords } from "../rows/records-at.ts";
-import { packedBytes, packRows, unpackRows } from "./packed-rows.ts";
+import { freeRows, packedBytes, packRows, unpackRows } from "./packed-rows.ts";
 
 /** The memory that a cached page needs for its objects on the heap. */
 const PAGE_OVERHEAD_BYTES = 512;
@@ -18,8 +18,6 @@ const PAGES_MAX = 8192;
 /** To reuse older pages, a list reads at most one change for this many rows that it may save. */
 const ROWS_PER_CHANGE = 4;
 const CHANGES_MAX = 10_000;
-
-const NO_ROWS = new Uint8Array(0);
 
 type Rows = readonly LocatedRecord[];
 
@@ -33,7 +31,7 @@ interface Page {
   readonly since: number;
   until: number;
   readonly rowCount: number;
-  packed: Uint8Array;
+  readonly packed: Uint8Array<ArrayBuffer>;
   readonly borrowedBytes: number;
   /** The number of scans that had begun when this page was last used. */
   usedAt: number;
@@ -213,8 +211,7 @@ export class ListedRows {
     this.#pages.splice(indexAt(page.start, this.#pages), 1);
     this.#byUse.delete(page);
     this.#loan.repay(page.borrowedBytes);
-    // A paused `renew` may still refer to the page, which must not keep the repaid memory alive.
-    page.packed = NO_ROWS;
+    freeRows(page.packed);
   }
 }
 

@@ -27,7 +27,7 @@ export function packedBytes(rows: readonly LocatedRecord[]): number | null {
  * Copies rows into one buffer, because small rows take several times their size as objects. Large
  * records are reduced to their references.
  */
-export function packRows(rows: readonly LocatedRecord[], bytes: number): Uint8Array {
+export function packRows(rows: readonly LocatedRecord[], bytes: number): Uint8Array<ArrayBuffer> {
   const packed = Buffer.allocUnsafeSlow(bytes);
   let at = 0;
   for (const { key, record } of rows) {
@@ -41,8 +41,19 @@ export function packRows(rows: readonly LocatedRecord[], bytes: number): Uint8Ar
   return packed;
 }
 
-/** Returns the rows as views of `packed`. */
-export function unpackRows(packed: Uint8Array): readonly LocatedRecord[] {
+/**
+ * Frees the memory of packed rows at the next collection of young objects, by moving it to a new
+ * object that nothing refers to. A buffer that has been cached is old, and would wait for a full
+ * collection, which may come only after hundreds of megabytes. The C library then keeps that much.
+ */
+export function freeRows({ buffer }: Uint8Array<ArrayBuffer>): void {
+  structuredClone(buffer, { transfer: [buffer] });
+}
+
+/** Returns the rows as views of a copy, so that they stay valid after `freeRows`. */
+export function unpackRows(cached: Uint8Array): readonly LocatedRecord[] {
+  const packed = Buffer.allocUnsafeSlow(cached.length);
+  packed.set(cached);
   // A Buffer's `subarray` calls into the runtime for these two properties each time.
   const { buffer, byteOffset } = packed;
   const rows: LocatedRecord[] = [];

@@ -1,9 +1,9 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import {
   KV_RANGE_DEFAULTS,
   type KvRangeRequest,
 } from "../../../../src/state-machine/kv/commands/query.ts";
-import { packedBytes } from "../../../../src/state-machine/kv/reading/packed-rows.ts";
+import * as packedRows from "../../../../src/state-machine/kv/reading/packed-rows.ts";
 import type { OpenRange } from "../../../../src/state-machine/kv/reading/range.ts";
 import { encodeRecord } from "../../../../src/state-machine/kv/rows/stored-record.ts";
 import { MemoryStateStage } from "../../../../src/state-machine/memory-state-store.ts";
@@ -69,6 +69,27 @@ describe("a long range", () => {
     await lists.kv.apply(put(keyAt(700), "new"), remove(keyAt(701)));
 
     expect(await lists.check()).toBe(2 + 255);
+  });
+
+  it("frees the memory of a dropped page at once, while a list still has its rows", async () => {
+    const lists = await Lists.filled();
+    using packing = vi.spyOn(packedRows, "packRows");
+    await lists.check();
+    const sizes = (): number[] =>
+      packing.mock.results.map(({ value }) => (value as Uint8Array).buffer.byteLength);
+    const range = await lists.open({});
+    const records = [];
+    for await (const page of range.pages(0)) {
+      records.push(...page);
+    }
+    range.close();
+    expect(sizes().filter((bytes) => bytes > 0)).toHaveLength(6);
+
+    lists.unused = 0;
+    lists.loans.recall();
+
+    expect(sizes()).toEqual([0, 0, 0, 0, 0, 0]);
+    expect(records.map(show)).toEqual(lists.kv.shown({}));
   });
 
   it("keeps its beginning if it does not fit into the unused memory", async () => {
@@ -141,7 +162,7 @@ describe("a long range", () => {
     const value = Buffer.alloc(4000);
     const record = encodeRecord({ modRevision: 2, createRevision: 2, version: 1, lease: 0, value });
 
-    expect(packedBytes([{ key: Buffer.from("k"), record }])).toBeNull();
+    expect(packedRows.packedBytes([{ key: Buffer.from("k"), record }])).toBeNull();
   });
 
   it.each([1, 2, 3])(
