@@ -164,6 +164,10 @@ export class LocalCall implements ResponseStream {
     }
   }
 
+  afterWrite(callback: () => void): void {
+    callback();
+  }
+
   end(trailers: HeaderBlock | null): void {
     this.#finish(trailers === null ? null : statusOf(trailers));
   }

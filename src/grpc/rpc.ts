@@ -117,8 +117,8 @@ export interface DividedAnswer {
   /** The total size of all parts. */
   readonly byteLength: number;
   /**
-   * Yields the parts of the response. The next part is requested only when the client has received
-   * the previous one. It is iterated at most once.
+   * Yields the parts of the response. The next part is requested only when the socket has sent the
+   * previous one, so it may use the same memory. It is iterated at most once.
    */
   readonly parts: AsyncIterable<Uint8Array>;
 }

@@ -53,9 +53,7 @@ export class UnaryCall extends Http2Call {
       for await (const part of answer.parts) {
         this.stream.write({ head: part, body: NOTHING });
         using _limit = limitWait();
-        while (this.stream.isOpen && this.stream.queuedBytes > 0) {
-          await this.#taken.wait();
-        }
+        await this.#sent();
         if (!this.stream.isOpen) {
           return false;
         }
@@ -68,6 +66,22 @@ export class UnaryCall extends Http2Call {
     }
     this.end();
     return true;
+  }
+
+  /** Waits until the socket no longer holds anything that was written, or the stream is closed. */
+  async #sent(): Promise<void> {
+    const { stream } = this;
+    while (stream.isOpen && stream.queuedBytes > 0) {
+      await this.#taken.wait();
+    }
+    const socket = { isDone: false };
+    stream.afterWrite(() => {
+      socket.isDone = true;
+      this.#taken.ring();
+    });
+    while (stream.isOpen && !socket.isDone) {
+      await this.#taken.wait();
+    }
   }
 
   override giveUp(error: RpcError): void {

@@ -78,6 +78,12 @@ export interface RowsRequest {
   readonly bytesMax: number;
 }
 
+/** Asks for the last bytes of the row `key`, as many as fill `target`. */
+export interface RowEnd {
+  readonly key: Uint8Array;
+  readonly target: Uint8Array;
+}
+
 export interface ScanRange {
   /** The scan covers this key and the keys after it. */
   readonly start: Uint8Array;
@@ -134,6 +140,12 @@ export interface KeyValueView {
    */
   readonly getWrittenOnce?: ((request: RowsRequest) => readonly RowRead[]) | undefined;
   /**
+   * Reads the ends of rows that were written once and never changed straight into their targets.
+   * Returns false if a row is missing or too short. A view that has `postponeTails` must have this
+   * method too, and postpones these reads like the others.
+   */
+  readonly readEnds?: (ends: readonly RowEnd[]) => boolean;
+  /**
    * Runs `read` without loading the tails of large values, which are the parts stored in separate
    * files. Tails are often not in memory, and `readTails` can load them afterwards without blocking
    * the thread. Until then the values have their full length but end in arbitrary bytes, which
@@ -156,6 +168,26 @@ export function getHead(view: KeyValueView, key: Uint8Array): RowHead | null {
   }
   const value = view.get(key);
   return value === null ? null : { value };
+}
+
+/** Calls the view's `readEnds`. If the view has none, the rows are read whole and then copied. */
+export function readEnds(view: KeyValueView, ends: readonly RowEnd[]): boolean {
+  if (view.readEnds !== undefined) {
+    return view.readEnds(ends);
+  }
+  if (view.postponeTails !== undefined) {
+    throw new TypeError("a view that has postponeTails must also have readEnds");
+  }
+  return ends.every(({ key, target }) => copyEnd(view.get(key), target));
+}
+
+/** Fills `target` with the end of a row. Returns false if the row is missing or too short. */
+export function copyEnd(row: Uint8Array | null, target: Uint8Array): boolean {
+  if (row === null || row.length < target.length) {
+    return false;
+  }
+  target.set(row.subarray(row.length - target.length));
+  return true;
 }
 
 /**

@@ -16,7 +16,7 @@ export interface RocksDbStorageOptions {
   readonly memoryBudgetBytes: number;
   /**
    * The most memory for caching log entries until they are applied. With 0, they are always read
-   * from the database.
+   * from the database. The cached places of large values may take up to half of this memory.
    */
   readonly windowBytesMax: number;
   /**

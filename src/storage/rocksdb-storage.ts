@@ -511,7 +511,7 @@ export class RocksDbStorage implements Storage {
       const { generation } = this.#state.log;
       this.#frozen = new FrozenState(
         { generation },
-        { ...this.#log, readers: this.#values.readers },
+        { ...this.#log, readers: this.#values.readers, places: this.#values.places },
       );
       this.#frozenAtMs = performance.now();
     }
@@ -531,7 +531,7 @@ export class RocksDbStorage implements Storage {
   usage(): StorageUsage {
     return {
       diskBytes: this.#spaceWatch.space.usedBytes,
-      memoryBytes: this.#options.memoryBudgetBytes + this.#window.bytes,
+      memoryBytes: this.#options.memoryBudgetBytes + this.#window.bytes + this.#values.places.bytes,
     };
   }
 
@@ -677,6 +677,7 @@ export class RocksDbStorage implements Storage {
     }
     const writing = this.#latch.run(() => this.#writer.write(operations, options));
     return andThen(writing, () => {
+      this.#values.places.wrote(operations);
       this.#spaceWatch.wrote(bytesOf(operations));
       const due = this.#heldLogs.wrote(operations);
       return due.length === 0 ? null : this.#flush(due);

@@ -41,8 +41,9 @@ export class WireWriter {
   readonly #buffer: Buffer;
   #offset = 0;
 
-  constructor(sizeBytes: number) {
-    this.#buffer = Buffer.allocUnsafe(sizeBytes);
+  /** The message is written to the start of `memory`, if that is given. */
+  constructor(sizeBytes: number, memory?: Buffer) {
+    this.#buffer = memory?.subarray(0, sizeBytes) ?? Buffer.allocUnsafe(sizeBytes);
   }
 
   /** Writes an integer field, unless it is 0, which is proto3's default value. */
@@ -69,6 +70,18 @@ export class WireWriter {
       this.lengthPrefix(field, value.length);
       this.encoded(value);
     }
+  }
+
+  /**
+   * Like `bytesField`, but only leaves room for the value, and returns its offset. The caller must
+   * fill that room before the message is used, because it holds arbitrary bytes.
+   */
+  reserveField(field: number, length: number): number {
+    if (length > 0) {
+      this.lengthPrefix(field, length);
+      this.#offset += length;
+    }
+    return this.#offset - length;
   }
 
   /** Appends bytes that are already encoded. */

@@ -4,11 +4,16 @@ import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { disconnectIfUnread, evictIfUnread } from "../../grpc/unread-limit.ts";
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
-import { isInKeyOrder, type OpenRange } from "../../state-machine/kv/reading/range.ts";
-import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
+import {
+  isInKeyOrder,
+  type LayOut,
+  type PageLayout,
+  RECORD_OVERHEAD_BYTES,
+} from "../../state-machine/kv/reading/range.ts";
 import { checkRead } from "../auth/key-rights.ts";
 import type { ClientLimit } from "../limits/client-limit.ts";
 import type { Clock } from "../../utils/clock.ts";
+import type { SentRange } from "./divided-range.ts";
 import { recordsBytes } from "./kv-responses.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
@@ -22,7 +27,7 @@ import { rowsReadBy, traceRows } from "./traced-keys.ts";
 const WHOLE_BYTES_MAX: number = 4 * 1024 * 1024;
 /**
  * The memory reserved for a range that is read while it is sent: enough for a usual page of records
- * and its encoded copy.
+ * and the previous page, which the socket may still hold.
  */
 const LONG_RANGE_BYTES: number = 1024 * 1024;
 
@@ -58,7 +63,7 @@ export interface LimitedCall {
 }
 
 /** A range that is read while it is sent. Its memory is reserved until the call ends. */
-export interface LongRange extends OpenRange {
+export interface LongRange extends SentRange {
   readonly kind: "long";
 }
 
@@ -192,9 +197,9 @@ export class RangeReader {
       reservation.release();
     };
     context.onEnd(close);
-    const pages = (pageLimit: number): AsyncIterable<readonly KvRecord[]> =>
-      this.#limited(range.pages(pageLimit), { reservation, context });
-    return { ...range, kind: "long", pages, close };
+    const laidOut = (pageLimit: number, layOut: LayOut): AsyncIterable<PageLayout> =>
+      this.#limited(range.laidOut(pageLimit, layOut), { reservation, context });
+    return { ...range, kind: "long", laidOut, close };
   }
 
   /**
@@ -203,12 +208,14 @@ export class RangeReader {
    * delays other range reads.
    */
   async *#limited(
-    pages: AsyncIterable<readonly KvRecord[]>,
+    pages: AsyncIterable<PageLayout>,
     { reservation, context }: { reservation: Hold; context: RpcContext },
-  ): AsyncGenerator<readonly KvRecord[], void, void> {
+  ): AsyncGenerator<PageLayout, void, void> {
     for await (const page of pages) {
-      traceRows(context, page.length);
-      reservation.resize(Math.max(LONG_RANGE_BYTES, 2 * recordsBytes(page)));
+      const records = page.valueOffsets.length;
+      traceRows(context, records);
+      const bytes = page.bytes.buffer.byteLength + records * RECORD_OVERHEAD_BYTES;
+      reservation.resize(Math.max(LONG_RANGE_BYTES, 2 * bytes));
       using _timer = disconnectIfUnread(context, "rangePage", this.#dependencies.clock);
       using _unread = evictIfUnread(context, reservation, this.#dependencies.clock);
       yield page;

@@ -3,9 +3,13 @@ import { whyNotValidKey } from "../../state-machine/kv/commands/command-check.ts
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import { hasBounds, recordBytes } from "../../state-machine/kv/reading/range.ts";
 import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
-import { LimitedPages } from "./divided-range.ts";
 import type { LongRange } from "./range-reader.ts";
-import type { RangeAnswer, RangePart } from "./range-response.ts";
+import {
+  encodeStreamPart,
+  endStreamPart,
+  layOutStreamPart,
+  type RangeAnswer,
+} from "./range-response.ts";
 import { rejectionError } from "../status.ts";
 
 /**
@@ -34,25 +38,37 @@ export function checkStreamed(query: KvRangeRequest): void {
 }
 
 /**
- * Yields the messages of a RangeStream. As in etcd, only the last message has the header, `more`
- * and `count`.
+ * Yields the encoded messages of a RangeStream. As in etcd, only the last message has the header,
+ * `more` and `count`.
  */
 export async function* streamRange(
   range: KvRange | LongRange,
   { header, limit }: Pick<RangeAnswer, "header"> & { readonly limit: number },
-): AsyncGenerator<RangePart, void, void> {
-  const all =
-    range.kind === "long"
-      ? new LimitedPages(range, { read: (max) => range.pages(max), limit })
-      : range;
-  let held: readonly KvRecord[] | null = null;
-  for await (const kvs of all instanceof LimitedPages ? all : messagesOf(all.kvs)) {
-    if (held !== null) {
-      yield { kvs: held, end: null };
+): AsyncGenerator<Uint8Array, void, void> {
+  if (range.kind !== "long") {
+    const messages = [...messagesOf(range.kvs)];
+    const last = messages.pop() ?? [];
+    for (const kvs of messages) {
+      yield encodeStreamPart({ kvs, end: null });
     }
-    held = kvs;
+    yield encodeStreamPart({ kvs: last, end: { header, more: range.more, count: range.count } });
+    return;
   }
-  yield { kvs: held ?? [], end: { header, more: all.more, count: all.count } };
+  let held: Uint8Array | null = null;
+  let sent = 0;
+  for await (const { bytes, valueOffsets } of range.laidOut(limit, layOutStreamPart)) {
+    if (valueOffsets.length > 0) {
+      if (held !== null) {
+        yield held;
+      }
+      held = bytes;
+      sent += valueOffsets.length;
+    }
+  }
+  // A stream has no filters, so only the limit can have left records out.
+  const count = range.count ?? sent;
+  const end = { header, more: count > sent, count };
+  yield held === null ? encodeStreamPart({ kvs: [], end }) : endStreamPart(held, end);
 }
 
 /** Splits records that are already in memory into batches of about one message each. */

@@ -54,12 +54,7 @@ import {
   type RangeReaderDependencies,
   type RangeReaderOptions,
 } from "../kv/range-reader.ts";
-import {
-  encodeRangeAnswer,
-  encodeStreamPart,
-  type RangeAnswer,
-  type RangePart,
-} from "../kv/range-response.ts";
+import { encodeRangeAnswer, type RangeAnswer } from "../kv/range-response.ts";
 import { checkStreamed, streamRange } from "../kv/range-stream.ts";
 import { RepairWait } from "../kv/repair-wait.ts";
 import { mainKeysOf, rowsReadByTxn, traceKeys, traceRows } from "../kv/traced-keys.ts";
@@ -121,7 +116,7 @@ export function createKvService(
       streamMethod(
         {
           ...KV.RangeStream,
-          response: { encode: (part: RangePart) => ({ finish: () => encodeStreamPart(part) }) },
+          response: { encode: (message: Uint8Array) => ({ finish: () => message }) },
         },
         (requests, context) => kv.rangeStream(requests, context),
       ),
@@ -247,7 +242,7 @@ class KvService {
   async *rangeStream(
     requests: AsyncIterable<etcdserverpb.RangeRequest>,
     context: RpcContext,
-  ): AsyncGenerator<RangePart, void, void> {
+  ): AsyncGenerator<Uint8Array, void, void> {
     const request = await onlyRequest(KV.RangeStream.name, requests);
     const translation = translationOf(context);
     const asked = toRangeRequest(request);

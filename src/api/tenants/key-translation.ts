@@ -16,7 +16,7 @@ import type {
 } from "../../state-machine/kv/commands/operations.ts";
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import { type KvRecord, leaseFields, leaseOf } from "../../state-machine/kv/commands/record.ts";
-import type { OpenRange } from "../../state-machine/kv/reading/range.ts";
+import type { LayOut, OpenRange } from "../../state-machine/kv/reading/range.ts";
 import { prefixBounds } from "../../state-machine/kv/rows/key-bounds.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { type Caller, type Tenant, tenantOfCaller } from "../../model/caller.ts";
@@ -141,10 +141,11 @@ export class TenantTranslation {
     return { ...range, kvs: this.#shownRecords(range.kvs) };
   }
 
-  shownPages<Range extends OpenRange>(range: Range): Range {
+  shownPages<Range extends Pick<OpenRange, "heads" | "laidOut">>(range: Range): Range {
     return {
       ...range,
-      pages: (limit: number) => mapPages(range.pages(limit), (record) => this.shownRecord(record)),
+      laidOut: (limit: number, layOut: LayOut) =>
+        range.laidOut(limit, (heads) => layOut(heads.map((head) => this.shownMessage(head)))),
       heads: (limit: number) => mapPages(range.heads(limit), (head) => this.shownMessage(head)),
     };
   }

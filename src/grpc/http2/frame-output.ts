@@ -218,7 +218,7 @@ export class FrameOutput {
     }
     this.#settleWrite();
     this.#onWritten();
-    if (this.#pendingBytes > 0 && !this.#isScheduled) {
+    if ((this.#pendingBytes > 0 || this.#callbacks.length > 0) && !this.#isScheduled) {
       this.flush();
     }
   };

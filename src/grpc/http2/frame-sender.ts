@@ -184,6 +184,10 @@ export class FrameSender {
     }
   }
 
+  afterWrite(callback: () => void): void {
+    this.#output.afterWrite(callback);
+  }
+
   /** Discards the unsent response data of a stream that was closed. */
   forget(stream: Http2Stream): void {
     this.#ready.delete(stream.id);

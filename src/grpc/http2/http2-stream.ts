@@ -51,6 +51,11 @@ export interface ResponseStream extends ResponseReader {
    */
   write(part: { readonly head: Uint8Array; readonly body: Uint8Array }): void;
   /**
+   * Calls back when the socket has sent everything that is in frames now, or when the connection
+   * has closed. Only if the stream is still open then may those bytes be modified.
+   */
+  afterWrite(callback: () => void): void;
+  /**
    * Ends the answer after everything written, with or without trailers. A client that is still
    * sending is told to stop.
    */
@@ -82,6 +87,7 @@ export interface StreamSender {
   respond(stream: Http2Stream, block: HeaderBlock): void;
   respondAndEnd(stream: Http2Stream, block: HeaderBlock): void;
   write(stream: Http2Stream, part: { readonly head: Uint8Array; readonly body: Uint8Array }): void;
+  afterWrite(callback: () => void): void;
   end(stream: Http2Stream, trailers: HeaderBlock | null): void;
 }
 
@@ -195,6 +201,10 @@ export class Http2Stream implements ResponseStream {
     if (this.isOpen) {
       this.#sender.write(this, part);
     }
+  }
+
+  afterWrite(callback: () => void): void {
+    this.#sender.afterWrite(callback);
   }
 
   end(trailers: HeaderBlock | null): void {

@@ -1,7 +1,7 @@
 import { checkStateKept } from "../../node.ts";
 import type { StateStore } from "../../state-machine/types.ts";
 import { StorageError, type Storage, type StorageErrorCode } from "../../storage/types.ts";
-import { getHead, type KeyValueView, postponeTails } from "../../model/key-value.ts";
+import { getHead, type KeyValueView, postponeTails, readEnds } from "../../model/key-value.ts";
 
 /**
  * The storage errors that affect only one read and are not reported to the process. `CLOSED` means
@@ -59,6 +59,7 @@ export function guardStateStore(dependencies: {
         getHead: (key) => guard(() => getHead(view, key)),
         getWrittenOnce:
           getWrittenOnce && ((request) => guard(() => getWrittenOnce.call(view, request))),
+        readEnds: (ends) => guard(() => readEnds(view, ends)),
         postponeTails: (read) => {
           const { result, readTails } = postponeTails(view, read);
           return { result, readTails: () => guard(readTails)?.catch(report) ?? null };

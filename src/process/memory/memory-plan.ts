@@ -66,7 +66,7 @@ export interface MemoryPlan {
   readonly heapBytes: number;
   /** The memory for RocksDB's memtables and block caches. */
   readonly databaseBytes: number;
-  /** The memory for log entries that are waiting to be applied. */
+  /** The memory for log entries that are waiting to be applied, and for places of large values. */
   readonly entryWindowBytes: number;
   /** The memory for the key-value state machine's cache of recent records. */
   readonly recordCacheBytes: number;

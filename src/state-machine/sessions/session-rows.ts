@@ -6,6 +6,7 @@ import {
   type KeyValueView,
   type KeyValueWrite,
   postponeTails,
+  readEnds,
   type RowRead,
   type RowsRequest,
 } from "../../model/key-value.ts";
@@ -179,6 +180,7 @@ export function hideSessionRows(store: StateStore): StateStore {
           const isOpen = range.end === null || isSessionKey(range.end);
           return view.scan(isOpen ? { ...range, end: SESSION_ROWS_START } : range);
         },
+        readEnds: (ends) => !ends.some(({ key }) => isSessionKey(key)) && readEnds(view, ends),
         postponeTails: (read) => postponeTails(view, read),
         close: () => view.close(),
       };

@@ -22,6 +22,7 @@ const DROPPED_MAX = 1024;
  */
 export class EntryWindow {
   readonly #bytesMax: number;
+  readonly #lentBytes: () => number;
   /**
    * The cached Raft log entries, oldest first. The slots of entries that were removed from the
    * front are set to undefined, so that their memory can be freed.
@@ -31,8 +32,13 @@ export class EntryWindow {
   #head = 0;
   #bytes = 0;
 
-  constructor(options: { readonly bytesMax: number }) {
+  /** `lentBytes` returns how much of `bytesMax` another cache uses at the moment. */
+  constructor(
+    options: { readonly bytesMax: number },
+    { lentBytes }: { readonly lentBytes: () => number } = { lentBytes: () => 0 },
+  ) {
     this.#bytesMax = options.bytesMax;
+    this.#lentBytes = lentBytes;
   }
 
   get bytes(): number {
@@ -54,7 +60,8 @@ export class EntryWindow {
       this.#entries.push(entry);
       this.#bytes += costOf(entry);
     }
-    while (this.#bytes > this.#bytesMax) {
+    const bytesMax = this.#bytesMax - this.#lentBytes();
+    while (this.#bytes > bytesMax) {
       this.#dropFirst();
     }
   }

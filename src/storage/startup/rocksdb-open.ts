@@ -73,7 +73,10 @@ export async function openStore(
     for (const file of deletedFiles) {
       db.deleteRange(rangeOfFile(file, state.log.generation));
     }
-    const window = new EntryWindow({ bytesMax: options.windowBytesMax });
+    const window = new EntryWindow(
+      { bytesMax: options.windowBytesMax },
+      { lentBytes: () => values.places.bytes },
+    );
     const sizes = new LogSizes();
     const termRuns = readLog({ db, files }, state, { window, sizes, values });
     const incompleteFiles = findIncompleteFiles({ db, files }, state.log.generation);

@@ -106,7 +106,7 @@ export class FrozenRows {
   }
 
   get(key: Uint8Array): Uint8Array | null {
-    this.#checkOpen();
+    this.checkOpen();
     const target = rowKey(this.#generation, key);
     const { journal } = this.#db;
     if (!journal.mayHaveWritten(target, this.#position)) {
@@ -133,7 +133,7 @@ export class FrozenRows {
   }
 
   getWrittenOnce({ keys, bytesMax }: RowsRequest): readonly RowRead[] {
-    this.#checkOpen();
+    this.checkOpen();
     return this.#db.getMany("state", {
       keys: keys.map((key) => rowKey(this.#generation, key)),
       bytesMax,
@@ -148,7 +148,7 @@ export class FrozenRows {
     range: ScanRange,
     rowOf: (key: Uint8Array, stored: Uint8Array) => KeyValue,
   ): readonly KeyValue[] {
-    this.#checkOpen();
+    this.checkOpen();
     const { limit, bytesMax = Number.POSITIVE_INFINITY, reverse = false } = range;
     const rows: KeyValue[] = [];
     let bytes = 0;
@@ -411,7 +411,7 @@ export class FrozenRows {
     this.#db.tombstoneRuns.add(run, this.#position);
   }
 
-  #checkOpen(): void {
+  checkOpen(): void {
     if (this.#isClosed) {
       throw createClosedError();
     }

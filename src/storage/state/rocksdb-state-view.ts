@@ -1,19 +1,23 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
-import type {
-  KeyValue,
-  KeyValueView,
-  Postponed,
-  RowHead,
-  RowRead,
-  RowsRequest,
-  ScanRange,
+import {
+  copyEnd,
+  type KeyValue,
+  type KeyValueView,
+  type Postponed,
+  type RowEnd,
+  type RowHead,
+  type RowRead,
+  type RowsRequest,
+  type ScanRange,
 } from "../../model/key-value.ts";
+import { rowKey } from "../key-layout.ts";
 import { FrozenRows } from "./frozen-rows.ts";
 import type { OpenReaders, Reader } from "../readers/open-readers.ts";
 import type { LogStore } from "../log/rocksdb-log.ts";
 import type { StorageError } from "../types.ts";
 import type { FilePin } from "../values/file-pins.ts";
+import type { KnownPlaces } from "../values/known-places.ts";
 import {
   placeOfRow,
   rowHead,
@@ -33,7 +37,9 @@ export class FrozenState implements Reader {
   readonly appliedIndex: LogIndex;
   readonly openedAtMs: number = performance.now();
   readonly #freeze: () => FrozenRows;
+  readonly #generation: number;
   readonly #files: ValueFiles;
+  readonly #places: KnownPlaces;
   readonly #readers: OpenReaders;
   readonly #pin: FilePin;
   #rows: FrozenRows;
@@ -57,9 +63,11 @@ export class FrozenState implements Reader {
 
   constructor(
     options: { readonly generation: number },
-    dependencies: LogStore & { readonly readers: OpenReaders },
+    dependencies: LogStore & { readonly readers: OpenReaders; readonly places: KnownPlaces },
   ) {
+    this.#generation = options.generation;
     this.#files = dependencies.files;
+    this.#places = dependencies.places;
     this.#readers = dependencies.readers;
     this.#freeze = (): FrozenRows => new FrozenRows(options, dependencies);
     this.#rows = this.#freeze();
@@ -163,7 +171,7 @@ export class FrozenState implements Reader {
   /**
    * Reads one row. If `postponed` is a list, the part of a large value that is stored in a separate
    * file (its tail) is added to that list instead of being read. The same holds for
-   * `getWrittenOnce` and `scan`.
+   * `getWrittenOnce`, `readEnds` and `scan`.
    */
   get(key: Uint8Array, postponed: Tail[] | null): Uint8Array | null {
     const row = this.#open().get(key);
@@ -189,6 +197,56 @@ export class FrozenState implements Reader {
       this.#readBytes += row?.byteLength ?? 0;
     }
     return rows;
+  }
+
+  /**
+   * Like `getWrittenOnce`, this prefers the live database to the snapshot, and so it may use the
+   * cached places. Only rows whose places are not cached are looked up.
+   */
+  readEnds(ends: readonly RowEnd[], postponed: Tail[] | null): boolean {
+    const rows = this.#open();
+    rows.checkOpen();
+    const known = ends.map(({ key, target }) => {
+      const place = this.#places.get(rowKey(this.#generation, key));
+      return place?.length === target.length ? place : null;
+    });
+    const keys = ends.filter((_, at) => known[at] === null).map(({ key }) => key);
+    const found =
+      keys.length === 0 ? [] : rows.getWrittenOnce({ keys, bytesMax: Number.MAX_SAFE_INTEGER });
+    let next = 0;
+    return ends.every((end, at) => {
+      this.#readBytes += end.target.length;
+      const place = known[at] ?? null;
+      if (place !== null) {
+        this.#readTail({ place, target: end.target }, postponed);
+        return true;
+      }
+      next += 1;
+      return this.#readEnd(end, found[next - 1] ?? null, postponed);
+    });
+  }
+
+  /** Reads the end of a row whose place was not cached. `live` is the row in the live database. */
+  #readEnd({ key, target }: RowEnd, live: Uint8Array | null, postponed: Tail[] | null): boolean {
+    const row = live ?? this.#rows.get(key);
+    const place = row !== null && this.#files.hasRows ? placeOfRow(row) : null;
+    if (place?.length !== target.length) {
+      return copyEnd(row === null ? null : wholeRow(row, { files: this.#files }), target);
+    }
+    // A row that only this snapshot still has may refer to a file that no other reader keeps.
+    if (live !== null) {
+      this.#places.set(rowKey(this.#generation, key), place);
+    }
+    this.#readTail({ place, target }, postponed);
+    return true;
+  }
+
+  #readTail(tail: Tail, postponed: Tail[] | null): void {
+    if (postponed === null) {
+      this.#files.readInto(tail.target, tail.place);
+    } else {
+      postponed.push(tail);
+    }
   }
 
   scan(range: ScanRange, postponed: Tail[] | null): readonly KeyValue[] {
@@ -265,6 +323,10 @@ export class RocksDbStateView implements KeyValueView {
 
   getWrittenOnce(request: RowsRequest): readonly RowRead[] {
     return this.#open().getWrittenOnce(request, this.#postponed);
+  }
+
+  readEnds(ends: readonly RowEnd[]): boolean {
+    return this.#open().readEnds(ends, this.#postponed);
   }
 
   scan(range: ScanRange): readonly KeyValue[] {

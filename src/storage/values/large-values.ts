@@ -9,6 +9,7 @@ import type { RocksDb, WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 import type { LogBounds } from "../store-state.ts";
 import type { StorageSpace } from "../types.ts";
 import { CopyPermits } from "./copy-permits.ts";
+import { KnownPlaces } from "./known-places.ts";
 import { rangeOfFile } from "./referring-rows.ts";
 import { StagedValues } from "./staged-values.ts";
 import { type Collected, ValueCollector } from "./value-collector.ts";
@@ -67,6 +68,7 @@ export interface AppendedValues {
  */
 export class LargeValues {
   readonly files: ValueFiles;
+  readonly places: KnownPlaces;
   readonly readers: OpenReaders = new OpenReaders();
   readonly permits: CopyPermits = new CopyPermits(this);
   readonly #db: RocksDb;
@@ -103,6 +105,7 @@ export class LargeValues {
     options: {
       readonly path: string;
       readonly volumeBytes: number;
+      readonly windowBytesMax: number;
       readonly hasValueFiles?: boolean;
     },
     { db }: { readonly db: RocksDb },
@@ -111,6 +114,7 @@ export class LargeValues {
     const files = new ValueFiles({ path, hasRows: hasValueFiles || readValuesSynced(db) !== null });
     const fileBytesMax = Math.min(FILE_BYTES_MAX, Math.max(FILE_BYTES_MIN, volumeBytes / 256));
     this.files = files;
+    this.places = new KnownPlaces({ bytesMax: files.hasRows ? options.windowBytesMax / 2 : 0 });
     this.#db = db;
     this.#fileBytesMax = fileBytesMax;
     this.#log = new ValueStream({ fileBytesMax }, { files });
@@ -281,6 +285,7 @@ export class LargeValues {
    * it only if no row refers to any file.
    */
   async removeAll(firstIndex: LogIndex): Promise<void> {
+    this.places.clear();
     await this.#collector.stop();
     for (const file of this.files.sizes.keys()) {
       if (!this.#isNeeded(file, firstIndex) && !this.#collector.isWriting(file)) {

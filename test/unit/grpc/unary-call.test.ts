@@ -12,7 +12,13 @@ import { DeadlineTimers } from "../../../src/utils/deadline.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { eventually } from "../../support/eventually.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
-import { REQUEST_BLOCK, TestConnection, frameBytes, uint32 } from "./http2/connection-harness.ts";
+import {
+  REQUEST_BLOCK,
+  TestConnection,
+  frameBytes,
+  nextIteration,
+  uint32,
+} from "./http2/connection-harness.ts";
 
 const MESSAGE_BYTES_MAX = 1000;
 /** :method POST, :scheme http, :path /. */
@@ -197,5 +203,55 @@ describe("a unary call's signal", () => {
     call.close();
 
     expect(signal.aborted).toBe(false);
+  });
+});
+
+describe("a part that the socket still holds", () => {
+  /** Sends the first of two parts to a socket that does not finish the write. */
+  async function sendFirstPart(): Promise<{
+    readonly opened: TestConnection;
+    readonly answering: Promise<boolean>;
+    readonly produced: readonly number[];
+  }> {
+    const { opened, call } = await openCall(new RequestMemory({ bytesMax: 1_000_000 }));
+    const produced: number[] = [];
+    async function* parts(): AsyncGenerator<Uint8Array, void, void> {
+      await nextIteration();
+      opened.socket.isStuck = true;
+      for (const number of [1, 2]) {
+        produced.push(number);
+        yield Buffer.alloc(40_000, number);
+      }
+    }
+    const noLimit = (): Disposable => ({ [Symbol.dispose]: () => undefined });
+    const answering = call.answerInParts({ byteLength: 80_000, parts: parts() }, noLimit);
+    await eventually(() => expect(produced).not.toEqual([]));
+    await opened.feed(
+      frameBytes({ type: FRAME.WINDOW_UPDATE }, uint32(80_000)),
+      frameBytes({ type: FRAME.WINDOW_UPDATE, streamId: 1 }, uint32(80_000)),
+    );
+    return { opened, answering, produced };
+  }
+
+  it("delays the next part, which may overwrite it", async () => {
+    const { opened, answering, produced } = await sendFirstPart();
+    expect(produced).toEqual([1]);
+
+    opened.socket.unstick();
+
+    expect([await answering, produced]).toEqual([true, [1, 2]]);
+  });
+
+  it.each(["resets the stream", "disconnects"])("is the last if the client %s", async (action) => {
+    const { opened, answering, produced } = await sendFirstPart();
+
+    if (action === "disconnects") {
+      opened.socket.destroy();
+    } else {
+      await opened.feed(frameBytes({ type: FRAME.RST_STREAM, streamId: 1 }, uint32(8)));
+      opened.socket.unstick();
+    }
+
+    expect([await answering, produced]).toEqual([false, [1]]);
   });
 });

@@ -3,8 +3,8 @@ import { toByteString } from "../../bytes.ts";
 import type { KvRange, KvRangeRequest } from "../commands/query.ts";
 import type { LargeDeletions } from "../rows/large-deletions.ts";
 import { latestKey } from "../rows/layout.ts";
-import { recordOf } from "../rows/record-rows.ts";
 import { decodeRecord, isReference, toKvRecord } from "../rows/stored-record.ts";
+import { withValues } from "../rows/value-reads.ts";
 import { hasBounds, recordBytes } from "./range.ts";
 import type { RecordCache } from "./record-cache.ts";
 
@@ -48,7 +48,9 @@ export function readOneRecord(
   if (head === null || source.deletions.deletionOf(key, head) !== null) {
     return resultOf(key, null, source);
   }
-  const record = recordOf(view, head);
+  const record = isReference(head)
+    ? (withValues(view, [{ key, record: head }])[0]?.record ?? head)
+    : head;
   cache.keep(keyString, record);
   return resultOf(key, record, source);
 }

@@ -4,6 +4,7 @@ import type { KvRangeRequest } from "../commands/query.ts";
 import {
   hasBounds,
   headPages,
+  laidOutPages,
   type OpenRange,
   type RangeSource,
   rangeSteps,
@@ -54,6 +55,8 @@ export async function openRange(
       pages: (limit) =>
         views.inLine(recordPages({ ...request, limit }, source, request.limit), view),
       heads: (limit) => views.inLine(headPages({ ...request, limit }, source), view),
+      laidOut: (limit, layOut) =>
+        views.inLine(laidOutPages({ ...request, limit }, source, layOut), view),
       close: release,
     };
   } catch (error) {

@@ -1,4 +1,4 @@
-import { assertNever } from "../../../utils/assert.ts";
+import { assert, assertNever } from "../../../utils/assert.ts";
 import { compareBytes } from "../../bytes.ts";
 import { whyNotValidKey } from "../commands/command-check.ts";
 import { COMPACTED_REVISION, FUTURE_REVISION } from "../commands/etcd-errors.ts";
@@ -7,7 +7,7 @@ import type { KvRangeRequest, KvRangeResult } from "../commands/query.ts";
 import type { KvRecord } from "../commands/record.ts";
 import { countAt, type CountedRecords } from "../counting/count-at.ts";
 import { keyAfter, type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
-import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../rows/pages.ts";
+import { PAGE_ROWS_MAX } from "../rows/pages.ts";
 import { wholeRecord } from "../rows/record-rows.ts";
 import {
   headAt,
@@ -24,6 +24,7 @@ import {
   type StoredRecord,
   toKvRecord,
 } from "../rows/stored-record.ts";
+import { byPageBytes, readValues, valueBytesOf, type WantedValue } from "../rows/value-reads.ts";
 import type { LatestRecords } from "./latest-records.ts";
 import type { ListedRows } from "./listed-rows.ts";
 import { type Order, placeIn, sortSteps } from "./sort-steps.ts";
@@ -43,8 +44,22 @@ export interface OpenRange {
   pages(limit: number): AsyncIterable<readonly KvRecord[]>;
   /** Like `pages`, but without the values, which is much faster if the values are long. */
   heads(limit: number): AsyncIterable<readonly KvHead[]>;
+  /**
+   * Like `pages`, but reads the values straight into the memory that `layOut` provides for each
+   * page. It loads the values of all the records that it returns.
+   */
+  laidOut(limit: number, layOut: LayOut): AsyncIterable<PageLayout>;
   close(): void;
 }
+
+/** A page of records in the caller's encoding, with room for the values. */
+export interface PageLayout {
+  readonly bytes: Uint8Array;
+  /** For each record, the offset of its value in `bytes`. */
+  readonly valueOffsets: readonly number[];
+}
+
+export type LayOut = (heads: readonly KvHead[]) => PageLayout;
 
 export interface KvHead extends Pick<KvRecord, "key"> {
   readonly createRevision: number;
@@ -210,15 +225,7 @@ function* byValueBytes(
   pages: Iterable<readonly LocatedRecord[]>,
 ): Generator<readonly LocatedRecord[], void, void> {
   for (const page of pages) {
-    let [start, bytes] = [0, 0];
-    for (const [at, { record }] of page.entries()) {
-      if (bytes >= PAGE_BYTES_MAX) {
-        yield page.slice(start, at);
-        [start, bytes] = [at, 0];
-      }
-      bytes += decodeHead(record).valueBytes;
-    }
-    yield page.slice(start);
+    yield* byPageBytes(page, valueBytesOf);
   }
 }
 
@@ -319,6 +326,44 @@ export function headPages(
     const answeredBytes = request.keysOnly ? 0 : valueBytes;
     return { key, createRevision, modRevision, version, lease, valueBytes: answeredBytes };
   });
+}
+
+/** Like `recordPages`, but writes the values into the pages that `layOut` has encoded. */
+export function* laidOutPages(
+  request: KvRangeRequest,
+  source: LongRangeSource,
+  layOut: LayOut,
+): Generator<PageLayout, void, void> {
+  for (const joined of matching(rowsOf(request, source), request, (row) => headOf(row, request))) {
+    for (const heads of byPageBytes(joined, ({ key, valueBytes }) => key.length + valueBytes)) {
+      const page = layOut(heads);
+      const { buffer, byteOffset } = page.bytes;
+      const wanted: WantedValue[] = [];
+      for (const [at, { key, record, valueBytes }] of heads.entries()) {
+        const offset = page.valueOffsets[at];
+        assert(offset !== undefined, "each value must have room in its page");
+        if (valueBytes > 0) {
+          const target = new Uint8Array(buffer, byteOffset + offset, valueBytes);
+          wanted.push({ key, record, target });
+        }
+      }
+      readValues(source.past().view, wanted);
+      yield page;
+    }
+  }
+}
+
+/** Returns a head that keeps its stored record, from which the value is read later. */
+function headOf({ key, record }: LocatedRecord, request: KvRangeRequest): KvHead & LocatedRecord {
+  const {
+    createRevision,
+    modRevision,
+    version,
+    lease,
+    valueBytes: storedBytes,
+  } = decodeHead(record);
+  const valueBytes = request.keysOnly ? 0 : storedBytes;
+  return { key, record, createRevision, modRevision, version, lease, valueBytes };
 }
 
 /** Lets a long range reuse the unchanged rows that were cached at earlier revisions. */

@@ -8,7 +8,8 @@ import {
   toStringBounds,
 } from "../rows/key-bounds.ts";
 import { PAGE_ROWS_MAX } from "../rows/pages.ts";
-import { latestRows, type LocatedRecord, recordsOf } from "../rows/records-at.ts";
+import { latestRows, type LocatedRecord } from "../rows/records-at.ts";
+import { byPageBytes, valueBytesOf, withValues } from "../rows/value-reads.ts";
 import { type LatestRecords, storedRecords } from "./latest-records.ts";
 import type { RecordCache } from "./record-cache.ts";
 
@@ -159,7 +160,8 @@ function* loadValues(
   heads: readonly LocatedRecord[],
   { view, cache, isCurrent }: RecentRecordsSource,
 ): RecordPages<void> {
-  for (const page of recordsOf(view, heads)) {
+  for (const rows of byPageBytes(heads, valueBytesOf)) {
+    const page = withValues(view, rows);
     for (const { key, record } of isCurrent() ? page : []) {
       cache.complete(toByteString(key), record);
     }

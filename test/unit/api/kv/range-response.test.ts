@@ -2,11 +2,11 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   encodeRangeAnswer,
-  encodeRecords,
+  partsLayOut,
   toKeyValue,
 } from "../../../../src/api/kv/range-response.ts";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
-import { leaseFields } from "../../../../src/state-machine/kv/commands/record.ts";
+import { leaseFields, leaseOf } from "../../../../src/state-machine/kv/commands/record.ts";
 import { toInt64 } from "../../../../src/utils/bytes.ts";
 
 const number = fc.maxSafeNat();
@@ -31,9 +31,13 @@ it("a list has the bytes that protobufjs writes", () => {
       expect(Buffer.from(encodeRangeAnswer({ header, kvs: records, more, count }))).toEqual(
         Buffer.from(RangeResponse.encode({ header, kvs, more, count }).finish()),
       );
-      expect(Buffer.from(encodeRecords(records))).toEqual(
-        Buffer.from(RangeResponse.encode({ kvs }).finish()),
+      const { bytes, valueOffsets } = partsLayOut()(
+        records.map((one) => ({ ...one, lease: leaseOf(one), valueBytes: one.value.length })),
       );
+      for (const [at, { value }] of records.entries()) {
+        bytes.set(value, valueOffsets[at]);
+      }
+      expect(Buffer.from(bytes)).toEqual(Buffer.from(RangeResponse.encode({ kvs }).finish()));
     }),
   );
 });
