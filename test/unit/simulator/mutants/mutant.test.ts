@@ -29,6 +29,7 @@ describe("the list of mutants", () => {
         "core",
         "membership",
         "read",
+        "early-read",
         "output",
         "storage",
         "state-machine",
