@@ -114,6 +114,7 @@ async function outage(
   const healedMs = performance.now();
   for (const link of links) {
     link.heal();
+    link.setDistance({ roundTripMs: ROUND_TRIP_MS });
   }
   await mirror.catchUp();
   const seconds = ((performance.now() - healedMs) / 1000).toFixed(1);
