@@ -35,7 +35,9 @@ export async function measureControlPlane(
   if (program === undefined) {
     throw new Error("set KUBE_APISERVER_BIN to the path of a kube-apiserver");
   }
-  const servers = subject.members().map(({ endpoint }) => `http://${endpoint}`);
+  const servers = subject
+    .members()
+    .map(({ endpoint }) => `http://${endpoint.replace("http://", "")}`);
   const plaintext = [`--etcd-servers=${servers.join(",")}`];
   await using server = await KubeApiServer.start(program, { address: null, files: {} }, plaintext);
   await exercise(server, { prefix: "warm-up", objects: Math.ceil(objects / 2) });
