@@ -80,7 +80,7 @@ async function exercise(
     latencies[verb].push(performance.now() - startedMs);
   };
   const events = await server.stream("GET", `${PATH}?watch=true&labelSelector=run%3D${prefix}`);
-  createInterface({ input: events }).on("line", (line) => {
+  const lines = createInterface({ input: events }).on("line", (line) => {
     const sentMs = Number(/"sentMs":"([\d.]+)"/.exec(line)?.[1]);
     latencies.watch.push(performance.now() - sentMs);
   });
@@ -105,8 +105,8 @@ async function exercise(
   };
   await Promise.all(Array.from({ length: CLIENTS }, work));
   await poll("the watch has shown all changes", () => latencies.watch.length >= 2 * objects);
-  events.socket.end();
-  events.on("error", () => events.destroy());
+  lines.close();
+  events.destroy();
   return latencies;
 }
 
