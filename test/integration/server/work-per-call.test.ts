@@ -10,9 +10,10 @@ const LIMITS = {
     leader: { bytes: 108_000, promises: 35, turns: 3.2, messages: 2.2 },
     follower: { bytes: 64_000, promises: 23, turns: 1.2, messages: 1.1 },
   },
+  // A get is confirmed beside the run loop, and so takes no turn.
   get: {
-    leader: { bytes: 46_000, promises: 14, turns: 2.2, messages: 1.1 },
-    follower: { bytes: 10_000, promises: 2.5, turns: 0.6, messages: 0.6 },
+    leader: { bytes: 46_000, promises: 11, turns: 0, messages: 1.1 },
+    follower: { bytes: 10_000, promises: 1.5, turns: 0, messages: 0.6 },
   },
 };
 const COUNT = 64;
@@ -29,9 +30,9 @@ it("keeps the work for a lone client's put and get within its limits", async () 
       for (const role of ROLES) {
         const limits: Readonly<Record<string, number>> = LIMITS[call][role];
         for (const [name, count] of Object.entries(reading[role])) {
-          const figure = expect.soft(count, `${call}, ${role}: ${name}`);
-          figure.toBeGreaterThan(0);
-          figure.toBeLessThanOrEqual(limits[name] ?? 0);
+          const [what, limit] = [`${call}, ${role}: ${name}`, limits[name] ?? -1];
+          expect.soft(count > 0, `${what} are counted`).toBe(limit > 0);
+          expect.soft(count, what).toBeLessThanOrEqual(limit);
         }
       }
     }
