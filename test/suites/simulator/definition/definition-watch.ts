@@ -40,7 +40,8 @@ export class DefinitionWatch implements Check {
   /** Members divide the log into different batches, so every index is compared. */
   stepped(life: Life): void {
     const rows = life.parts?.application?.rows ?? null;
-    if (life.parts === null || rows === null) {
+    // A member that has deleted its state to make room for a snapshot has no digests either.
+    if (life.parts === null || rows === null || life.storage.isStateMissing()) {
       return;
     }
     const applied = life.parts.machine.appliedIndex();
