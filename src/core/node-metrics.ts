@@ -152,7 +152,7 @@ export class NodeMetrics {
     });
     this.pacedBatchesTotal = new Counter({
       name: "raft_paced_batches_total",
-      help: "Always 0, because the leader no longer delays writes. It is kept for existing dashboards",
+      help: "Always 0, because the leader does not delay writes. It exists for dashboards that use it",
       registers,
     });
     this.ticksMissedTotal = new Counter({

@@ -17,7 +17,7 @@ export interface HistoryHold {
 
 /** A hold as members store and exchange it. */
 export interface SharedHold extends HistoryHold {
-  /** Of two holds with the same name, the one with the higher version is the later one. */
+  /** A hold replaces another hold with the same name if its version is higher. */
   readonly version: number;
   /** The time since the reader's last call. Ages, unlike times, need no agreement of the clocks. */
   readonly ageMs: number;

@@ -53,7 +53,7 @@ interface Round {
 /**
  * Confirms linearizable reads beside the run loop, which stands still during each sync. The rounds
  * use the messages of ReadIndex with a context of their own, and members answer them on arrival.
- * Those messages never reach the algorithm, so they reset no election timer and are no sign of
+ * Early messages never reach the algorithm, so they reset no election timer and are no sign of
  * life. `docs/decisions/reads.md` has the safety argument.
  */
 export class EarlyReads {
