@@ -172,10 +172,12 @@ describe("the users of a cluster", () => {
 
     await setMode(AuthMode.AUTH_MODE_REQUIRE, 1);
     await setMode(AuthMode.AUTH_MODE_UNSPECIFIED, 3);
-    expect((await cluster.node(2).status()).auth).toMatchObject({
-      mode: AuthMode.AUTH_MODE_REQUIRE,
-      managed: false,
-    });
+    // The status is the member's own view, which may be behind that of the member that was asked.
+    await cluster.until(
+      "member 2 has applied the change",
+      async () => (await cluster.node(2).status()).auth?.managed === false,
+    );
+    expect((await cluster.node(2).status()).auth?.mode).toBe(AuthMode.AUTH_MODE_REQUIRE);
     await expect(put(null, "a")).rejects.toMatchObject(NOBODY);
   });
 
