@@ -56,6 +56,12 @@ const RESUME_SHARE = 1 / 4;
 /** Asking for the free space starts a new measurement if the last one is older than this. */
 const MEASURE_AFTER_MS = 500;
 /**
+ * A measurement asks for the size of every file, so a folder with many files is measured less often
+ * while it has room, such as every 3 s with 600 files. The store's writes are counted meanwhile.
+ */
+const MEASURE_AFTER_MS_PER_FILE = 5;
+const MEASURE_AFTER_MS_MAX = 5000;
+/**
  * When disk usage is estimated, each byte written to RocksDB counts this many times: it goes first
  * to the write-ahead log, and later to a table file.
  */
@@ -72,6 +78,7 @@ const MANIFEST_SHARE_MAX = 1 / 2;
 const INODES_LOW = 100;
 
 interface Measurement {
+  readonly fileCount: number;
   readonly usedBytes: number;
   /** The part of `usedBytes` that the write-ahead log takes. */
   readonly writeAheadLogBytes: number;
@@ -169,7 +176,7 @@ export class SpaceWatch {
    * know about RocksDB's compactions.
    */
   get space(): StorageSpace {
-    if (performance.now() - this.#measuredAtMs > MEASURE_AFTER_MS) {
+    if (performance.now() - this.#measuredAtMs > this.#measureAfterMs) {
       this.#remeasure();
     }
     return {
@@ -247,6 +254,12 @@ export class SpaceWatch {
 
   get #freeBytes(): number {
     return Math.max(0, this.#measured.freeBytes - this.#writtenBytes);
+  }
+
+  get #measureAfterMs(): number {
+    const hasRoom = this.#freeBytes > 2 * this.#marginBytes;
+    const forFilesMs = hasRoom ? this.#measured.fileCount * MEASURE_AFTER_MS_PER_FILE : 0;
+    return Math.min(Math.max(MEASURE_AFTER_MS, forFilesMs), MEASURE_AFTER_MS_MAX);
   }
 
   #remeasure(): void {
@@ -355,7 +368,8 @@ async function measure(
   let usedBytes = 0;
   let writeAheadLogBytes = 0;
   let manifestBytes = 0;
-  for (const name of await readdir(path)) {
+  const names = await readdir(path);
+  for (const name of names) {
     const bytes = await sizeOf(join(path, name));
     usedBytes += bytes;
     writeAheadLogBytes += name.endsWith(WRITE_AHEAD_LOG_SUFFIX) ? bytes : 0;
@@ -367,7 +381,15 @@ async function measure(
     Math.max(0, Math.min(diskBytesMax, claimBytes ?? Infinity) - usedBytes),
   );
   const freeInodes = files > 0 ? ffree : Infinity;
-  return { usedBytes, writeAheadLogBytes, manifestBytes, freeBytes, diskFreeBytes, freeInodes };
+  return {
+    fileCount: names.length,
+    usedBytes,
+    writeAheadLogBytes,
+    manifestBytes,
+    freeBytes,
+    diskFreeBytes,
+    freeInodes,
+  };
 }
 
 /** Returns the size of a file, or 0 if RocksDB has deleted it since the folder was listed. */
