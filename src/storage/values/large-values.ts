@@ -197,6 +197,8 @@ export class LargeValues {
   async discard(generation: number): Promise<void> {
     const stage = this.#stages.get(generation);
     await stage?.close();
+    // The cache also has the places of the snapshot's rows, and must not outlive their files.
+    this.places.clear();
     for (const file of stage?.files ?? []) {
       this.files.discard(file);
     }
