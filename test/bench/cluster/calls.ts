@@ -26,12 +26,15 @@ export interface OperationSettings extends Work {
   readonly isAlone: boolean;
   /** In the one thread of Node.js, the events of watches would hold up the answers to the calls. */
   readonly isGoOnly: boolean;
+  /** The number of further clients that keep putting meanwhile. Their calls are not counted. */
+  readonly writers: number;
 }
 
 export const OPERATION_NAMES = [
   "put",
   "get",
   "mixed",
+  "get-beside-puts",
   "overwrite",
   "overwrite-4k",
   "overwrite-16k",
@@ -54,6 +57,7 @@ const TOGETHER: Omit<OperationSettings, "title" | "calls"> = {
   clientCounts: [1, 16, 64, 256, 1000],
   isAlone: false,
   isGoOnly: false,
+  writers: 0,
 };
 const ALONE: typeof TOGETHER = {
   ...TOGETHER,
@@ -72,6 +76,13 @@ export const OPERATIONS: Readonly<Record<Operation, OperationSettings>> = {
   },
   get: { ...TOGETHER, title: "linearizable gets of 256 B", calls: ["get"] },
   mixed: { ...TOGETHER, title: "as many gets as puts", calls: ["put", "get"] },
+  "get-beside-puts": {
+    ...ALONE,
+    title: "linearizable gets of 256 B beside four writers, whose work is in the CPU time",
+    calls: ["get"],
+    clientCounts: [1],
+    writers: 4,
+  },
   overwrite: { ...ALONE, title: "puts of 256 B that overwrite 20,000 keys", calls: ["put"] },
   "overwrite-4k": {
     ...ALONE,

@@ -5,6 +5,7 @@
  *
  *     --only put,get,...   what is measured; all of them:
  *                            put, get, mixed  256 B; half of the puts to new keys
+ *                            get-beside-puts  one client's gets beside four clients' puts
  *                            overwrite        puts of 256 B that overwrite 20,000 keys
  *                            overwrite-4k     the same with 4,000 B, and overwrite-16k with
  *                                             16,000 B

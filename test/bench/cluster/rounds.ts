@@ -89,21 +89,32 @@ async function measure(
   const members = [leader, ...subject.members().filter(({ pid }) => pid !== leader.pid)];
   const before = members.map(({ pid }) => cpuSeconds(pid) ?? Number.NaN);
   const writtenBefore = writtenBytes(leader.pid);
-  const result = await runLoad(load.generator, {
-    work: OPERATIONS[operation],
+  const work = OPERATIONS[operation];
+  const measured = {
+    work,
     endpoints: (load.target === "leader" ? [leader] : members).map(({ endpoint }) => endpoint),
     clients,
     connections: connectionsFor(clients),
     seconds,
     warmupSeconds: WARMUP_SECONDS,
     run,
-  });
+  };
+  const writing = {
+    ...measured,
+    work: { ...work, calls: ["put"] as const },
+    clients: work.writers,
+  };
+  const [result, written] = await Promise.all([
+    runLoad(load.generator, measured),
+    work.writers === 0 ? null : runLoad(load.generator, writing),
+  ]);
   const memberCpuUs = members.map(
     ({ pid }, at) =>
       (((cpuSeconds(pid) ?? Number.NaN) - (before[at] ?? Number.NaN)) / result.sent) * 1e6,
   );
   return {
     ...result,
+    failures: result.failures + (written?.failures ?? 0),
     memberCpuUs,
     leaderMib: memoryMib(leader.pid)?.now ?? Number.NaN,
     writtenKb: (writtenBytes(leader.pid) - writtenBefore) / result.sent / 1000,
