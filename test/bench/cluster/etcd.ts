@@ -19,7 +19,7 @@ interface ClusterOptions {
  * The largest that etcd's documentation suggests. By default it refuses all writes after 2 GiB of
  * history, which a long run fills.
  */
-const QUOTA_BYTES = 8 * 1024 ** 3;
+export const QUOTA_BYTES: number = 8 * 1024 ** 3;
 
 const PROMOTION_MS_MAX: number = 30 * 60_000;
 

@@ -18,6 +18,11 @@ const MEGABYTE = 1_000_000;
 const VALUE_BYTES_MIN = 10_000;
 const VALUE_BYTES_SPREAD = 10_001;
 const VALUE_BYTES_MEAN = 15_000;
+/** `fill` writes all of its keys in this range. */
+export const FILLED_RANGE: { readonly key: Buffer; readonly rangeEnd: Buffer } = {
+  key: Buffer.from("join/"),
+  rangeEnd: Buffer.from("join0"),
+};
 const WRITERS = 32;
 const PUT_PAUSE_MS = 50;
 const PUT_MS_MAX = 120_000;
@@ -37,11 +42,10 @@ export interface JoinFigures {
 /** Writes `megabytes` of values, and then adds a member while one client keeps writing. */
 export async function measureJoin(subject: Subject, megabytes: number): Promise<JoinFigures> {
   const leader = await subject.leader();
-  const keys = Math.ceil((megabytes * MEGABYTE) / VALUE_BYTES_MEAN);
-  const connection = openSession(leader);
+  const connection = openSession(leader.endpoint);
   const joined = new AbortController();
   try {
-    await fill(connection, keys);
+    const keys = await fill(connection, megabytes);
     // Otherwise the new member's syncs would wait for what was written before it started.
     execFileSync("sync");
     const cpuBefore = cpuSeconds(leader.pid) ?? Number.NaN;
@@ -107,14 +111,16 @@ async function countKeys({ endpoint }: SubjectMember): Promise<number | null> {
   if (connection === null) {
     return null;
   }
-  const range = { key: Buffer.from("join/"), rangeEnd: Buffer.from("join0"), countOnly: true };
+  const range = { ...FILLED_RANGE, countOnly: true };
   const request = etcdserverpb.RangeRequest.encode(range).finish();
   const { message } = await connection.unary("/etcdserverpb.KV/Range", request);
   connection.close();
   return message === null ? null : etcdserverpb.RangeResponse.decode(message).count;
 }
 
-async function fill(connection: ClientHttp2Session, keys: number): Promise<void> {
+/** Writes about `megabytes` of values, and returns the number of keys. */
+export async function fill(connection: ClientHttp2Session, megabytes: number): Promise<number> {
+  const keys = Math.ceil((megabytes * MEGABYTE) / VALUE_BYTES_MEAN);
   let next = 0;
   const write = async (): Promise<void> => {
     while (next < keys) {
@@ -127,6 +133,7 @@ async function fill(connection: ClientHttp2Session, keys: number): Promise<void>
     }
   };
   await Promise.all(Array.from({ length: WRITERS }, write));
+  return keys;
 }
 
 /** Returns the time of the slowest put in milliseconds. */
@@ -152,7 +159,7 @@ async function put(
 }
 
 /** The lean client of the other measurements cannot send more than one frame. */
-function openSession({ endpoint }: SubjectMember): ClientHttp2Session {
+export function openSession(endpoint: string): ClientHttp2Session {
   const ca = authorityOf(endpoint);
   const url = endpoint.startsWith(TLS_SCHEME)
     ? endpoint

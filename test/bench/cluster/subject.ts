@@ -58,8 +58,12 @@ const PUT: Probe = {
 };
 
 /** Waits until a put, or another write, is acknowledged there. */
-export async function waitForPut(endpoint: string, { path, request }: Probe = PUT): Promise<void> {
-  await settle(`a put at ${endpoint}`, async () => {
+export async function waitForPut(
+  endpoint: string,
+  { path, request }: Probe = PUT,
+  waitMs: number = SETTLE_MS_MAX,
+): Promise<void> {
+  const write = async (): Promise<Uint8Array | null> => {
     const connection = await connect(endpoint).catch(() => null);
     if (connection === null) {
       return null;
@@ -67,5 +71,6 @@ export async function waitForPut(endpoint: string, { path, request }: Probe = PU
     const answer = await connection.unary(path, request);
     connection.close();
     return answer.message;
-  });
+  };
+  await settle(`a put at ${endpoint}`, write, waitMs);
 }
