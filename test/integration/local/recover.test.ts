@@ -16,6 +16,12 @@ it("a local cluster that lost two of three volumes goes on with the third", asyn
   const raftctl = await RaftctlProcess.create(SPEC);
   await done(raftctl, "local", "up", "-f", raftctl.manifest, "--detach", "--timeout=600");
   await done(raftctl, "kv", "put", "key", "value");
+  // The two others are enough to acknowledge the put, and their volumes will be lost.
+  const survivor = `--endpoint=127.0.0.1:${(await raftctl.ready()).state.ports["1"]?.client}`;
+  await eventually(async () => {
+    const { stdout } = await done(raftctl, "kv", "get", "key", "--serializable", survivor);
+    expect(stdout).toBe("value\n");
+  });
   const healthy = await raftctl.run("recover", "it", "--from", "it-1", "--yes");
   expect(healthy).toMatchObject({ code: 1, stderr: expect.stringContaining("has a leader") });
   await done(raftctl, "local", "stop", "it");

@@ -102,6 +102,17 @@ function withoutPeculiar({ end, text }: EtcdctlAnswer): EtcdctlAnswer {
   };
 }
 
+/** Calls that a member answers from its own state, without asking how far the cluster is. */
+const LOCAL_CALL = /^watch |--consistency=s/;
+
+async function untilAllHaveApplied(cluster: RaftCluster): Promise<void> {
+  const statuses = () => Promise.all([...cluster.nodes.values()].map((node) => node.status()));
+  const committed = Math.max(...(await statuses()).map(({ commitIndex }) => commitIndex));
+  await cluster.until(`all members have applied index ${committed}`, async () => {
+    return (await statuses()).every(({ appliedIndex }) => appliedIndex >= committed);
+  });
+}
+
 /** Fails unless a call does what the table says, or else the same as beside a real etcd. */
 export async function compareCall(
   row: EtcdctlCall,
@@ -116,6 +127,9 @@ export async function compareCall(
   if (/\{follower\}/.test(row.call)) {
     const leader = await cluster.leader();
     person.name("follower", String((leader % 3) + 1));
+  }
+  if (LOCAL_CALL.test(row.call)) {
+    await untilAllHaveApplied(cluster);
   }
   if (row.own === undefined) {
     const [answer, wanted] = await Promise.all([person.type(row), besidePerson.type(row)]);

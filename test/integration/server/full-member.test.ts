@@ -83,6 +83,11 @@ describe("three members of which one is short of space", () => {
     for (const key of ["kept", "gone-1", "gone-2", `gone-${SMALL}`]) {
       await cluster.put(1, key, "value");
     }
+    for (const nodeId of [2, SMALL]) {
+      await cluster.until(`node ${nodeId} has the key that it is to read`, async () => {
+        return (await cluster.get(nodeId, "kept")) === "value";
+      });
+    }
     await leave(SHORT_MIB);
 
     await calls.expectPuts([1, 2, SMALL], NO_SPACE);

@@ -38,6 +38,19 @@ async function listForAll(nodes: RaftCluster, ids: string): Promise<void> {
   await Promise.all([...nodes.nodes.keys()].map((nodeId) => abandon(nodes, nodeId, ids)));
 }
 
+/** A write is acknowledged once a majority has it, and this member need not be among them. */
+async function applied(
+  nodes: RaftCluster,
+  nodeId: number,
+  key: string,
+  value: string,
+): Promise<void> {
+  await nodes.until(`node ${nodeId} has applied "${key}"`, async () => {
+    // The client port of a member that has just started may still be closed.
+    return (await nodes.get(nodeId, key).catch(() => null)) === value;
+  });
+}
+
 describe("a cluster that has lost its quorum for good", () => {
   it("goes on with one survivor and all that it has, and grows again", async () => {
     const nodes = await started(5);
@@ -46,9 +59,7 @@ describe("a cluster that has lost its quorum for good", () => {
       await nodes.put(leader, `key ${at}`, `value ${at}`);
     }
     const [survivor = 0, ...lost] = [1, 2, 3, 4, 5].filter((nodeId) => nodeId !== leader);
-    await nodes.until("the survivor has every write", async () => {
-      return (await nodes.get(survivor, "key 19")) === "value 19";
-    });
+    await applied(nodes, survivor, "key 19", "value 19");
     expect(await recover(nodes.node(survivor))).toBe(false);
 
     // Appended by both survivors, and never committed: it would add a member that does not exist.
@@ -81,6 +92,7 @@ describe("a cluster that has lost its quorum for good", () => {
     for (let at = 0; at < 20; at += 1) {
       expect(await nodes.get(8, `key ${at}`)).toBe(`value ${at}`);
     }
+    await applied(nodes, survivor, "after", "recovery");
     const grown = await nodes.node(survivor).status();
     expect(grown.members.filter(({ voter }) => voter).map(({ nodeId }) => nodeId)).toEqual([
       survivor,
@@ -94,6 +106,7 @@ describe("a cluster that has lost its quorum for good", () => {
     async () => {
       const nodes = await started(3);
       await nodes.put(1, "key", "value");
+      await applied(nodes, 2, "key", "value");
       await listForAll(nodes, "earlier\ntest\n");
       await withdrawn(nodes, [1, 2, 3]);
 
@@ -119,6 +132,7 @@ describe("a cluster that has lost its quorum for good", () => {
       await listForAll(nodes, "");
       await followRestarts(nodes, [1, 2, 3]);
       await nodes.put(1, "key", "later value");
+      await applied(nodes, 2, "key", "later value");
 
       await listForAll(nodes, "test\n");
       await withdrawn(nodes, [1, 2, 3]);

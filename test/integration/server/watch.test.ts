@@ -84,6 +84,7 @@ async function revisionAt(nodeId: number): Promise<number> {
 
 it("every member tells every event once and in order, while each of them is killed", async () => {
   await put("first", "1");
+  await cluster.until("node 1 has the put", async () => (await cluster.get(1, "first")) === "1");
   const from = await revisionAt(1);
   const watches = NODES.map((nodeId) => new ResumingWatch(nodeId, from));
   const restarting = (async () => {
