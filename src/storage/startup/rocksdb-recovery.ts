@@ -53,7 +53,7 @@ export async function cutTornEntries(
   ];
   store.db.write(operations, { sync: true });
   logger.warn(
-    "a power failure tore values that were never synced: the log is cut off there, no acknowledged write is lost",
+    "a crash or power failure tore values that were never synced: the log is cut off there, no acknowledged write is lost",
     { firstIndex: torn, lastIndex: state.log.lastIndex },
   );
   return next;
