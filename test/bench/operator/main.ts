@@ -5,6 +5,7 @@
  *
  *     --clusters N   1000          --members N   3
  *     --program FILE   the raft-operator.js of another build
+ *     --runtime FLAG   an option for the operator's Node.js, such as a heap limit; repeatable
  *     --seconds N    120, after every cluster is ready and the operator has calmed down
  *
  * Exit codes: 0, 1 where the clusters do not get ready or the operator ends, 64 for wrong options.
@@ -34,6 +35,7 @@ const { values } = parseArgs({
     members: { type: "string", default: "3" },
     seconds: { type: "string", default: "120" },
     program: { type: "string", default: BUILT },
+    runtime: { type: "string", multiple: true, default: [] },
   },
 });
 
@@ -122,6 +124,7 @@ try {
   operator = spawn(
     process.execPath,
     [
+      ...values.runtime,
       values.program,
       `--kubeconfig=${kubeconfig}`,
       "--default-node-image=localhost/node:1",
