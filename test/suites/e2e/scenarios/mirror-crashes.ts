@@ -77,7 +77,7 @@ async function crashEverywhere(bench: MirrorBench): Promise<void> {
   await step("a disarmed alarm comes back, until the RaftMirror is deleted", async () => {
     await etcd.etcdctl("alarm", "disarm");
     await waitFor("the alarm", WAIT_MAX_MS, async () => (await isFenced(etcd)) || null);
-    const wayBack = blockWith("docs/operating/migration.md", "alarm disarm");
+    const wayBack = blockWith("docs/operating/promotion.md", "alarm disarm");
     await bench.run(wayBack.replaceAll("etcdctl", etcd.etcdctlLine));
     check((await etcd.client.put("back")) === "OK", "there is no way back");
   });

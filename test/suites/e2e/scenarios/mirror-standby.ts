@@ -17,6 +17,7 @@ import { blockWith, MirrorBench, WITH_USERS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 
 const PAGE = "docs/operating/standby.md";
+const ROLLBACK_PAGE = "docs/operating/promotion.md";
 const SPEC = { ...WITH_USERS, replicas: 1, auth: { mode: "Require", namespaceSelector: {} } };
 
 /** Two namespaces stand for the page's two Kubernetes clusters. */
@@ -44,14 +45,14 @@ export const MIRROR_STANDBY: Scenario = {
 };
 
 /** Runs the page's block that contains the text, with a kubectl context for each site. */
-function follow({ east, west }: Sites, text: string): Promise<string> {
+function follow({ east, west }: Sites, text: string, page = PAGE): Promise<string> {
   const current = (field: string): string =>
     `--${field}="$(kubectl config view --minify --output='jsonpath={.contexts[0].context.${field}}')"`;
   const contexts = Object.entries({ east, west }).map(
     ([name, { namespace }]) =>
       `kubectl config set-context ${name} --namespace=${namespace} ${current("cluster")} ${current("user")}`,
   );
-  const block = blockWith(PAGE, text).replace(
+  const block = blockWith(page, text).replace(
     /endpoints: \[.*?\]/,
     `endpoints: ["https://demo-client.${east.namespace}.svc:2379"]`,
   );
@@ -147,7 +148,7 @@ async function failOver(sites: Sites): Promise<void> {
   await context.step("the primary returns, is fenced, and is reopened by hand", async () => {
     await patchSpec(context, east.ref("demo"), { suspend: false });
     await east.run("kubectl wait --for=condition=Closed raft/demo --timeout=3m");
-    await follow(sites, "delete raftmirror from-east");
+    await follow(sites, "delete raftmirror from-east", ROLLBACK_PAGE);
     const client = await east.connect("demo", "app");
     check((await client.put("back")) === "OK", "the primary is still closed");
   });

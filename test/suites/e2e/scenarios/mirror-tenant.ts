@@ -3,6 +3,7 @@ import { blockWith, MirrorBench, WITH_USERS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 
 const PAGE = "docs/operating/moving-tenants.md";
+const ROLLBACK_PAGE = "docs/operating/promotion.md";
 
 export const MIRROR_TENANT: Scenario = {
   name: "mirrors: a tenant moves to another cluster",
@@ -13,9 +14,9 @@ export const MIRROR_TENANT: Scenario = {
 };
 
 async function moveTenant(bench: MirrorBench): Promise<void> {
-  const follow = (what: string, text: string): Promise<string> =>
+  const follow = (what: string, text: string, page = PAGE): Promise<string> =>
     bench.context.step(what, () =>
-      bench.run(blockWith(PAGE, text).replaceAll(/team-a|databases/g, bench.namespace)),
+      bench.run(blockWith(page, text).replaceAll(/team-a|databases/g, bench.namespace)),
     );
   await Promise.all(
     ["shared", "second"].map((name) => bench.createCluster(name, { ...WITH_USERS, replicas: 1 })),
@@ -37,6 +38,6 @@ async function moveTenant(bench: MirrorBench): Promise<void> {
   check((await to.keys()).includes("first"), "the initial copy lacks a key");
   check((await neighbour.put("a")) === "OK", "the fence has stopped another tenant");
 
-  await follow("the way back", "delete raftmirror vc1");
+  await follow("the way back", "delete raftmirror vc1", ROLLBACK_PAGE);
   check((await from.put("back")) === "OK", "the old tenant is still closed");
 }
