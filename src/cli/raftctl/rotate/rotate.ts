@@ -27,8 +27,12 @@ const BEFORE_REVOKING: Readonly<Record<Credential, string>> = {
   "members-ca":
     "Update every copy of ca.crt, and restart the clients that read it only when they start. kube-apiserver is one of them.",
   "users-ca":
-    "Update every copy of a client certificate, and restart the clients that read theirs only when they start. Have Kamaji or cert-manager sign their certificates again.",
+    "Update every copy of a client certificate, and restart the clients that read theirs only when they start. Have cert-manager issue its certificates again.",
 };
+
+/** Kamaji watches its user's Secret, which changes when either CA is rotated. */
+const KAMAJI_ADVICE =
+  "If you use Kamaji, it updates and restarts its control planes by itself. Wait until every TenantControlPlane is Ready.";
 
 const AFTER_A_LEAK: Readonly<Record<Credential, string>> = {
   "admin-token":
@@ -162,6 +166,7 @@ function describe(context: CommandContext, cluster: RaftCluster): readonly strin
       stepLine(rotation),
       "The rotation is NOT finished. The Secrets have the new credentials, so prepare the clients now:",
       ...credentials.map((credential) => `- ${BEFORE_REVOKING[credential]}`),
+      ...(credentials.some((one) => one !== "admin-token") ? [`- ${KAMAJI_ADVICE}`] : []),
       `Then run: ${againLine(context, cluster)} --continue`,
     ];
   }
