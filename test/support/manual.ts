@@ -82,6 +82,10 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "--encryption-key backup.key":
     "needs that key; test/integration/local/backup-encryption.test.ts runs such commands",
   "age --decrypt": "needs a file of that name; the same test decrypts one with age",
+  "raftbackup/demo-now": "needs a bucket; the scenario of the production page makes such a backup",
+  "trial-restore demo": "needs scheduled backups; unit tests run the command",
+  "restore demo --to-time":
+    "needs a continuous backup of that second; a scenario restores a new cluster to a time",
   "from-gardener":
     "needs files of k3s and Gardener; test/integration/local/snapshot-files.test.ts packs its own",
   "zstd -dc": "needs zstd; the same test uses other pipes",

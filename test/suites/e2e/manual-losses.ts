@@ -9,43 +9,45 @@ import { GREETING, type Reader } from "./manual-reader.ts";
 import { forThisCluster } from "./manual-shell.ts";
 import { check } from "./scenario.ts";
 
-const [PAGE] = PAGES.losses;
 const BACKUP = "last-night";
 const NOTICED_MAX_MS = 300_000;
 
 /** Causes a loss, calls `follow` for the commands of its section, and checks what the page says. */
 type Loss = (reader: Reader, follow: () => Promise<void>) => Promise<void>;
 
-/** By the headings of the page, in its order. */
+/**
+ * The losses by the headings of their sections, in the order in which they happen. The member
+ * `demo-1` is replaced before the recovery and the restore, which may give the pods other names.
+ */
 const LOSSES: Readonly<Record<string, Loss>> = {
   "What did you lose?": (_reader, follow) => follow(),
-  "A volume": async (reader, follow) => {
+  "Replace a member": async (reader, follow) => {
     const idOf = ({ status }: RaftCluster): string | undefined =>
       status?.members?.find(({ ordinal }) => ordinal === 1)?.nodeID;
     const before = idOf(await waitReady(reader.context, reader.demo));
     await follow();
     await until(reader, "another member", (found) => (idOf(found) ?? before) !== before);
   },
-  "The majority": async (reader, follow) => {
+  "Recover from a lost quorum": async (reader, follow) => {
     const before = await whatClientsNeed(reader);
     await destroyVolumes(reader, [0, 2]);
     await follow();
     await checkEarlierFolder(reader);
     check((await whatClientsNeed(reader)) === before, "the address or the CA has changed");
   },
-  Everything: async (reader, follow) => {
+  "Restore in place": async (reader, follow) => {
     const before = await whatClientsNeed(reader);
     await put(reader.context, reader.demo, { ...GREETING, value: "not in the backup" });
     await destroyVolumes(reader, [0, 1, 2]);
     await follow();
     await checkEarlierFolder(reader);
-    // The next section creates the cluster again, which looks at every volume that is left.
+    // The next loss creates the cluster again, which looks at every volume that is left.
     const { status } = await waitReady(reader.context, reader.demo, NOTICED_MAX_MS);
     const old = status?.abandoned?.volumes.map(({ name }) => name) ?? [];
     await reader.run(`kubectl delete pvc ${old.join(" ")}`);
     check((await whatClientsNeed(reader)) === before, "the address or the CA has changed");
   },
-  "The wrong `kubectl delete`": async (reader, follow) => {
+  "Undo an accidental `kubectl delete`": async (reader, follow) => {
     const readCa = (): Promise<string> =>
       reader.run(String.raw`kubectl get secret/demo-tls --output=jsonpath='{.data.ca\.crt}'`);
     const before = await readCa();
@@ -54,7 +56,7 @@ const LOSSES: Readonly<Record<string, Loss>> = {
     await follow();
     check((await readCa()) === before, "the CA has changed");
   },
-  "Yesterday's data": async (reader, follow) => {
+  "Restore beside the original": async (reader, follow) => {
     await put(reader.context, reader.demo, { ...GREETING, value: "a mistake" });
     await follow();
   },
@@ -63,12 +65,15 @@ const LOSSES: Readonly<Record<string, Loss>> = {
 /** One loss after another. After each, the cluster is whole and has the value of the backup. */
 export async function followLosses(reader: Reader): Promise<void> {
   const { context, demo, run } = reader;
-  const blocks = readCommands(PAGE, "kubernetes");
+  const blocks = PAGES.losses.flatMap((page) => readCommands(page, "kubernetes"));
   const headings = [...new Set(blocks.map(({ heading }) => heading))];
-  check(isDeepStrictEqual(headings, Object.keys(LOSSES)), `${PAGE} has other sections`);
+  check(
+    isDeepStrictEqual(headings.toSorted(), Object.keys(LOSSES).toSorted()),
+    `the pages have commands in other sections: ${headings.join(", ")}`,
+  );
   await context.step("a backup", () => backUpToVolume(context, demo, BACKUP));
   for (const [heading, loss] of Object.entries(LOSSES)) {
-    await context.step(`${PAGE}: ${heading}`, async () => {
+    await context.step(heading, async () => {
       await loss(reader, async () => {
         for (const { text, output } of blocks.filter((block) => block.heading === heading)) {
           const script = forThisCluster(context, text, demo.namespace)

@@ -19,9 +19,13 @@ export const PAGES = {
   clients: ["docs/using/clients.md"],
   rotation: ["docs/operating/rotating-credentials.md"],
   security: ["docs/operating/security.md"],
-  restore: ["docs/operating/backups.md"],
+  restore: ["docs/operating/backups.md", "docs/reference/snapshot-files.md"],
   /** The same, and before each section the loss that it is about. */
-  losses: ["docs/operating/something-is-lost.md"],
+  losses: [
+    "docs/operating/something-is-lost.md",
+    "docs/operating/replacing-members.md",
+    "docs/operating/restore.md",
+  ],
   /** The image that the sample's folder describes. */
   samples: [
     "docs/extending/tutorial.md",

@@ -32,13 +32,9 @@ function missingFiles(page: string): readonly string[] {
 }
 
 /** These pages only forward old links to the places where their topics are now. */
-const FORWARDING_PAGES = [
-  "encryption",
-  "lost-quorum",
-  "network-access",
-  "restored-volumes",
-  "snapshots",
-].map((name) => `docs/operating/${name}.md`);
+const FORWARDING_PAGES = ["encryption", "network-access", "restored-volumes"].map(
+  (name) => `docs/operating/${name}.md`,
+);
 
 /** Matches 7 to 40 hexadecimal digits, among which are both a letter and a number. */
 const COMMIT_HASH = /\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,40}\b/g;

@@ -4,21 +4,23 @@ import { filesLinkedFrom, headingsOf } from "./markdown.ts";
 const INSTALLING = "docs/operating/installing.md";
 const PRODUCTION = "docs/operating/production.md";
 const LOST = "docs/operating/something-is-lost.md";
+const RESTORE = "docs/operating/restore.md";
 const SECURITY = "docs/operating/security.md";
 
 /** What people ask, and the page and the heading with the answer. */
 const QUESTIONS = [
   ["is this for me", "README.md", "raftcluster"],
-  ["nightly backups with an IAM role", "docs/operating/backups.md", "With an IAM role"],
-  ["yesterday's backup beside the original", LOST, "Yesterday's data"],
-  ["two of three machines destroyed", LOST, "The majority"],
+  ["nightly backups with an IAM role", "docs/operating/buckets.md", "IAM roles"],
+  ["yesterday's backup beside the original", RESTORE, "Restore beside the original"],
+  ["a lost Kubernetes cluster", RESTORE, "Restore after the loss of the whole Kubernetes cluster"],
+  ["two of three machines destroyed", LOST, "Recover from a lost quorum"],
   ["a full volume", "docs/operating/full-volumes.md", "Free some space"],
   ["Go with TLS", "docs/using/clients.md", "Go"],
   ["upgrade and downgrade", "docs/operating/install-and-upgrade.md", "Downgrade"],
   ["client certificates without an outage", SECURITY, "2. Client certificates"],
   ["the leader in Grafana", "docs/operating/monitoring.md", "The leader in Grafana"],
   ["my own state machine from Python", "docs/extending/clients.md", "Python"],
-  ["what kubectl delete does to my data", LOST, "The wrong `kubectl delete`"],
+  ["what kubectl delete does to my data", LOST, "Undo an accidental `kubectl delete`"],
   ["clients outside Kubernetes", "docs/using/clients.md", "From outside Kubernetes"],
   ["how many clusters one operator manages", "docs/operating/sizing.md", "The operator"],
   ["what the operator may do", SECURITY, "What the operator may do"],

@@ -5,8 +5,6 @@ import { commandsOf, inManualFolder, unableToFollow } from "../manual-shell.ts";
 import { checkHealthyRestore } from "../restores.ts";
 import { check, type Scenario } from "../scenario.ts";
 
-const [PAGE] = PAGES.restore;
-
 /** Runs the manual's commands for a backup, a snapshot and its restore in Kubernetes. */
 export const SNAPSHOTS: Scenario = {
   name: "a snapshot saved, and a new cluster made of it, by the manual's commands",
@@ -16,7 +14,10 @@ export const SNAPSHOTS: Scenario = {
     inManualFolder(context, (folder) =>
       asReader(context, { folder, suffix: "snapshots" }, async ({ demo, run }) => {
         await run("kubectl annotate serviceaccount demo-node eks.amazonaws.com/role-arn=backups");
-        await context.step(PAGE, () => run(commandsOf(context, PAGE, demo.namespace).join("")));
+        // The second page uploads a file to the volume that the first one has created.
+        for (const page of PAGES.restore) {
+          await context.step(page, () => run(commandsOf(context, page, demo.namespace).join("")));
+        }
         await context.step("the new cluster has the value, and the account its role", async () => {
           await expectValue(context, { ...demo, name: "back" }, GREETING);
           await checkHealthyRestore(context, { ...demo, name: "back" });

@@ -14,6 +14,7 @@ import { checkHealthyRestore } from "../restores.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
 const PAGE = "docs/operating/tenant-backups.md";
+const RESTORE_PAGE = "docs/operating/restore.md";
 const READY_MAX_MS = 300_000;
 const SPEC = { tls: { client: { mode: "Require" } }, auth: { mode: "Require" } };
 
@@ -60,11 +61,11 @@ async function installPlugin({ root }: ScenarioContext, folder: string): Promise
   await writeFile(join(folder, "bin/kubectl-raft"), script, { mode: 0o755 });
 }
 
-/** Returns the page's first command that contains the text, for the tenant of this scenario. */
-function commandWith(text: string, { namespace }: ClusterRef): string {
-  const lines = readCommands(PAGE, "nobody").flatMap((block) => block.text.split("\n"));
+/** Returns a page's first command that contains the text, for the tenant of this scenario. */
+function commandWith(text: string, { namespace }: ClusterRef, page = PAGE): string {
+  const lines = readCommands(page, "nobody").flatMap((block) => block.text.split("\n"));
   const line = lines.find((one) => one.includes(text)) ?? "";
-  check(line !== "", `${PAGE} has no command ${text}`);
+  check(line !== "", `${page} has no command ${text}`);
   return line.replace(/TENANT|team-a\/vc1/, `${namespace}/vc1`);
 }
 
@@ -112,7 +113,8 @@ async function bringUserBack({ context, demo, run }: Setting): Promise<void> {
   await context.step("UsersDeclared names the user until it is removed", async () => {
     const message = await untilDeclared("False");
     check(message.includes(`${demo.namespace}/vc1`), `the condition says: ${message}`);
-    await run(commandWith("user remove", demo).replace("--cluster demo", "--cluster back"));
+    const remove = commandWith("user remove", demo, RESTORE_PAGE);
+    await run(remove.replace("--cluster demo", "--cluster back"));
     await untilDeclared("True");
     const events = await run("kubectl events --for=raftcluster/demo");
     check(!events.includes("UsersWithoutRaftUser"), `the original cluster has: ${events}`);

@@ -1515,7 +1515,7 @@ mutants:
   - name: restore-takes-silence-for-a-stop
     group: operator
     rule: "a restored cluster begins only once each old member has stopped serving, or is known to be down"
-    source: "docs/operating/something-is-lost.md"
+    source: "docs/operating/restore.md"
     killedBy: sim
     profile: in-place
     edits:
