@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { ERRORS } from "../../../scripts/reference/errors.ts";
+import { ERRORS, SELF_EXPLANATORY_ETCD_ERRORS } from "../../../scripts/reference/errors.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import * as authTexts from "../../../src/state-machine/kv/auth/auth-texts.ts";
 import { sourcesOf } from "./sources.ts";
 
-const documented = Object.values(ERRORS).flat();
+/** An error may be missing from the manual only if it is listed by its exact text. */
+const documented = [...Object.values(ERRORS).flat(), ...SELF_EXPLANATORY_ETCD_ERRORS];
 
 /** The server's code. The texts about users are built at run time, so their values are added. */
 const source = [
