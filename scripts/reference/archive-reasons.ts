@@ -4,7 +4,7 @@ import type { ArchiveObstacle } from "../../src/operator/crd/reasons.ts";
 import type { ReasonTexts } from "./reason-text.ts";
 
 export const ARCHIVE_REASONS: ReasonTexts<ArchiveReason | ArchiveObstacle | SuspensionStage> = {
-  Archiving: ["The continuous backup works normally."],
+  Archiving: "nothing",
   Starting: [
     "The archive's pod is starting, or has not archived any changes yet.",
     "If this lasts, check that the pod can be scheduled.",

@@ -20,7 +20,7 @@ export const BACKUP_REASONS: ReasonTexts<BackupReason> = {
     "Kubernetes refuses to create the Job, or the Secret with the encryption key cannot be used.",
     "Correct the cause in the message. The backup fails once `spec.timeoutSeconds` has passed.",
   ],
-  Running: ["The Job's pod is starting, or is saving the snapshot.", "Wait."],
+  Running: "wait",
   NotStarted: [
     "The Job's pod has not started within 30 seconds.",
     "Correct the cause in the message, such as a quota, an image or a missing Secret.",

@@ -18,15 +18,10 @@ export interface ConditionText<Reasons> {
   readonly reasons: { readonly [Status in keyof Reasons]: ReasonTexts<Reasons[Status]> };
 }
 
-const Suspended: ReasonText = [
-  "The cluster is [suspended](../operating/scaling-and-drains.md#suspend-the-cluster).",
-];
-const Suspending: ReasonText = [
-  "The cluster is being suspended. Its pods are stopping, or its continuous backup is uploading the last changes.",
-  "Wait.",
-];
-const Deleting: ReasonText = ["The `RaftCluster` is being deleted."];
-const Starting: ReasonText = ["No member has responded to the operator yet.", "Wait."];
+const Suspended: ReasonText = "nothing";
+const Suspending: ReasonText = "wait";
+const Deleting: ReasonText = "nothing";
+const Starting: ReasonText = "wait";
 const Restoring: ReasonText = [
   "A Job is restoring the backup in `spec.bootstrap.restore` onto the first volume, or a [restore in place](../operating/something-is-lost.md#restore-a-backup-in-place) is in progress.",
   "Wait, unless the message asks for a confirmation. Give that with `kubectl raft restore --continue`.",
@@ -63,19 +58,13 @@ const UNAVAILABLE: ReasonTexts<ClusterReasons["Available"]["False"]> = {
 };
 
 const MEMBER_CHANGES: ReasonTexts<MemberChangeReason> = {
-  AddingMember: ["The operator is starting a new member and adding it as a learner.", "Wait."],
+  AddingMember: "wait",
   PromotingLearner: [
     "A new member is catching up with the leader, and then becomes a voter.",
     "Wait. `status.members[].lagEntries` shows how far it is behind.",
   ],
-  ReplacingMember: [
-    "The operator is [replacing a member](../operating/replacing-members.md), for example because its volume is lost or damaged.",
-    "Wait.",
-  ],
-  RemovingMember: [
-    "The operator is removing a member, because the cluster has more than `spec.replicas`.",
-    "Wait.",
-  ],
+  ReplacingMember: "wait",
+  RemovingMember: "wait",
 };
 
 const SPEC_CHANGES: ReasonTexts<SpecChangeReason> = {
@@ -87,10 +76,10 @@ const SPEC_CHANGES: ReasonTexts<SpecChangeReason> = {
     "The operator is [moving the members to other volumes](../operating/replacing-members.md#change-the-storageclass), because the StorageClass or the size has changed.",
     "Wait. The message names the current step.",
   ],
-  ResizingVolumes: ["Some volumes are still smaller than their claims request.", "Wait."],
+  ResizingVolumes: "wait",
   VolumesNotGrowing: [
     "Kubernetes or the storage driver refuses to expand a volume. The message quotes the refusal. The cluster counts as `Progressing` while a retry may still succeed, and as `Stalled` otherwise.",
-    "Check that the StorageClass allows volume expansion. Some drivers only [expand the volumes of a suspended cluster](../operating/full-volumes.md#grow-the-volumes).",
+    "Check that the StorageClass allows volume expansion. Some drivers only [expand the volumes of a suspended cluster](../operating/full-volumes.md#volumes-that-cannot-be-expanded).",
   ],
 };
 
@@ -166,17 +155,14 @@ export const CLUSTER_CONDITIONS: {
       "A cluster that is not `Ready` often still serves clients, for example during a rolling update. If there are several problems, the reason names the most serious one.",
     refersTo: ["Available", "Initialized", "UpToDate", "Stalled", "Progressing"],
     reasons: {
-      True: { MembersReady: ["The cluster has `spec.replicas` voters, and all are ready."] },
+      True: { MembersReady: "nothing" },
       False: {
         MembersNotReady: [
           "A member is not ready, or the number of voters differs from `spec.replicas`.",
           "[Look at the member](../operating/troubleshooting.md#a-member-is-down-or-behind) that the message names.",
         ],
         MemberRestarting,
-        MovingMember: [
-          "The operator is moving a member to another Kubernetes node, to [spread the members](../operating/scaling-and-drains.md#where-the-members-run).",
-          "Wait.",
-        ],
+        MovingMember: "wait",
         ScaleBlocked: [
           "A change of the members cannot continue.",
           "Look up the reason of [`ScaleBlocked`](#scaleblocked).",
@@ -199,7 +185,7 @@ export const CLUSTER_CONDITIONS: {
       "An available cluster accepts writes, unless a volume is full or the cluster is [closed](#closed).",
     reasons: {
       True: {
-        QuorumHealthy: ["The message says how many voters are healthy, and how many are needed."],
+        QuorumHealthy: "nothing",
       },
       False: UNAVAILABLE,
       Unknown: { AdminUnreachable },
@@ -227,7 +213,7 @@ export const CLUSTER_CONDITIONS: {
         ReplacementRefused,
       },
       False: {
-        NotStalled: ["The operator knows of nothing that needs human action."],
+        NotStalled: "nothing",
         Deleting,
         Suspended,
       },
@@ -247,7 +233,7 @@ export const CLUSTER_CONDITIONS: {
         ...DEGRADED_AND_STALLED,
       },
       False: {
-        AllMembersHealthy: ["No member is known to be unhealthy."],
+        AllMembersHealthy: "nothing",
         MemberRestarting,
         Deleting,
         Suspended,
@@ -279,7 +265,7 @@ export const CLUSTER_CONDITIONS: {
         MemberDamaged,
       },
       False: {
-        NotBlocked: ["Nothing keeps the cluster from reaching `spec.replicas`."],
+        NotBlocked: "nothing",
         Suspended,
       },
       Unknown: {
@@ -296,7 +282,7 @@ export const CLUSTER_CONDITIONS: {
     notes:
       "This condition reports what the members' [checks](../operating/damage.md) have found. Most repairs end before the operator sees them, so they appear only as the event `ValuesRepaired` and in `status.members[].repairedValues`.",
     reasons: {
-      True: { NoDamageFound: ["No damage was found, or all of it has been repaired."] },
+      True: { NoDamageFound: "nothing" },
       False: {
         RepairingValues: [
           "A member is fetching good copies of damaged values from other members.",
@@ -318,7 +304,7 @@ export const CLUSTER_CONDITIONS: {
   UpToDate: {
     whenTrue: "All pods and volumes match the current spec.",
     reasons: {
-      True: { AllPodsUpdated: ["No pod has to be replaced."] },
+      True: { AllPodsUpdated: "nothing" },
       False: {
         ...SPEC_CHANGES,
         OtherStorageClass: [
@@ -345,7 +331,7 @@ export const CLUSTER_CONDITIONS: {
     whenTrue: "The first member has formed the cluster.",
     notes: "The condition then stays True, whatever happens later.",
     reasons: {
-      True: { BootstrapCompleted: ["The cluster exists, and its id is in `status.clusterID`."] },
+      True: { BootstrapCompleted: "nothing" },
       False: { BootstrapPending },
     },
   },
@@ -368,8 +354,8 @@ export const CLUSTER_CONDITIONS: {
         ...SPEC_CHANGES,
       },
       False: {
-        Reconciled: ["The cluster runs as specified."],
-        Paused: ["The cluster is [paused](#paused)."],
+        Reconciled: "nothing",
+        Paused: "nothing",
         Suspended,
       },
     },
@@ -398,7 +384,7 @@ export const CLUSTER_CONDITIONS: {
           "Use an odd number of members.",
         ],
       },
-      False: { OddReplicas: ["The message says how many members may fail."], Suspended },
+      False: { OddReplicas: "nothing", Suspended },
     },
   },
   Paused: {
@@ -411,7 +397,7 @@ export const CLUSTER_CONDITIONS: {
           "Set `spec.paused` to false when the operator should continue.",
         ],
       },
-      False: { NotPaused: ["`spec.paused` is false."] },
+      False: { NotPaused: "nothing" },
     },
   },
   Closed: {
@@ -469,7 +455,7 @@ export const CLUSTER_CONDITIONS: {
     whenTrue: "Every client must authenticate as a user.",
     notes: "A cluster has this condition only if `spec.auth` is set.",
     reasons: {
-      True: { UsersRequired: ["The authentication mode is `Require`."] },
+      True: { UsersRequired: "nothing" },
       False: {
         UsersNotChecked: [
           "The authentication mode is `Off`, so every client may do everything.",
@@ -567,7 +553,7 @@ export const CLUSTER_CONDITIONS: {
     notes:
       "A cluster has this condition only if it has at least three voters, and its pods may run in at least three zones. An operator that is limited by `watchNamespaces` cannot see zones. A new zone may take 40 minutes to be noticed.",
     reasons: {
-      True: { NoZoneHasMajority: ["The voters are spread over several zones."] },
+      True: { NoZoneHasMajority: "nothing" },
       False: {
         MajorityInOneZone: [
           "The loss of the zone in the message would stop all writes, although the members could use three zones.",
@@ -602,7 +588,7 @@ export const CLUSTER_CONDITIONS: {
     notes:
       "A cluster has this condition from its first rotation on. The reason is usually the phase of the latest rotation.",
     reasons: {
-      True: { Complete: ["All running members refuse the old credentials."] },
+      True: { Complete: "nothing" },
       False: {
         Trusting: ["The members are learning to accept the new credentials.", AWAITED_MEMBER],
         Issuing: ["The members are switching to the new admin token.", AWAITED_MEMBER],

@@ -13,6 +13,16 @@ type AnyCondition = Omit<ConditionText<unknown>, "reasons"> & {
   readonly reasons: Readonly<Record<string, ReasonTexts<string>>>;
 };
 
+/** What the reader has to do about a reason. */
+type Group = "act" | "wait" | "nothing";
+
+interface Entry {
+  readonly reason: string;
+  /** The status of the condition that has this reason, or null if the page shows none. */
+  readonly status: string | null;
+  readonly text: ReasonText;
+}
+
 const COLUMNS = ["reason", "meaning", "what to do"];
 const CONDITIONS: Readonly<Record<ConditionType, AnyCondition>> = CLUSTER_CONDITIONS;
 
@@ -22,7 +32,7 @@ export function conditionsPage(): readonly string[] {
   return [
     "# Conditions, reasons and events",
     "This page explains the status conditions of [RaftCluster](#raftcluster), [RaftUser](#raftuser), [RaftBackup](#raftbackup) and [RaftMirror](#raftmirror), and the operator's [events](#events). `kubectl describe` shows both. If you only have a symptom, start with [troubleshooting](../operating/troubleshooting.md).",
-    "Each condition has a *reason*, which is a stable word that scripts can compare, and a *message* with the details. `NAME` below stands for the name of the resource.",
+    "Each condition has a *reason*, which is a stable word that scripts can compare, and a *message* with the details. The tables have the reasons that may need your attention. The reasons for which you only wait or do nothing are listed below each table, with the status of the condition in parentheses. `NAME` below stands for the name of the resource.",
     "## RaftCluster",
     table(
       ["condition", "what True means"],
@@ -32,30 +42,30 @@ export function conditionsPage(): readonly string[] {
     ...conditions.flatMap(([type, text]) => conditionSection(type, text)),
     "### The continuous backup",
     "A [continuous backup](../operating/point-in-time-recovery.md) has no condition. It reports its state in `status.archive.reason`, with the details in `status.archive.message`.",
-    reasonTable(ARCHIVE_REASONS),
+    reasonPart(ARCHIVE_REASONS),
     "## RaftUser",
     "A `RaftUser` has one condition, `Ready`, which is True only with the reason `Ready`. A user that is ready stays so while its cluster is unavailable or paused, unless its spec changes, its Secret is deleted or its certificate is about to expire.",
-    reasonTable(USER_REASONS),
+    reasonPart(USER_REASONS),
     "## RaftBackup",
     "A `RaftBackup` has the conditions `Complete` and `Failed`, which always share their reason. Both are False until the backup ends, and then one of them becomes True for good.",
-    reasonTable({ ...BACKUP_REASONS, ...JOB_REASONS }),
+    reasonPart({ ...BACKUP_REASONS, ...JOB_REASONS }),
     "## RaftMirror",
-    "A `RaftMirror` has the conditions `Ready` and `Promoted`. While the mirror has no problem, the reason of `Ready` is its phase. `Ready` is False in the first two phases, and True in the others:",
-    reasonTable(MIRROR_PHASES),
+    "A `RaftMirror` has the conditions `Ready` and `Promoted`. While the mirror has no problem, the reason of `Ready` is its phase. `Ready` is False in the phases `Pending` and `Copying`, and True in the others:",
+    reasonPart(MIRROR_PHASES),
     "`Ready` is False with one of these reasons if the operator cannot run or reach the mirror's pod:",
-    reasonTable(MIRROR_OBSTACLES),
+    reasonPart(MIRROR_OBSTACLES),
     "`Ready` is False with one of these reasons if the pod reports a problem. The mirror keeps retrying, so it continues once you have removed the cause. `raftctl mirror` reports the same reasons.",
     table(
       ["reason", "meaning, and what to do"],
       Object.entries(MIRROR_PROBLEMS).map(([reason, text]) => [code(reason), text]),
     ),
     "The condition `Promoted` becomes True with the promotion, and stays True even if the mirror has a problem later:",
-    reasonTable(PROMOTION_REASONS),
+    reasonPart(PROMOTION_REASONS),
     "## Events",
-    "Many changes of a condition are also recorded as an event with the same reason, which you can look up above. The following tables list all other events. The events whose names begin with `Backup` belong to a `RaftBackup`, the events about users to a `RaftUser`, and the rest to the `RaftCluster`.",
+    "Many changes of a condition are also recorded as an event with the same reason, which you can look up above. The following sections list all other events. The events whose names begin with `Backup` belong to a `RaftBackup`, the events about users to a `RaftUser`, and the rest to the `RaftCluster`.",
     ...Object.values(EVENTS).flatMap(({ heading, reasons }) => [
       `### ${heading}`,
-      reasonTable(reasons),
+      reasonPart(reasons),
     ]),
   ];
 }
@@ -64,46 +74,82 @@ function conditionSection(
   type: string,
   { whenTrue, notes = "", refersTo = [], reasons }: AnyCondition,
 ): readonly string[] {
-  const homeOf = ([reason, text]: readonly [string, ReasonText]): ConditionType | undefined =>
+  const all = Object.entries(reasons).flatMap(([status, texts]) => entriesOf(texts, status));
+  const homeOf = ({ reason, text }: Entry): ConditionType | undefined =>
     refersTo.find(
       (other) =>
-        text[1] !== undefined &&
+        groupOf(text) === "act" &&
         Object.values(CONDITIONS[other].reasons).some((texts) => texts[reason] === text),
     );
-  const rows = Object.entries(reasons).flatMap(([status, texts]) => {
-    const entries = Object.entries(texts);
-    const own = entries.filter((entry) => homeOf(entry) === undefined).map(cellsOf);
-    const shared = refersTo.flatMap((other) => {
-      const names = entries
-        .filter((entry) => homeOf(entry) === other)
-        .map(([reason]) => code(reason));
-      return names.length === 0
-        ? []
-        : [
-            [
-              names.join(", "),
-              `The meaning is the same as for ${code(other)}.`,
-              `See ${linkTo(other)}.`,
-            ],
-          ];
-    });
-    return [...own, ...shared].map((cells) => [status].concat(cells));
+  const references = refersTo.flatMap((other) => {
+    const shared = all.filter((entry) => homeOf(entry) === other);
+    return shared.length === 0 ? [] : [`See ${linkTo(other)} for ${namesOf(shared)}.`];
   });
   const meaning = whenTrue.replace(/^./, (first) => first.toLowerCase());
   return [
     `### ${type}`,
     `True means that ${meaning} ${notes}`.trimEnd(),
-    table(["status", ...COLUMNS], rows),
+    ...explain(all.filter((entry) => homeOf(entry) === undefined)),
+    ...(references.length === 0 ? [] : [references.join(" ")]),
   ];
 }
 
-function reasonTable(texts: ReasonTexts<string>): string {
-  return table(COLUMNS, Object.entries(texts).map(cellsOf));
+function reasonPart(texts: ReasonTexts<string>): string {
+  return explain(entriesOf(texts, null)).join("\n\n");
 }
 
-function cellsOf([reason, [meaning, advice = "Nothing."]]: readonly [
-  string,
-  ReasonText,
-]): readonly string[] {
-  return [code(reason), meaning, advice];
+function entriesOf(texts: ReasonTexts<string>, status: string | null): readonly Entry[] {
+  return Object.entries(texts).map(([reason, text]) => ({ reason, status, text }));
+}
+
+function groupOf(text: ReasonText): Group {
+  if (typeof text === "string") {
+    return text;
+  }
+  const [, advice] = text;
+  if (advice === undefined) {
+    return "nothing";
+  }
+  return advice === "Wait." ? "wait" : "act";
+}
+
+/** Returns a table of the reasons that have advice, followed by lists of the other reasons. */
+function explain(entries: readonly Entry[]): readonly string[] {
+  const inGroup = (group: Group): readonly Entry[] =>
+    entries.filter(({ text }) => groupOf(text) === group);
+  const rows = inGroup("act").flatMap(({ reason, status, text }) =>
+    typeof text === "string"
+      ? []
+      : [[...(status === null ? [] : [status]), code(reason), text[0], text[1] ?? ""]],
+  );
+  const hasStatus = entries.some(({ status }) => status !== null);
+  return [
+    ...(rows.length === 0 ? [] : [table(hasStatus ? ["status", ...COLUMNS] : COLUMNS, rows)]),
+    ...list("Just wait", inGroup("wait")),
+    ...list("No action is needed", inGroup("nothing")),
+  ];
+}
+
+/** Returns a list with one item for all bare names, and one item for each explained reason. */
+function list(title: string, entries: readonly Entry[]): readonly string[] {
+  const bare = entries.filter(({ text }) => typeof text === "string");
+  const explained = entries.flatMap((entry) =>
+    typeof entry.text === "string" ? [] : [`- ${namesOf([entry])}: ${entry.text[0]}`],
+  );
+  if (explained.length === 0) {
+    return bare.length === 0 ? [] : [`**${title}:** ${namesOf(bare)}.`];
+  }
+  const items = bare.length === 0 ? explained : [`- ${namesOf(bare)}`, ...explained];
+  return [`**${title}:**`, items.join("\n")];
+}
+
+/** Returns the names of the reasons, with each status once behind the names that have it. */
+function namesOf(entries: readonly Entry[]): string {
+  return [...new Set(entries.map(({ status }) => status))]
+    .map((status) => {
+      const names = entries.filter((entry) => entry.status === status);
+      const text = names.map(({ reason }) => code(reason)).join(", ");
+      return status === null ? text : `${text} (${status})`;
+    })
+    .join("; ");
 }

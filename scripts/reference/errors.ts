@@ -147,24 +147,6 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "With a new lease.",
     },
     {
-      text: "etcdserver: lease already exists",
-      code: "FAILED_PRECONDITION",
-      meaning: "A lease with the requested id exists.",
-      retry: "With another id, or with 0 to have one chosen.",
-    },
-    {
-      text: "etcdserver: too large lease TTL",
-      code: "OUT_OF_RANGE",
-      meaning: "The time to live exceeds the maximum.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: key is not provided",
-      code: "INVALID_ARGUMENT",
-      meaning: "The key is empty.",
-      retry: "No.",
-    },
-    {
       text: "etcdserver: key not found",
       code: "INVALID_ARGUMENT",
       meaning:
@@ -181,18 +163,6 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       text: "etcdserver: lease is provided",
       code: "INVALID_ARGUMENT",
       meaning: "A put has both a lease and `ignore_lease`.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: duplicate key given in txn request",
-      code: "INVALID_ARGUMENT",
-      meaning: "A transaction would change the same key twice.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: invalid sort option",
-      code: "INVALID_ARGUMENT",
-      meaning: "A range has an unknown sort order or sort target.",
       retry: "No.",
     },
   ],
@@ -221,12 +191,6 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "After [logging in](users.md#logging-in).",
     },
     {
-      text: "etcdserver: authentication failed, invalid user ID or password",
-      code: "INVALID_ARGUMENT",
-      meaning: "The user name or the password is wrong.",
-      retry: "No.",
-    },
-    {
       text: "etcdserver: invalid auth token",
       code: "UNAUTHENTICATED",
       meaning:
@@ -253,22 +217,10 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "With the password.",
     },
     {
-      text: "etcdserver: permission denied",
-      code: "PERMISSION_DENIED",
-      meaning: "The user may not access these keys or call this method.",
-      retry: "After the permission has been granted.",
-    },
-    {
       text: "etcdserver: users have been enabled since the call began",
       code: "UNAVAILABLE",
       meaning: "Authentication was turned on during the call.",
       retry: "Yes, with credentials.",
-    },
-    {
-      text: "etcdserver: authentication is not enabled",
-      code: "FAILED_PRECONDITION",
-      meaning: "The client tried to log in while authentication is off.",
-      retry: "Continue without a login.",
     },
   ],
   Watches: [
@@ -296,18 +248,6 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       code: "UNAVAILABLE",
       meaning: "A mirror or a tenant restore has replaced the keys.",
       retry: "Read the keys again, and start a new watch.",
-    },
-    {
-      text: "mvcc: watcher range is empty",
-      code: "cancel_reason",
-      meaning: "The end of the range does not come after its start.",
-      retry: "No.",
-    },
-    {
-      text: "mvcc: duplicate watch ID provided on the WatchStream",
-      code: "cancel_reason",
-      meaning: "The stream already has a watch with this id.",
-      retry: "With another id.",
     },
     {
       text: "etcdserver: watch_id must be an integer from -9007199254740991 to 9007199254740991",
@@ -379,72 +319,6 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "No.",
     },
     {
-      text: "etcdserver: wrong downgrade target version format",
-      code: "INVALID_ARGUMENT",
-      meaning: "The argument of `Downgrade` is not a version number.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: root user does not exist",
-      code: "FAILED_PRECONDITION",
-      meaning: "`AuthEnable` needs a user named `root`.",
-      retry: "After adding that user.",
-    },
-    {
-      text: "etcdserver: root user does not have root role",
-      code: "FAILED_PRECONDITION",
-      meaning: "`AuthEnable` needs the user `root` to have the role `root`.",
-      retry: "After granting that role.",
-    },
-    {
-      text: "etcdserver: user name already exists",
-      code: "FAILED_PRECONDITION",
-      meaning: "The user to add exists.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: user name not found",
-      code: "FAILED_PRECONDITION",
-      meaning: "The user does not exist.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: role name already exists",
-      code: "FAILED_PRECONDITION",
-      meaning: "The role to add exists.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: role name not found",
-      code: "FAILED_PRECONDITION",
-      meaning: "The role does not exist.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: role name is empty",
-      code: "INVALID_ARGUMENT",
-      meaning: "The role to add has no name.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: role is not granted to the user",
-      code: "FAILED_PRECONDITION",
-      meaning: "The user does not have the role to revoke.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: permission is not granted to the role",
-      code: "FAILED_PRECONDITION",
-      meaning: "The role does not have the permission to revoke.",
-      retry: "No.",
-    },
-    {
-      text: "etcdserver: permission not given",
-      code: "INVALID_ARGUMENT",
-      meaning: "The request to grant a permission contains none.",
-      retry: "No.",
-    },
-    {
       text: "etcdserver: invalid auth management",
       code: "INVALID_ARGUMENT",
       meaning:
@@ -453,3 +327,35 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
     },
   ],
 };
+
+/**
+ * The errors that the manual leaves out, because etcd has the same text, the text says what is
+ * wrong, and the request had no effect. The tests check them like the others, and fail for an
+ * error of the server that is in neither list.
+ */
+export const SELF_EXPLANATORY_ETCD_ERRORS: readonly Pick<ErrorText, "text" | "code">[] = [
+  { text: "etcdserver: lease already exists", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: too large lease TTL", code: "OUT_OF_RANGE" },
+  { text: "etcdserver: key is not provided", code: "INVALID_ARGUMENT" },
+  { text: "etcdserver: duplicate key given in txn request", code: "INVALID_ARGUMENT" },
+  { text: "etcdserver: invalid sort option", code: "INVALID_ARGUMENT" },
+  {
+    text: "etcdserver: authentication failed, invalid user ID or password",
+    code: "INVALID_ARGUMENT",
+  },
+  { text: "etcdserver: permission denied", code: "PERMISSION_DENIED" },
+  { text: "etcdserver: authentication is not enabled", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: wrong downgrade target version format", code: "INVALID_ARGUMENT" },
+  { text: "etcdserver: root user does not exist", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: root user does not have root role", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: user name already exists", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: user name not found", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: role name already exists", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: role name not found", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: role name is empty", code: "INVALID_ARGUMENT" },
+  { text: "etcdserver: role is not granted to the user", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: permission is not granted to the role", code: "FAILED_PRECONDITION" },
+  { text: "etcdserver: permission not given", code: "INVALID_ARGUMENT" },
+  { text: "mvcc: watcher range is empty", code: "cancel_reason" },
+  { text: "mvcc: duplicate watch ID provided on the WatchStream", code: "cancel_reason" },
+];

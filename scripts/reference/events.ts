@@ -10,7 +10,7 @@ export const EVENTS: {
   backups: {
     heading: "Events about backups",
     reasons: {
-      BackupComplete: ["A `RaftBackup` has saved its snapshot."],
+      BackupComplete: "nothing",
       BackupDelayed: [
         "A `RaftBackup` cannot start, or its first attempt has failed.",
         "Look up [the backup's reason](#raftbackup).",
@@ -42,7 +42,7 @@ export const EVENTS: {
         "The Secret with the [encryption key](../operating/backup-encryption.md) of the continuous backup is missing or cannot be used.",
         "Correct the Secret that the message names.",
       ],
-      TrialRestoreComplete: ["A trial restore has restored and verified the newest backup."],
+      TrialRestoreComplete: "nothing",
       TrialRestoreFailed: [
         "A trial restore has failed.",
         "Follow the steps for [`RaftTrialRestoreFailed`](alerts.md#rafttrialrestorefailed).",
@@ -52,7 +52,7 @@ export const EVENTS: {
   pods: {
     heading: "Events about pods and volumes",
     reasons: {
-      RollingUpdate: ["The operator replaces a pod, because the spec has changed."],
+      RollingUpdate: "nothing",
       MovingMember: ["The operator evicts a pod, so that it starts on another Kubernetes node."],
       RestartingNode: [
         "A member restarts inside its container, for example because its memory limit has changed.",
@@ -72,8 +72,8 @@ export const EVENTS: {
       LeadershipNotTransferred: [
         "The operator could not move the leadership before replacing the leader's pod. The leader tries again when it stops.",
       ],
-      ResizingVolume: ["The operator has changed the size that a PersistentVolumeClaim requests."],
-      DeletingVolume: ["The operator deletes a volume, for the reason in the message."],
+      ResizingVolume: "nothing",
+      DeletingVolume: "nothing",
       ValuesRepaired: [
         "A member has repaired damaged values with copies from other members.",
         "If this happens again, check the member's disk.",
@@ -83,8 +83,8 @@ export const EVENTS: {
   members: {
     heading: "Events about members",
     reasons: {
-      Bootstrapping: ["The operator forms a new cluster with its first member."],
-      Restoring: ["The operator has begun to restore a backup, into a new cluster or in place."],
+      Bootstrapping: "nothing",
+      Restoring: "nothing",
       Adopted: [
         "The operator has found an existing cluster on the volumes and taken it over, for example after the `RaftCluster` was created again.",
       ],
@@ -103,13 +103,11 @@ export const EVENTS: {
         "This operator leaves the cluster alone, because another operator manages it.",
         "Uninstall one of them, or give each its own namespaces with the chart value `watchNamespaces`.",
       ],
-      AddingMember: ["The operator begins to add a member."],
-      AddingLearner: [
-        "The new member joins as a learner, which receives the data but does not vote.",
-      ],
-      PromotingLearner: ["The learner has caught up, and becomes a voter."],
-      MemberAdded: ["The addition of a member is complete."],
-      RemovingLearner: ["The operator removes a learner to undo its addition."],
+      AddingMember: "nothing",
+      AddingLearner: "nothing",
+      PromotingLearner: "nothing",
+      MemberAdded: "nothing",
+      RemovingLearner: "nothing",
       AdditionUndone: [
         "An addition was undone, because the member is no longer needed, its volume is lost or damaged, or a repair has to come first.",
       ],
@@ -117,21 +115,17 @@ export const EVENTS: {
         "An addition was undone, because the new member was unreachable after the join timeout.",
         "See the same reason under [`Stalled`](#stalled).",
       ],
-      RemovingMember: ["The operator begins to remove a member."],
-      TransferringLeadership: [
-        "The operator moves the leadership away from a member that it is about to stop.",
-      ],
+      RemovingMember: "nothing",
+      TransferringLeadership: "nothing",
       RemovingNode: ["The operator takes a member out of the Raft configuration."],
-      MemberRemoved: ["The removal of a member is complete."],
+      MemberRemoved: "nothing",
       RemovalCalledOff: [
         "A member stays after all, for example because `spec.replicas` was raised again.",
       ],
-      ReplacingMember: ["The operator begins to replace a member. The message says why."],
-      ReplacingDamagedMember: [
-        "The operator begins to replace a member whose volume is damaged beyond repair.",
-      ],
-      MemberReplaced: ["A new member has taken the place of a lost one."],
-      ReplacementUndone: ["A replacement was cancelled before the new member became a voter."],
+      ReplacingMember: "nothing",
+      ReplacingDamagedMember: "nothing",
+      MemberReplaced: "nothing",
+      ReplacementUndone: "nothing",
       MemberMoved: ["The operator records a member's new peer address in the Raft configuration."],
     },
   },
@@ -142,7 +136,7 @@ export const EVENTS: {
         "Somebody has requested a [recovery](../operating/something-is-lost.md#the-majority), and the operator starts a new cluster from the surviving member.",
         "Do not start the other members of the old cluster again.",
       ],
-      Recovered: ["The surviving member is now the first member of the new cluster."],
+      Recovered: "nothing",
       RecoveryRefused: [
         "The operator has refused a recovery, for example because the quorum is not lost.",
         "Read the message, and request the recovery again if it is still needed.",
@@ -154,10 +148,8 @@ export const EVENTS: {
       ReplacingCluster: [
         "A [restore in place](../operating/something-is-lost.md#restore-a-backup-in-place) was confirmed, and the members of the old cluster stop serving.",
       ],
-      Restored: ["A restore in place is complete, and the new cluster serves clients."],
-      RestoreCancelled: [
-        "A restore in place was cancelled, or was a dry run. Nothing was changed.",
-      ],
+      Restored: "nothing",
+      RestoreCancelled: "nothing",
       RestoreFailed: [
         "A restore in place was refused or has failed. The message says why, and whether anything was changed.",
         "Remove the cause, and run `kubectl raft restore` again.",
@@ -171,7 +163,7 @@ export const EVENTS: {
   rotation: {
     heading: "Events about the rotation of credentials",
     reasons: {
-      Rotation: ["A rotation has entered the [phase](#credentialsrotated) that the message names."],
+      Rotation: "nothing",
       RotationRefused: [
         "The request for a rotation was invalid or outdated, or the CRDs are older than the operator.",
         "Follow the message, and run `kubectl raft rotate` again.",
@@ -181,10 +173,8 @@ export const EVENTS: {
   users: {
     heading: "Events about users",
     reasons: {
-      UserCreated: ["The operator has created the user of a `RaftUser` in its cluster."],
-      SecretWritten: [
-        "The operator has written the user's Secret, for example with a renewed certificate.",
-      ],
+      UserCreated: "nothing",
+      SecretWritten: "nothing",
       SecretRestored: [
         "The user's Secret was deleted, and the operator has written it again. The earlier credentials are still valid.",
         "If you meant to revoke them, change `spec.authentication.generation`.",
@@ -197,15 +187,13 @@ export const EVENTS: {
         "All earlier credentials of the user have stopped working.",
         "Restart clients that read their credentials only once.",
       ],
-      UserDeleted: [
-        "The operator has deleted the user. For a tenant, the message says whether its keys were kept.",
-      ],
+      UserDeleted: "nothing",
     },
   },
   local: {
     heading: "Events that only local clusters have",
     reasons: {
-      Started: ["A member's process has started."],
+      Started: "nothing",
       Adopted: ["The operator has taken over a member's process that was still running."],
       Exited: [
         "A member's process has exited, and will be restarted.",

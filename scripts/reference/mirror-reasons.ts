@@ -3,7 +3,7 @@ import type { MirrorObstacle, PromotionReason } from "../../src/operator/crd/rea
 import type { ReasonTexts } from "./reason-text.ts";
 
 export const MIRROR_PHASES: ReasonTexts<Phase> = {
-  Pending: ["The mirror's pod is connecting to the source and the target.", "Wait."],
+  Pending: "wait",
   Copying: ["The mirror is copying the source's keys.", "Wait. The message shows the progress."],
   Following: [
     "The copy is complete, and the mirror applies each change of the source. `status.lagSeconds` says how far it is behind.",
@@ -72,5 +72,5 @@ export const PROMOTION_REASONS: ReasonTexts<PromotionReason> = {
     "The target has not been opened to clients.",
     "When you want to switch over, run `kubectl raft promote NAME`.",
   ],
-  Promoted: ["The target has been opened to clients."],
+  Promoted: "nothing",
 };

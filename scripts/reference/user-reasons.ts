@@ -5,10 +5,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
   Ready: [
     "The user exists, and its credentials are in the Secret. The message also says if `spec.auth.maxLimits` of the cluster has lowered one of its limits.",
   ],
-  Waiting: [
-    "The operator is waiting for something that ends by itself, such as a member loading a new CA.",
-    "Wait.",
-  ],
+  Waiting: "wait",
   ClusterNotFound: [
     "The cluster does not exist, or is being deleted.",
     "Create the cluster. If `spec.clusterName` or `spec.clusterNamespace` is wrong, create the `RaftUser` again.",
