@@ -1,7 +1,7 @@
 /** The pages with commands for Kubernetes, by what they find when their first command runs. */
 export const PAGES = {
   /** No operator. */
-  nothing: ["README.md", "docs/operating/installing.md", "docs/operating/install-and-upgrade.md"],
+  nothing: ["README.md", "docs/operating/installing.md", "docs/operating/upgrading.md"],
   /** What the commands of the README have created. */
   first: ["docs/operating/first-cluster.md"],
   /** Only an operator, because these pages create their own clusters. */
@@ -11,6 +11,7 @@ export const PAGES = {
   /** A cluster `demo` of three members, which they share. */
   cluster: [
     "docs/operating/troubleshooting.md",
+    "docs/operating/damage.md",
     "docs/operating/scaling-and-drains.md",
     "docs/operating/sizing.md",
     "docs/operating/full-volumes.md",
