@@ -1,4 +1,5 @@
 # The operator, its rights and the CRDs: kubectl apply -f manifests/install.yaml
+# To uninstall the operator and keep all clusters: kubectl delete -f manifests/operator.yaml
 # Generated from charts/raft-operator by scripts/render-install.mjs; change the chart, not this file.
 apiVersion: v1
 kind: Namespace

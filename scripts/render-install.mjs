@@ -13,6 +13,7 @@ const NAMESPACE = "raft-operator";
 /** Its warning is for `helm uninstall`; the deletion of a namespace warns nobody. */
 const ONLY_HELM = "# Source: raft-operator/templates/removal-warning.yaml\n";
 const HEADER = `# The operator, its rights and the CRDs: kubectl apply -f manifests/install.yaml
+# To uninstall the operator and keep all clusters: kubectl delete -f manifests/operator.yaml
 # Generated from charts/raft-operator by scripts/render-install.mjs; change the chart, not this file.
 apiVersion: v1
 kind: Namespace
@@ -25,6 +26,31 @@ metadata:
 const MONITORING_HEADER = `# Scrape jobs, alerts and a dashboard, for the Prometheus operator and Grafana: kubectl apply -f manifests/monitoring.yaml
 # Generated from charts/raft-operator by scripts/render-install.mjs; change the chart, not this file.
 `;
+
+const CRD_KINDS = ["CustomResourceDefinition"];
+const POLICY_KINDS = ["ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"];
+/**
+ * These files split install.yaml, so that the operator can be deleted on its own, and so that
+ * Kubernetes 1.29 can do without the policies. None of them contains the Namespace, because
+ * deleting it would also delete the clusters, volumes and Secrets that users have put there.
+ */
+const PARTS = [
+  {
+    path: "manifests/crds.yaml",
+    about: "The CRDs. Deleting them deletes every cluster.",
+    includes: (kind) => CRD_KINDS.includes(kind),
+  },
+  {
+    path: "manifests/admission-policies.yaml",
+    about: "The admission policies, including deletion protection, for Kubernetes 1.30 or newer.",
+    includes: (kind) => POLICY_KINDS.includes(kind),
+  },
+  {
+    path: "manifests/operator.yaml",
+    about: "The operator and its rights. Deleting them leaves all clusters running.",
+    includes: (kind) => !CRD_KINDS.includes(kind) && !POLICY_KINDS.includes(kind),
+  },
+];
 
 const check = process.argv.includes("--check");
 let stale = 0;
@@ -56,13 +82,25 @@ function withoutHelm(text) {
     .replace(/^( *app\.kubernetes\.io\/managed-by:) Helm$/gm, "$1 kubectl");
 }
 
+function writeParts(text) {
+  const documents = text.split(/^(?=---\n)/m);
+  for (const { path, about, includes } of PARTS) {
+    const header = `# ${about}
+# docs/operating/installing.md#without-helm has the commands to install the operator.
+# Generated from charts/raft-operator by scripts/render-install.mjs; change the chart, not this file.
+`;
+    const own = documents.filter((document) => includes(/^kind: (\w+)$/m.exec(document)?.[1]));
+    write(path, `${header}${own.join("").replace(/^---\n/, "")}`);
+  }
+}
+
 for (const name of readdirSync(join(root, DEFINITIONS))) {
   write(`${DEFINITION_COPIES}/${name}`, readFileSync(join(root, DEFINITIONS, name), "utf8"));
 }
 const helm = findTool("helm");
 if (helm === null) {
   console.error(
-    `SKIPPED: helm is neither in PATH nor among the test cluster's programs, so ${INSTALL} and ${MONITORING} are not ${check ? "checked" : "written"}`,
+    `SKIPPED: helm is neither in PATH nor among the test cluster's programs, so the files in manifests/ are not ${check ? "checked" : "written"}`,
   );
   if (!check) {
     stale += 1;
@@ -84,7 +122,9 @@ if (helm === null) {
       ],
       { encoding: "utf8", maxBuffer: 64 * 1024 * 1024 },
     );
-  write(INSTALL, `${HEADER}${withoutHelm(render([]))}`);
+  const everything = withoutHelm(render([]));
+  write(INSTALL, `${HEADER}${everything}`);
+  writeParts(everything);
   const objects = ["podMonitor", "serviceMonitor", "prometheusRule", "dashboard"];
   const switches = objects.map((name) => `monitoring.${name}=true`).join(",");
   const monitoring = render(["--show-only", "templates/monitoring.yaml", "--set", switches]);

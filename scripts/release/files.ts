@@ -40,11 +40,20 @@ export function packChart(release: Release, image: Image, { folder, scratch }: P
   utimesSync(archive, new Date(release.time), new Date(release.time));
 }
 
-export function writeManifest({ version }: Release, image: Image, folder: string): void {
-  const manifest = readFileSync(join(ROOT, "manifests/install.yaml"), "utf8");
+/** Writes the manifests for an installation without Helm, with the published image. */
+export function writeManifests(
+  { version }: Pick<Release, "version">,
+  image: Pick<Image, "repository" | "digest">,
+  folder: string,
+): void {
   const reference = `${image.repository}:${version}@${image.digest}`;
-  const text = replaceIn(manifest, `raftcluster:${version}`, reference);
-  writeFileSync(join(folder, "install.yaml"), text);
+  for (const name of ["install.yaml", "operator.yaml"]) {
+    const manifest = readFileSync(join(ROOT, "manifests", name), "utf8");
+    writeFileSync(join(folder, name), replaceIn(manifest, `raftcluster:${version}`, reference));
+  }
+  for (const name of ["crds.yaml", "admission-policies.yaml"]) {
+    cpSync(join(ROOT, "manifests", name), join(folder, name));
+  }
 }
 
 /** Writes the SBOM of each image, in SPDX, with nothing that would differ from run to run. */

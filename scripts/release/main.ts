@@ -23,7 +23,7 @@ import {
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
-import { listContents, packChart, writeChecksums, writeManifest } from "./files.ts";
+import { listContents, packChart, writeChecksums, writeManifests } from "./files.ts";
 import { type Image, prepareImage, type Release } from "./image.ts";
 import { changesSince, previousTag, releaseNotes } from "./notes.ts";
 import { buildPlugins, krewManifest, NOT_BUILT } from "./plugin.ts";
@@ -108,13 +108,13 @@ function prepareFiles(release: Release, image: Image, options: Options, place: P
   const { folder } = place;
   const { registry, github } = options;
   const hasChart = registry.digestOf(`charts/raft-operator:${version}`) !== null;
-  step(`the chart and install.yaml${hasChart ? ": the chart is published already" : ""}`, () => {
+  step(`the chart and the manifests${hasChart ? ": the chart is published already" : ""}`, () => {
     if (hasChart) {
       registry.pullChart("raft-operator", version, folder);
     } else {
       packChart(release, image, place);
     }
-    writeManifest(release, image, folder);
+    writeManifests(release, image, folder);
   });
   step("kubectl-raft with Node.js inside, and its manifest for Krew", () => {
     const home = release.source;

@@ -33,9 +33,12 @@ interface InstalledObject {
 }
 
 const HELM: string | null = findTool("helm");
-const installed: readonly InstalledObject[] = parseAllDocuments(
-  readFileSync(repositoryPath("manifests/install.yaml"), "utf8"),
-).map((document) => document.toJS());
+const installed = objectsOf("install.yaml");
+
+function objectsOf(file: string): readonly InstalledObject[] {
+  const text = readFileSync(repositoryPath(`manifests/${file}`), "utf8");
+  return parseAllDocuments(text).map((document) => document.toJS());
+}
 
 function find(kind: string, name: string): InstalledObject {
   const found = installed.find((object) => object.kind === kind && object.metadata.name === name);
@@ -154,5 +157,42 @@ describe("manifests/install.yaml", () => {
     expect(new Set(text.match(/\braftcluster:[^\s"]+/g))).toEqual(
       new Set([`raftcluster:${version}`]),
     );
+  });
+});
+
+describe("the separate manifests", () => {
+  const crds = objectsOf("crds.yaml");
+  const policies = objectsOf("admission-policies.yaml");
+  const operator = objectsOf("operator.yaml");
+  const kindsOf = (objects: readonly InstalledObject[]): readonly string[] =>
+    [...new Set(objects.map(({ kind }) => kind))].toSorted();
+
+  it("contain the objects of install.yaml, except for the Namespace", () => {
+    const sorted = (objects: readonly InstalledObject[]): readonly string[] =>
+      objects.map((object) => JSON.stringify(object)).toSorted();
+
+    expect(sorted([...crds, ...policies, ...operator])).toEqual(
+      sorted(installed.filter(({ kind }) => kind !== "Namespace")),
+    );
+  });
+
+  it("have nothing in operator.yaml whose deletion would take data or its protection along", () => {
+    expect(kindsOf(operator)).toEqual([
+      "ClusterRole",
+      "ClusterRoleBinding",
+      "Deployment",
+      "Role",
+      "RoleBinding",
+      "Service",
+      "ServiceAccount",
+    ]);
+  });
+
+  it("keep the kinds that Kubernetes 1.29 lacks in their own file", () => {
+    expect(kindsOf(crds)).toEqual(["CustomResourceDefinition"]);
+    expect(kindsOf(policies)).toEqual([
+      "ValidatingAdmissionPolicy",
+      "ValidatingAdmissionPolicyBinding",
+    ]);
   });
 });

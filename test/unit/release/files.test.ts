@@ -1,7 +1,9 @@
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { chartFor, replaceIn, valuesFor } from "../../../scripts/release/files.ts";
+import { chartFor, replaceIn, valuesFor, writeManifests } from "../../../scripts/release/files.ts";
 import { labelOptions } from "../../../scripts/release/image.ts";
 import { releaseNotes } from "../../../scripts/release/notes.ts";
 import { krewManifest } from "../../../scripts/release/plugin.ts";
@@ -81,4 +83,25 @@ it("the notes say how to install, and what changed since the last release", () =
     "helm install raft-operator oci://registry.example/team/charts/raft-operator --version 1.2.3",
   );
   expect(notes).toContain("## Changes since v1.2.2\n\n- Do more\n- Fix it\n");
+});
+
+it("ships the manifests for an installation without Helm, with the published image", () => {
+  const { version } = parse(readFileSync(repositoryPath("package.json"), "utf8"));
+  const folder = mkdtempSync(join(tmpdir(), "manifests-"));
+  try {
+    writeManifests({ version }, IMAGE, folder);
+    const imagesOf = (name: string): readonly string[] => [
+      ...new Set(readFileSync(join(folder, name), "utf8").match(/[^\s"=]*raftcluster:\d[^\s"]+/g)),
+    ];
+    const published = [`${IMAGE.repository}:${version}@${DIGEST}`];
+
+    expect(Object.fromEntries(readdirSync(folder).map((name) => [name, imagesOf(name)]))).toEqual({
+      "admission-policies.yaml": [],
+      "crds.yaml": [],
+      "install.yaml": published,
+      "operator.yaml": published,
+    });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 });

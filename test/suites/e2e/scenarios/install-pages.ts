@@ -1,6 +1,6 @@
 import { readCommands } from "../../../support/manual.ts";
 import { createBackup } from "../backups.ts";
-import { type ClusterRef, raftCluster, waitReady } from "../clients.ts";
+import { type ClusterRef, expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
 import { PAGES } from "../manual-pages.ts";
 import {
@@ -16,18 +16,20 @@ import { secretOf } from "../user-secrets.ts";
 
 const [, INSTALL_PAGE, UPGRADE_PAGE] = PAGES.nothing;
 const WAIT_MAX_MS = 180_000;
+/** The operator runs in this namespace if it is installed without Helm. */
+const MANIFEST_NAMESPACE = "raft-operator";
 
 /** Each block of the installation page is identified by a part of its text. */
 const BLOCKS = {
   installByHelm: "helm install raft-operator",
-  installByManifest: "manifests/install.yaml",
+  installByManifest: "create namespace raft-operator",
   usePlugin: "kubectl raft status",
   installSecond: "helm install team-b",
   deleteResources: "delete raftmirrors",
   deleteVolumes: "delete pvc",
   removeByHelm: "helm uninstall",
-  removeByManifest: "delete clusterrole",
-  deleteCrds: "delete crd",
+  removeByManifest: "delete -f manifests/operator.yaml",
+  deleteCrds: "delete -f manifests/crds.yaml",
   forceDelete: "force-delete",
 } as const;
 
@@ -100,10 +102,75 @@ async function followPages(context: ScenarioContext, folder: string): Promise<vo
     await follow("installByManifest");
     await createResources(context, demo);
   });
+  await step("a cluster outlives the uninstall without Helm", () =>
+    checkSurvival(context, async () => {
+      await follow("removeByManifest");
+    }),
+  );
   await step("that uninstall leaves nothing behind either", async () => {
     await follow("deleteResources", "deleteVolumes", "removeByManifest", "deleteCrds");
     await untilNothingNew(context, before);
   });
+}
+
+/**
+ * Uninstalls twice: first the manual's installation, and then one from manifests/install.yaml.
+ * The cluster is in the operator's own namespace, so it would be lost if that were deleted. An
+ * operator runs again afterwards.
+ */
+async function checkSurvival(
+  context: ScenarioContext,
+  uninstall: () => Promise<void>,
+): Promise<void> {
+  const { kubernetes, root } = context;
+  const cluster = { namespace: MANIFEST_NAMESPACE, name: "kept" };
+  const where = ["--namespace", cluster.namespace];
+  const install = ["apply", "--server-side", "--filename", `${root}/manifests/install.yaml`];
+  const pair = { key: "before", value: "the uninstall" };
+  await kubernetes.apply(raftCluster(cluster, { deletionProtection: true }));
+  try {
+    await waitReady(context, cluster, WAIT_MAX_MS);
+    await put(context, cluster, pair);
+    const before = await objectsOf(context, cluster);
+    for (const key of ["after-operator.yaml", "after-install.yaml"]) {
+      await uninstall();
+      await waitFor("the operator's pods to end", WAIT_MAX_MS, async () => {
+        const selector = "app.kubernetes.io/name=raft-operator";
+        const pods = await kubernetes.list("pods", { namespace: MANIFEST_NAMESPACE, selector });
+        return pods.length === 0 ? true : null;
+      });
+      const after = await objectsOf(context, cluster);
+      check(after === before, `the cluster had ${before}, and now has ${after}`);
+      await expectValue(context, cluster, pair);
+      await put(context, cluster, { key, value: "still serving" });
+      const { stderr } = await kubernetes.try([
+        "delete",
+        "raft/kept",
+        "--dry-run=server",
+        ...where,
+      ]);
+      check(stderr.includes("spec.deletionProtection"), `the deletion was not refused: ${stderr}`);
+      await kubernetes.kubectl(install);
+      const rollout = ["rollout", "status", "deployment/raft-operator", "--timeout=150s"];
+      await kubernetes.kubectl([...rollout, ...where]);
+    }
+  } finally {
+    const patch = JSON.stringify({ spec: { deletionProtection: false } });
+    await kubernetes.try(["patch", "raft/kept", "--type=merge", "--patch", patch, ...where]);
+  }
+}
+
+/** Names the cluster's pods, volume claims and Secrets with their uids, unless they are deleted. */
+async function objectsOf({ kubernetes }: ScenarioContext, cluster: ClusterRef): Promise<string> {
+  const objects = await kubernetes.list("pods,persistentvolumeclaims,secrets", {
+    namespace: cluster.namespace,
+    selector: `raft.crabmq.io/cluster=${cluster.name}`,
+  });
+  return objects
+    .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    .map(({ metadata }) => `${metadata.name} (${metadata.uid})`)
+    .toSorted()
+    .join(", ");
 }
 
 function blockText(name: keyof typeof BLOCKS): string {
