@@ -9,7 +9,7 @@ import { root } from "./tools.mjs";
 const CHART = "charts/raft-operator";
 const VALUES = `${CHART}/values.yaml`;
 const HELPERS = `${CHART}/templates/_helpers.tpl`;
-const SECURITY = "docs/operating/security.md";
+const PERMISSIONS = "docs/reference/permissions.md";
 /** Kubernetes knows what is in them. */
 const WHOLE = new Set([
   "resources",
@@ -95,7 +95,7 @@ const page = [
 settleFiles(
   {
     "docs/reference/chart-values.md": `${page.join("\n\n")}\n`,
-    [SECURITY]: withGeneratedPart(SECURITY, rightsTable()),
+    [PERMISSIONS]: withGeneratedPart(PERMISSIONS, rightsTable()),
   },
   CHART,
 );

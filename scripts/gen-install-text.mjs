@@ -23,7 +23,7 @@ const PARTS = [
     before: "kubectl apply -f manifests/samples",
     text:
       registry === undefined
-        ? `. There is no public image yet: the first command below builds one. Load it into your Kubernetes cluster before you continue, for example with \`kind load docker-image raftcluster:${version}\`. [On arm64](docs/operating/processors.md), the build also compiles RocksDB.\n\n\`\`\`sh\ndocker build -t raftcluster:${version} .\n${install}`
+        ? `. There is no public image yet: the first command below builds one. Load it into your Kubernetes cluster before you continue, for example with \`kind load docker-image raftcluster:${version}\`. [On arm64](docs/operating/installing.md#arm64-and-older-x86-processors), the build also compiles RocksDB.\n\n\`\`\`sh\ndocker build -t raftcluster:${version} .\n${install}`
         : `:\n\n\`\`\`sh\n${install}`,
   },
   {
@@ -36,7 +36,7 @@ const PARTS = [
         : `The chart \`oci://${registry}/charts/raft-operator\` installs the public image, so build one only if you need your own.`,
   },
   {
-    page: "docs/operating/install-and-upgrade.md",
+    page: "docs/operating/upgrading.md",
     after: "## Upgrade\n\n",
     before: " Then upgrade the operator",
     text:

@@ -8,7 +8,7 @@ import { RELEASES } from "../../suites/roll/released-build.ts";
 import { repositoryPath } from "../manifests/repository.ts";
 
 const INSTALL = "docs/operating/installing.md";
-const UPGRADE = "docs/operating/install-and-upgrade.md";
+const UPGRADE = "docs/operating/upgrading.md";
 
 it("the manual begins with the published chart once package.json names a registry", () => {
   const folder = mkdtempSync(join(tmpdir(), "manual-"));

@@ -1,10 +1,11 @@
 import { userSecretName } from "../../../../src/operator/crd/names.ts";
 import { freePort } from "../../../support/free-port.ts";
+import { readCommands } from "../../../support/manual.ts";
 import { runInPod, waitReady } from "../clients.ts";
 import { followLosses } from "../manual-losses.ts";
 import { PAGES } from "../manual-pages.ts";
 import { asReader, GREETING, type Reader } from "../manual-reader.ts";
-import { commandsOf, inManualFolder, unableToFollow } from "../manual-shell.ts";
+import { commandsOf, forThisCluster, inManualFolder, unableToFollow } from "../manual-shell.ts";
 import { check, type Scenario } from "../scenario.ts";
 
 /** Three readers at once, because they mostly wait. Each has a cluster `demo`. */
@@ -51,10 +52,18 @@ async function connectFromOutside({ context, demo, run }: Reader): Promise<void>
   check(printed.endsWith(`${GREETING.value}\n`), `a client outside got ${printed}`);
 }
 
+/** The sections without a number come last on the page, but are followed right after step 1. */
+function securityCommands(): string {
+  const blocks = readCommands(PAGES.security[0], "kubernetes");
+  const under = (pattern: RegExp): readonly string[] =>
+    blocks.filter(({ heading }) => pattern.test(heading)).map(({ text }) => text);
+  return [...under(/^1\./), ...under(/^\D/), ...under(/^[2-9]\./)].join("");
+}
+
 async function followSecurity({ context, demo, run }: Reader): Promise<void> {
   const [page] = PAGES.security;
   await context.step(page, async () => {
-    const commands = commandsOf(context, page, demo.namespace).join("");
+    const commands = forThisCluster(context, securityCommands(), demo.namespace);
     // A port-forward that outlives a failed command would keep the shell's output open.
     const endForward = "trap 'kill $(jobs -p) || true' EXIT\n";
     await run(endForward + commands.replaceAll("12379", String(await freePort())));
