@@ -32,9 +32,19 @@ function missingFiles(page: string): readonly string[] {
 }
 
 /** These pages only forward old links to the places where their topics are now. */
-const FORWARDING_PAGES = ["encryption", "network-access", "restored-volumes"].map(
+const FORWARDING_PAGES = ["encryption", "restored-volumes"].map(
   (name) => `docs/operating/${name}.md`,
 );
+
+/** These pages are enough to go to production, and are read in this order. */
+const CORE_PATH = [
+  "installing",
+  "production",
+  "security",
+  "backups",
+  "restore",
+  "replacing-members",
+].map((name) => `docs/operating/${name}.md`);
 
 /** Matches 7 to 40 hexadecimal digits, among which are both a letter and a number. */
 const COMMIT_HASH = /\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,40}\b/g;
@@ -44,6 +54,15 @@ describe("the manual", () => {
     const linked = new Set(["README.md", ...filesLinkedFrom("README.md")]);
 
     expect(manual.filter((page) => !linked.has(page))).toEqual(FORWARDING_PAGES);
+  });
+
+  it("lists the core path in the README, and links each of its pages to the next", () => {
+    const items = proseOf("README.md").matchAll(/^\d\. \*\*\[[^\]]+\]\(([^)]+)\)/gm);
+
+    expect([...items].map(([, page]) => page)).toEqual(CORE_PATH);
+    for (const [at, page] of CORE_PATH.slice(0, -1).entries()) {
+      expect(filesLinkedFrom(page)).toContain(CORE_PATH[at + 1]);
+    }
   });
 
   it.each(manual)("%s names no commit hash", (page) => {
