@@ -4,7 +4,12 @@ import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger, type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { USER_EXISTS } from "../../state-machine/kv/auth/auth-texts.ts";
+import {
+  ROLE_EXISTS,
+  ROLE_NOT_FOUND,
+  USER_EXISTS,
+} from "../../state-machine/kv/auth/auth-texts.ts";
+import { deletionMarkOf } from "../../state-machine/kv/auth/deletion-marks.ts";
 import { prefixOf } from "../../state-machine/kv/auth/managed-users.ts";
 import { LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import type { ManagedChange } from "../../state-machine/kv/commands/managed-change.ts";
@@ -26,6 +31,8 @@ import {
   toManagedUser,
 } from "../tenants/user-messages.ts";
 
+/** The most obsolete deletion marks that one call removes. A call adds at most one mark. */
+const REMOVED_MARKS_MAX = 8;
 const REVOKED_AT_ONCE = 256;
 
 export interface ManagedUsersDependencies {
@@ -121,8 +128,11 @@ class ManagedUsersService {
 
   async deleteData(prefix: string, context: RpcContext): Promise<object> {
     const state = await this.#read(context);
-    if (state.tenants.has(prefix)) {
+    const tenant = state.tenants.get(prefix);
+    if (tenant !== undefined) {
       accepted(state.withoutTenant(prefix));
+      // The mark comes first, so that the history is protected even if this process dies.
+      await this.#changeMark({ type: "roleAdd", name: deletionMarkOf(tenant) }, context);
       const { start: key, end: rangeEnd } = toKeyBounds(prefixBounds(prefix));
       assert(rangeEnd !== null, "the keys of a prefix have an end");
       await proposeLargeDeletion(
@@ -135,7 +145,25 @@ class ManagedUsersService {
       );
     }
     await this.#revokeAbandonedLeases(context);
+    const { auth } = runningKv(this.#dependencies.access).machine;
+    for (const name of auth.obsoleteDeletionMarks(REMOVED_MARKS_MAX)) {
+      await this.#changeMark({ type: "roleDelete", name }, context);
+    }
     return {};
+  }
+
+  /** Adds or removes the mark of a deleted tenant, unless another call has already done so. */
+  async #changeMark(
+    change: { readonly type: "roleAdd" | "roleDelete"; readonly name: string },
+    context: RpcContext,
+  ): Promise<void> {
+    try {
+      await this.#propose({ type: "auth", change }, context);
+    } catch (error) {
+      if (!isRefusal(error, ROLE_EXISTS.message) && !isRefusal(error, ROLE_NOT_FOUND.message)) {
+        throw error;
+      }
+    }
   }
 
   async list(wanted: string, context: RpcContext): Promise<raft.v1.ListUsersResponse.$Shape> {

@@ -8,6 +8,7 @@ import { storedAuth } from "./auth-rows.ts";
 import { AuthState } from "./auth-state.ts";
 import { PERMISSION_DENIED } from "./auth-texts.ts";
 import { coversKeys, isPermitted, type RequestedKeys } from "./command-rights.ts";
+import { deletedPrefixesIn, obsoleteMarksIn } from "./deletion-marks.ts";
 import type { KeyRanges } from "./key-ranges.ts";
 import { areLeaseKeysAmong } from "./lease-keys.ts";
 import type { Rights } from "./rights.ts";
@@ -54,7 +55,16 @@ export class AuthTable {
    * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW.
    */
   load(view: KeyValueView): void {
-    this.take(storedAuth(view));
+    const state = storedAuth(view);
+    // This comes first, because `take` makes open watches check their rights again.
+    this.#shield.recall(deletedPrefixesIn(view, state));
+    this.take(state);
+  }
+
+  /** Returns at most `countMax` roles that mark deleted tenants and are no longer needed. */
+  obsoleteDeletionMarks(countMax: number): readonly string[] {
+    const state = this.#state;
+    return this.#dependencies.views.read((view) => obsoleteMarksIn(view, { state, countMax }));
   }
 
   take(state: AuthState): void {

@@ -20,7 +20,7 @@ export class TenantShield {
   #tenants: ReadonlyMap<string, Tenant> = new Map();
   /**
    * The prefixes of tenants whose keys were deleted but are still in the history, with the revision
-   * of the deletion, oldest first. They are not stored, so a member forgets them when it restarts.
+   * of the deletion, oldest first. `recall` finds them again after a restart or a snapshot.
    */
   readonly #ended = new Map<string, number>();
   #rights: Rights | null = null;
@@ -36,11 +36,26 @@ export class TenantShield {
     this.#forgetCompacted();
     for (const prefix of this.#tenants.keys()) {
       if (!tenants.has(prefix)) {
-        this.#ended.delete(prefix);
-        this.#ended.set(prefix, this.#dependencies.revision());
+        this.#end(prefix);
       }
     }
     this.#tenants = tenants;
+    this.#rights = null;
+  }
+
+  /**
+   * Adds the prefixes of tenants whose deletion this member may not have applied itself. The
+   * revisions of the deletions are not stored, so the current one is used, which is no earlier.
+   */
+  recall(prefixes: readonly string[]): void {
+    for (const prefix of prefixes) {
+      this.#end(prefix);
+    }
+  }
+
+  #end(prefix: string): void {
+    this.#ended.delete(prefix);
+    this.#ended.set(prefix, this.#dependencies.revision());
     this.#rights = null;
   }
 

@@ -17,7 +17,9 @@ import {
 } from "../../../../../src/state-machine/kv/commands/managed-change.ts";
 import type { KvCommand } from "../../../../../src/state-machine/kv/commands/operations.ts";
 import { STORED_OVERHEAD_BYTES } from "../../../../../src/state-machine/kv/counting/stored-bytes.ts";
-import { CLUSTER } from "../../../../../src/model/caller.ts";
+import { deletionMarkOf } from "../../../../../src/state-machine/kv/auth/deletion-marks.ts";
+import { MemoryStateStage } from "../../../../../src/state-machine/memory-state-store.ts";
+import { ANONYMOUS, CLUSTER } from "../../../../../src/model/caller.ts";
 import { FORMAT_VERSION_TENANTS } from "../../../../../src/model/format-versions.ts";
 import { Random } from "../../../../support/random.ts";
 import { KvDriver, put, remove } from "../../../../support/kv-driver.ts";
@@ -129,6 +131,44 @@ describe("the commands about tenants", () => {
     await driver.done(tenant("a", "t/a/"));
     await expect(driver.done(command)).rejects.toThrow(message);
   });
+
+  it.each([
+    { reader: undefined, sweeps: 0 },
+    { reader: undefined, sweeps: 1 },
+    { reader: { kind: "client" }, sweeps: 1 },
+  ] as const)(
+    "keep a deleted tenant hidden on a member that got a snapshot (%o)",
+    async ({ reader, sweeps }) => {
+      const driver = new KvDriver();
+      await driver.apply(tenant("a"), put("a/key"));
+      const name = deletionMarkOf(driver.machine.auth.state.tenants.get("a/")!);
+      await driver.done({ type: "auth", change: { type: "setMode", mode: "Allow", command: "c" } });
+      await driver.done({ type: "auth", change: { type: "deleteUser", name: "a" } });
+      await driver.done({ type: "auth", change: { type: "roleAdd", name } });
+      await driver.done({ ...deleteAll(driver, "a/"), endsTenant: true });
+      for (let sweep = 0; sweep < sweeps; sweep += 1) {
+        await driver.done({ type: "sweep" });
+      }
+      const { machine, store } = new KvDriver();
+      const stage = new MemoryStateStage();
+      const options = { chunkBytesMax: 4096, signal: new AbortController().signal };
+      await machine.applySnapshot(
+        driver.machine.createSnapshot({ ...options, ...(reader && { reader }) }),
+        stage,
+      );
+      store.inner.install(stage, driver.index);
+      const refusals: unknown[] = [];
+      using _watch = machine.auth.observe(() => {
+        refusals.push(machine.auth.whyNotRead(remove("a/key"), ANONYMOUS)?.code);
+      });
+
+      machine.installed(driver.index);
+
+      expect(refusals).toEqual(["PERMISSION_DENIED"]);
+      expect(machine.auth.whyNotRead(remove("b/key"), ANONYMOUS)).toBeNull();
+      expect(machine.auth.obsoleteDeletionMarks(1)).toEqual([]);
+    },
+  );
 
   it("do not delete the keys of a user who has come since the deletion was proposed", async () => {
     const driver = new KvDriver();
