@@ -2,11 +2,13 @@ import { restartReasonOf } from "../facts/ask-pod.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { PodObservation } from "../facts/host.ts";
 import type { ObservedPod } from "../facts/ask.ts";
+import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { fallsShort } from "../members/assess.ts";
 import { isStoppedByDamage } from "../members/damage.ts";
 import { isMemberless } from "../members/memberless.ts";
 import { knowsMembers, majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import { transferFrom } from "../members/scale-in.ts";
+import { hasLongHadNoLeader, isRollStalled } from "./stalled-roll.ts";
 import type { Step } from "./step.ts";
 
 /**
@@ -37,6 +39,8 @@ interface Voters {
  * - A voter that does not keep up or is unready comes next, because the new spec may fix it. The
  *   others that keep up must be enough for a quorum. If there is no leader, or if the voter itself
  *   does not keep up, it is also enough that all others are able to vote.
+ * - An unready voter is also restarted if the cluster has long had no leader, and waiting for the
+ *   other voters could last forever. See `isRollStalled`.
  * - A ready voter is restarted only while every other member is ready and no membership change is
  *   in progress. The leader is last, after it has handed leadership over.
  * - A single voter is restarted too: whoever changes the spec accepts the short outage.
@@ -48,8 +52,12 @@ interface Voters {
 export function planRoll(facts: PlanFacts): Step | null {
   const { observation, assessment } = facts;
   const { leader } = assessment;
+  // A pod on a dead Kubernetes node never finishes terminating. A cluster without a leader cannot
+  // wait for it, because the new spec may be what gives the other voters a quorum again.
+  const isGivenUp = (pod: PodObservation): boolean =>
+    overduePodSentence(pod, facts.nowMs) !== null && hasLongHadNoLeader(facts);
   const isUnderWay = observation.pods.some(
-    ({ pod }) => pod.terminating && !isMemberless(pod.ordinal, facts),
+    ({ pod }) => pod.terminating && !isMemberless(pod.ordinal, facts) && !isGivenUp(pod),
   );
   // The rolling update restarts no pod while another is still terminating, or while the StatefulSet
   // still has the old pod template. With the old template, a pod would come back unchanged and be
@@ -103,8 +111,9 @@ function isOutdated({ upToDate, outdatedBy }: PodObservation): boolean {
 function mayGo(
   { pod, standing }: { readonly pod: PodObservation; readonly standing: Standing },
   voters: Voters,
-  { observation, assessment }: PlanFacts,
+  facts: PlanFacts,
 ): boolean {
+  const { observation, assessment } = facts;
   const areAllAble = voters.able.size === voters.count;
   const keepingUp = voters.able.size - voters.lagging.size;
   const { leader, members } = assessment;
@@ -117,7 +126,11 @@ function mayGo(
     case "lagging":
       return keepingUp >= majorityOf(voters.count) || areAllAble;
     case "sick":
-      return keepingUp - 1 >= majorityOf(voters.count) || (leader === null && areAllAble);
+      return (
+        keepingUp - 1 >= majorityOf(voters.count) ||
+        (leader === null && areAllAble) ||
+        isRollStalled(facts, voters)
+      );
     case "voting":
     case "leading": {
       const { spec, status } = observation.cluster;
