@@ -131,8 +131,13 @@ class ManagedUsersService {
     const tenant = state.tenants.get(prefix);
     if (tenant !== undefined) {
       accepted(state.withoutTenant(prefix));
-      // The mark comes first, so that the history is protected even if this process dies.
-      await this.#changeMark({ type: "roleAdd", name: deletionMarkOf(tenant) }, context);
+      // The mark comes first, so that the history is protected even if this process dies. At the
+      // limit of users, roles and tenants, however, only the deletion makes room for the mark.
+      const marking = { type: "roleAdd", name: deletionMarkOf(tenant) } as const;
+      const isMarkedFirst = state.after(marking) instanceof AuthState;
+      if (isMarkedFirst) {
+        await this.#changeMark(marking, context);
+      }
       const { start: key, end: rangeEnd } = toKeyBounds(prefixBounds(prefix));
       assert(rangeEnd !== null, "the keys of a prefix have an end");
       await proposeLargeDeletion(
@@ -143,6 +148,9 @@ class ManagedUsersService {
           call: context,
         },
       );
+      if (!isMarkedFirst) {
+        await this.#changeMark(marking, context);
+      }
     }
     await this.#revokeAbandonedLeases(context);
     const { auth } = runningKv(this.#dependencies.access).machine;

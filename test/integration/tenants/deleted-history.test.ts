@@ -1,8 +1,10 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
+import { AUTH_ITEMS_MAX } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { eventually } from "../../support/eventually.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { isFullRun } from "../../support/test-size.ts";
 import { clusterLogin, latin1, UserClient, UserManager } from "../../support/user-client.ts";
 
 const DENIED = { message: expect.stringContaining("etcdserver: permission denied") };
@@ -97,4 +99,32 @@ it("hides nothing after a restart if the cluster never had tenants", async () =>
   await restart();
 
   expect((await nobody.range({ key, revision })).kvs).toHaveLength(1);
+});
+
+// Adding that many roles takes minutes.
+it.runIf(isFullRun)("deletes and hides a tenant even at the limit of users and roles", async () => {
+  const addRole = async (name: string): Promise<unknown> =>
+    await root.exchange(
+      "etcdserverpb.Auth/RoleAdd",
+      pb.AuthRoleAddRequest.encode({ name }).finish(),
+    );
+  await users.put({ name: "a" });
+  const revision = Number((await root.put("tenants/a/k", "secret")).header?.revision);
+  await users.delete("a");
+  let added = 0;
+  await Promise.all(
+    Array.from({ length: 16 }, async () => {
+      // The tenant is the last item.
+      while (++added < AUTH_ITEMS_MAX) {
+        await addRole(`r${added}`);
+      }
+    }),
+  );
+  await expect(addRole("more")).rejects.toThrow(`at most ${AUTH_ITEMS_MAX}`);
+
+  await users.deleteData("tenants/a/");
+  await restart();
+
+  expect((await users.list()).tenants).toEqual([]);
+  await expect(nobody.range({ key, revision })).rejects.toMatchObject(DENIED);
 });
