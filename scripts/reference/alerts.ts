@@ -26,7 +26,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       steps: [
         lookUp("Available"),
         "Bring back the pods that the message names. **Delete no volume.**",
-        "If so many volumes are destroyed that no majority is left, [recover from a surviving member](../operating/something-is-lost.md#the-majority).",
+        "If so many volumes are destroyed that no majority is left, [recover from a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum).",
       ],
     },
     RaftMemberDown: {
@@ -70,7 +70,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
     RaftClusterDegraded: {
       when: "the condition `Degraded` is True with an unchanged reason, and the cluster is not `Stalled`",
       meaning:
-        "A problem that usually ends by itself, such as an unreachable member, has not ended. With the reason `AuthNotEnforced`, the cluster [serves every client in spite of `Require`](../extending/operating.md#a-cluster-that-was-open-in-spite-of-require).",
+        "A problem that usually ends by itself, such as an unreachable member, has not ended. With the reason `AuthNotEnforced`, the cluster [serves every client in spite of `Require`](older-releases.md#a-cluster-that-was-open-in-spite-of-require).",
       steps: [
         lookUp("Degraded"),
         "Delete no volume unless the other members are a healthy majority.",
@@ -96,7 +96,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "Compare `raft_persist_duration_seconds` among the members. A disk that hangs finishes no write, so it shows only in `raft_disk_wait_seconds`, which then keeps rising.",
         "If all members are slow, raise the volumes' limits of IOPS and throughput, or [use faster disks](../operating/sizing.md#disk). A member with too little CPU also measures slow writes, and its `raft_ticks_missed_total` rises.",
         "If one member is slow, look for other programs that use its disk, and for I/O errors in the kernel log of its Kubernetes node.",
-        "If its disk does not recover, [replace the member](../operating/something-is-lost.md#replace-a-member) while the others are healthy.",
+        "If its disk does not recover, [replace the member](../operating/replacing-members.md#replace-a-member) while the others are healthy.",
       ],
     },
     RaftVolumeFull: {
@@ -114,7 +114,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       meaning:
         "The cluster will refuse writes if its data keeps growing. On a volume of 10Gi, the alert begins with 2.5 GiB free, and writes stop with 1.25 GiB free.",
       steps: [
-        "Find out [which keys take the space](../operating/usage.md).",
+        "Find out [which keys take the space](../operating/diagnosis.md#usage-by-tenant-and-key-prefix).",
         "[Expand the volumes](../operating/full-volumes.md#grow-the-volumes), or [keep less history](../operating/full-volumes.md#automatic-compaction).",
       ],
     },
@@ -144,7 +144,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       meaning:
         "The member has [a damaged database](../operating/damage.md#a-damaged-database). The operator replaces it once all other voters are healthy and have verified their data, which ends the alert.",
       steps: [
-        "If the alert lasts, `kubectl describe raft NAME` says [what the operator is waiting for](../operating/troubleshooting.md#a-damaged-member-is-not-replaced).",
+        "If the alert lasts, `kubectl describe raft NAME` says [what the operator is waiting for](../operating/damage.md#a-damaged-member-is-not-replaced).",
         "If this is the cluster's only member, do not restart it. Copy out the keys that you need, and restore a backup.",
       ],
     },
@@ -155,7 +155,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "Nothing was lost, but a healthy disk does not change data, so this one may be failing.",
       steps: [
         "Run `kubectl raft check NAME` to look for more damage, and read the kernel log of the member's Kubernetes node.",
-        "If the same member needs repairs again, [give it a new volume](../operating/something-is-lost.md#replace-a-member) while the others are healthy.",
+        "If the same member needs repairs again, [give it a new volume](../operating/replacing-members.md#replace-a-member) while the others are healthy.",
       ],
     },
     RaftMembersDiffer: {
@@ -190,7 +190,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       when: "a member's scrub is more than six hours overdue",
       numbers: "6 60 60",
       meaning:
-        "A [scrub](../operating/damage.md#regular-checks) reads all data on a volume and verifies its checksums. Without it, new damage may go unnoticed. The alert does not fire if you have turned scrubs off.",
+        "A [scrub](../operating/damage.md#scrubs-and-comparisons) reads all data on a volume and verifies its checksums. Without it, new damage may go unnoticed. The alert does not fire if you have turned scrubs off.",
       steps: [
         "If `raft_scrub_bytes_total` is growing, either the pod restarts before the scrub ends, or the scrub is too slow for the amount of data. In the second case, raise `spec.integrityChecks.bytesPerSecond`.",
         "If it is not growing, read the member's log.",
@@ -233,7 +233,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "Your newest snapshot is older than planned. The operator retries the backup, by default five times.",
       steps: [
         "Read the cause in `kubectl get raftbackup --output=wide`, and [correct it](../operating/backups.md#when-a-backup-fails).",
-        "[Make a backup now](../operating/backups.md#one-backup), with the destination of `spec.backup`. Its success ends the alert.",
+        "[Make a backup now](../operating/backups.md#make-a-backup-now), with the destination of `spec.backup`. Its success ends the alert.",
       ],
     },
     RaftBackupOverdue: {
@@ -281,7 +281,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "The newest backup could not be restored and verified, so a real restore may fail too. The alert lasts until a trial restore succeeds.",
       steps: [
         "Read the cause in `status.archive.lastTrialRestore` of the `RaftCluster`.",
-        "If a file is damaged, [make a new backup now](../operating/backups.md#one-backup), and keep the older ones.",
+        "If a file is damaged, [make a new backup now](../operating/backups.md#make-a-backup-now), and keep the older ones.",
         "If [change files are missing](../operating/point-in-time-recovery.md#missing-or-damaged-files), find out what has deleted them, such as a lifecycle rule of the bucket.",
         "Repeat the trial with `kubectl raft trial-restore NAME`.",
       ],
@@ -342,7 +342,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       numbers: "5m 0.9",
       meaning: "Calls above the limit are delayed, and then refused with `too many requests`.",
       steps: [
-        "Check [which keys the calls use](../operating/usage.md), in case a client is stuck in a loop.",
+        "Check [which keys the calls use](../operating/diagnosis.md#usage-by-tenant-and-key-prefix), in case a client is stuck in a loop.",
         raiseLimit("callsPerSecond"),
       ],
     },

@@ -23,7 +23,7 @@ const Suspending: ReasonText = "wait";
 const Deleting: ReasonText = "nothing";
 const Starting: ReasonText = "wait";
 const Restoring: ReasonText = [
-  "A Job is restoring the backup in `spec.bootstrap.restore` onto the first volume, or a [restore in place](../operating/something-is-lost.md#restore-a-backup-in-place) is in progress.",
+  "A Job is restoring the backup in `spec.bootstrap.restore` onto the first volume, or a [restore in place](../operating/restore.md#restore-in-place) is in progress.",
   "Wait, unless the message asks for a confirmation. Give that with `kubectl raft restore --continue`.",
 ];
 const BootstrapPending: ReasonText = [
@@ -42,7 +42,7 @@ const AdminUnreachable: ReasonText = [
 const UNAVAILABLE: ReasonTexts<ClusterReasons["Available"]["False"]> = {
   QuorumLost: [
     "Fewer than a majority of the voters are healthy, so the cluster accepts no writes.",
-    "Bring back the pods that the message names, and never delete their volumes. If those volumes are destroyed, [recover from a surviving member](../operating/something-is-lost.md#the-majority).",
+    "Bring back the pods that the message names, and never delete their volumes. If those volumes are destroyed, [recover from a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum).",
   ],
   NoLeader: [
     "Enough members respond to the operator, but they have not elected a leader.",
@@ -89,7 +89,7 @@ const IdentityMismatch: ReasonText = [
 ];
 const VolumeLost: ReasonText = [
   "So many voters have empty volumes that the others are not a majority. The operator therefore cannot replace them.",
-  "Bring the volumes back, or recover from [a surviving member](../operating/something-is-lost.md#the-majority) or [a backup](../operating/something-is-lost.md#everything).",
+  "Bring the volumes back, or recover from [a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum) or [a backup](../operating/restore.md).",
 ];
 const StepFailed: ReasonText = [
   "The Kubernetes API server or a member has refused an action of the operator, which keeps retrying. A restore from `spec.bootstrap.restore` that fails has this reason too.",
@@ -101,7 +101,7 @@ const MemberDiverged: ReasonText = [
 ];
 const MemberDamaged: ReasonText = [
   "A member's volume is damaged beyond repair. The operator replaces the member if that is safe.",
-  "If the operator cannot replace the member, `Stalled` is True, and you have to [remove the obstacle](../operating/troubleshooting.md#a-damaged-member-is-not-replaced) that the message names.",
+  "If the operator cannot replace the member, `Stalled` is True, and you have to [remove the obstacle](../operating/damage.md#a-damaged-member-is-not-replaced) that the message names.",
 ];
 const NoGoodCopy: ReasonText = [
   "Some values are damaged, and no member has a good copy of them. The message names their keys and the backup to use.",
@@ -117,7 +117,7 @@ const VolumesFull: ReasonText = [
 ];
 const AuthNotEnforced: ReasonText = [
   "A cluster with a custom state machine serves every client although `spec.auth.mode` is `Require`. Either its image is too old to authenticate, or it was open before an upgrade and waits for your confirmation. The message names the addresses of recent anonymous clients.",
-  "[Give the clients credentials, and confirm the switch](../extending/operating.md#a-cluster-that-was-open-in-spite-of-require).",
+  "[Give the clients credentials, and confirm the switch](older-releases.md#a-cluster-that-was-open-in-spite-of-require).",
 ];
 const DEGRADED_AND_STALLED = {
   IdentityMismatch,
@@ -143,7 +143,7 @@ const StaleVolume: ReasonText = [
 ];
 const PodStuckTerminating: ReasonText = [
   "A deleted pod still exists 30 seconds after the end of its grace period.",
-  "Look for a finalizer on the pod, or for [a Kubernetes node that is down](../operating/something-is-lost.md#a-machine).",
+  "Look for a finalizer on the pod, or for [a Kubernetes node that is down](../operating/something-is-lost.md#a-kubernetes-node-is-down).",
 ];
 
 export const CLUSTER_CONDITIONS: {
@@ -200,7 +200,7 @@ export const CLUSTER_CONDITIONS: {
         ...DEGRADED_AND_STALLED,
         MemberDamaged: [
           "A member's volume is damaged beyond repair, and something keeps the operator from replacing the member.",
-          "[Remove the obstacle](../operating/troubleshooting.md#a-damaged-member-is-not-replaced) that the message names.",
+          "[Remove the obstacle](../operating/damage.md#a-damaged-member-is-not-replaced) that the message names.",
         ],
         PodStuckTerminating,
         PodRefused: [
@@ -459,7 +459,7 @@ export const CLUSTER_CONDITIONS: {
       False: {
         UsersNotChecked: [
           "The authentication mode is `Off`, so every client may do everything.",
-          "[Turn authentication on](../operating/security.md#3-users) if you need it.",
+          "[Turn authentication on](../operating/security.md#2-a-user-for-each-client) if you need it.",
         ],
         AnonymousAllowed: [
           "The mode is `Allow`, which admits clients without credentials. No such client has called yet.",
@@ -507,7 +507,7 @@ export const CLUSTER_CONDITIONS: {
       True: { AllUsersDeclared: ["All such users have since been declared or removed."] },
       False: {
         UsersWithoutRaftUser: [
-          "The users in the message can log in, but have no `RaftUser`. This usually happens [after a restore](../operating/tenant-backups.md#users-that-a-restore-brings-back).",
+          "The users in the message can log in, but have no `RaftUser`. This usually happens [after a restore](../operating/restore.md#users-that-a-restore-brings-back).",
           "Create a `RaftUser` for each of them, or remove them with the command in the message.",
         ],
       },
@@ -543,7 +543,7 @@ export const CLUSTER_CONDITIONS: {
       False: {
         UsersWithoutStorageLimit: [
           "Only tenants have a storage limit. Users with `spec.access: Ranges`, and users that were created through the etcd API, such as Kamaji's, can fill the volumes.",
-          "Make them [tenants](../using/tenants.md) if you can. Otherwise, [watch their usage](../operating/usage.md), or give them a cluster of their own.",
+          "Make them [tenants](../using/tenants.md) if you can. Otherwise, [watch their usage](../operating/diagnosis.md#usage-by-tenant-and-key-prefix), or give them a cluster of their own.",
         ],
       },
     },

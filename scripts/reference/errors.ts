@@ -315,7 +315,7 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       text: "etcdserver: invalid downgrade target version",
       code: "INVALID_ARGUMENT",
       meaning:
-        "etcd's `Downgrade` call accepts no version. [Downgrades](../operating/install-and-upgrade.md#downgrade) work differently here.",
+        "etcd's `Downgrade` call accepts no version. [Downgrades](../operating/upgrading.md#downgrade) work differently here.",
       retry: "No.",
     },
     {

@@ -133,7 +133,7 @@ export const EVENTS: {
     heading: "Events about a recovery from a lost quorum",
     reasons: {
       Recovering: [
-        "Somebody has requested a [recovery](../operating/something-is-lost.md#the-majority), and the operator starts a new cluster from the surviving member.",
+        "Somebody has requested a [recovery](../operating/something-is-lost.md#recover-from-a-lost-quorum), and the operator starts a new cluster from the surviving member.",
         "Do not start the other members of the old cluster again.",
       ],
       Recovered: "nothing",
@@ -146,7 +146,7 @@ export const EVENTS: {
         "Check that [`Available`](#available) is True.",
       ],
       ReplacingCluster: [
-        "A [restore in place](../operating/something-is-lost.md#restore-a-backup-in-place) was confirmed, and the members of the old cluster stop serving.",
+        "A [restore in place](../operating/restore.md#restore-in-place) was confirmed, and the members of the old cluster stop serving.",
       ],
       Restored: "nothing",
       RestoreCancelled: "nothing",
