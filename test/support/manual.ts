@@ -77,8 +77,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "slow request": "needs such calls; test/integration/tenants/request-logs.test.ts makes them",
   '"msg":"audit"': "the same",
   "user remove": "needs a restored user; the same scenario has one",
-  "age-keygen -o backup.key": "needs age beside Kubernetes; a scenario creates such a Secret",
-  "age-keygen -o new.key": "the same; that scenario also rotates the key",
+  "age-keygen -o new.key": "needs age beside Kubernetes; a scenario rotates such a key",
   "--encryption-key backup.key":
     "needs that key; test/integration/local/backup-encryption.test.ts runs such commands",
   "age --decrypt": "needs a file of that name; the same test decrypts one with age",
