@@ -8,13 +8,13 @@ import { storedAuth } from "./auth-rows.ts";
 import { AuthState } from "./auth-state.ts";
 import { PERMISSION_DENIED } from "./auth-texts.ts";
 import { coversKeys, isPermitted, type RequestedKeys } from "./command-rights.ts";
-import { deletedPrefixesIn, obsoleteMarksIn } from "./deletion-marks.ts";
+import { hasRecords, obsoleteMarksIn } from "./deletion-marks.ts";
 import type { KeyRanges } from "./key-ranges.ts";
 import { areLeaseKeysAmong } from "./lease-keys.ts";
 import type { Rights } from "./rights.ts";
 import { TenantShield, type TenantShieldDependencies } from "./tenant-shield.ts";
 
-export interface AuthTableDependencies extends TenantShieldDependencies {
+export interface AuthTableDependencies extends Omit<TenantShieldDependencies, "hasRecords"> {
   readonly views: Pick<StoreViews, "read">;
   readonly leases: Pick<LeaseTable, "get">;
 }
@@ -28,7 +28,10 @@ export class AuthTable {
 
   constructor(dependencies: AuthTableDependencies) {
     this.#dependencies = dependencies;
-    this.#shield = new TenantShield(dependencies);
+    this.#shield = new TenantShield({
+      ...dependencies,
+      hasRecords: (prefix) => dependencies.views.read((view) => hasRecords(view, prefix)),
+    });
   }
 
   /**
@@ -57,7 +60,7 @@ export class AuthTable {
   load(view: KeyValueView): void {
     const state = storedAuth(view);
     // This comes first, because `take` makes open watches check their rights again.
-    this.#shield.recall(deletedPrefixesIn(view, state));
+    this.#shield.recall(state, (prefix) => hasRecords(view, prefix));
     this.take(state);
   }
 
@@ -70,7 +73,7 @@ export class AuthTable {
   take(state: AuthState): void {
     if (state !== this.#state) {
       this.#state = state;
-      this.#shield.follow(state.tenants);
+      this.#shield.follow(state);
       for (const listener of this.#listeners) {
         listener();
       }

@@ -10,7 +10,7 @@ import type { AuthState } from "./auth-state.ts";
  * with its keys. The mark is a role without permissions, because every release that knows tenants
  * stores roles alike, and carries them along in snapshots, backups and mirrors.
  */
-interface DeletionMark {
+export interface DeletionMark {
   readonly role: string;
   readonly prefix: string;
   /** The revision at which the tenant began. It tells the successive tenants of a prefix apart. */
@@ -22,13 +22,6 @@ const MARK = /^raft:deleted-tenant:(\d+):([ -~]+\/)$/;
 /** Returns the name of the role that must exist before the data of this tenant is deleted. */
 export function deletionMarkOf({ since, prefix }: Pick<Tenant, "since" | "prefix">): string {
   return `raft:deleted-tenant:${since}:${prefix}`;
-}
-
-/** Returns the prefixes of deleted tenants under which the store still has values. */
-export function deletedPrefixesIn(view: KeyValueView, state: AuthState): readonly string[] {
-  return marksOfDeleted(state)
-    .map(({ prefix }) => prefix)
-    .filter((prefix) => hasRecords(view, prefix));
 }
 
 /**
@@ -47,7 +40,8 @@ export function obsoleteMarksIn(
     .map(({ role }) => role);
 }
 
-function marksOfDeleted({ roles, tenants }: AuthState): readonly DeletionMark[] {
+/** Returns the marks of the prefixes that have no tenant now. */
+export function marksOfDeleted({ roles, tenants }: AuthState): readonly DeletionMark[] {
   return [...roles.keys()].flatMap((role) => {
     const [, since, prefix] = MARK.exec(role) ?? [];
     return prefix === undefined || tenants.has(prefix)
@@ -60,7 +54,7 @@ function marksOfDeleted({ roles, tenants }: AuthState): readonly DeletionMark[] 
  * Returns true if a key under the prefix has a current or an overwritten record. A deleted key
  * keeps its LATEST row until a sweep writes its HISTORY row, which stays until compaction.
  */
-function hasRecords(view: KeyValueView, prefix: string): boolean {
+export function hasRecords(view: KeyValueView, prefix: string): boolean {
   return [TABLE_LATEST, TABLE_HISTORY].some((table) => {
     const start = Buffer.concat([Buffer.of(table), Buffer.from(prefix)]);
     // Every prefix ends with a slash, and "0" is the next character.

@@ -1,5 +1,7 @@
 import type { Tenant } from "../../../model/caller.ts";
 import { prefixBounds } from "../rows/key-bounds.ts";
+import type { AuthState } from "./auth-state.ts";
+import { marksOfDeleted } from "./deletion-marks.ts";
 import { KeyRanges } from "./key-ranges.ts";
 import type { Rights } from "./rights.ts";
 
@@ -8,6 +10,8 @@ export interface TenantShieldDependencies {
   readonly revision: () => number;
   /** Returns the compacted revision, and whether the compacted rows have been removed. */
   readonly compaction: () => { readonly revision: number; readonly isSwept: boolean };
+  /** Returns true if the store has current or old values under the prefix. */
+  readonly hasRecords: (prefix: string) => boolean;
 }
 
 /**
@@ -18,9 +22,12 @@ export interface TenantShieldDependencies {
 export class TenantShield {
   readonly #dependencies: TenantShieldDependencies;
   #tenants: ReadonlyMap<string, Tenant> = new Map();
+  #roles: AuthState["roles"] = new Map();
+  /** The prefixes of deleted tenants that have a deletion mark, by the names of the marks. */
+  #marks: ReadonlyMap<string, string> = new Map();
   /**
-   * The prefixes of tenants whose keys were deleted but are still in the history, with the revision
-   * of the deletion, oldest first. `recall` finds them again after a restart or a snapshot.
+   * The prefixes of deleted tenants that may still have values, oldest first. Each has a revision
+   * that is no earlier than the deletion, and stays at least until a compaction has passed it.
    */
   readonly #ended = new Map<string, number>();
   #rights: Rights | null = null;
@@ -29,27 +36,38 @@ export class TenantShield {
     this.#dependencies = dependencies;
   }
 
-  follow(tenants: ReadonlyMap<string, Tenant>): void {
-    if (tenants === this.#tenants) {
+  follow(state: AuthState): void {
+    const { tenants, roles } = state;
+    if (tenants === this.#tenants && roles === this.#roles) {
       return;
     }
-    this.#forgetCompacted();
+    // Entries are being applied, so the store is not read for marked prefixes.
+    this.#forgetCompacted(() => true);
     for (const prefix of this.#tenants.keys()) {
       if (!tenants.has(prefix)) {
         this.#end(prefix);
       }
     }
+    // A mirror can copy the mark and the history of a tenant that this cluster has never had.
+    const known = this.#marks;
+    this.#marks = marksIn(state);
+    for (const [role, prefix] of this.#marks) {
+      if (!known.has(role)) {
+        this.#end(prefix);
+      }
+    }
     this.#tenants = tenants;
+    this.#roles = roles;
     this.#rights = null;
   }
 
-  /**
-   * Adds the prefixes of tenants whose deletion this member may not have applied itself. The
-   * revisions of the deletions are not stored, so the current one is used, which is no earlier.
-   */
-  recall(prefixes: readonly string[]): void {
-    for (const prefix of prefixes) {
-      this.#end(prefix);
+  /** Finds the deleted tenants that still have values, after a restart or a snapshot. */
+  recall(state: AuthState, hasRecords: (prefix: string) => boolean): void {
+    this.#marks = marksIn(state);
+    for (const prefix of this.#marks.values()) {
+      if (hasRecords(prefix)) {
+        this.#end(prefix);
+      }
     }
   }
 
@@ -61,7 +79,7 @@ export class TenantShield {
 
   /** Returns the rights to all keys outside the tenants' prefixes, or null if there are none. */
   rights(): Rights | null {
-    this.#forgetCompacted();
+    this.#forgetCompacted(this.#dependencies.hasRecords);
     if (this.#rights === null && this.#tenants.size + this.#ended.size > 0) {
       const prefixes = [...this.#tenants.keys(), ...this.#ended.keys()];
       const keys = KeyRanges.of(prefixes.map(prefixBounds)).complement();
@@ -70,18 +88,35 @@ export class TenantShield {
     return this.#rights;
   }
 
-  #forgetCompacted(): void {
+  /**
+   * Drops the prefixes whose revision a compaction has passed. A marked prefix stays if it still
+   * has values, as after a restore to a revision before the tenant's deletion.
+   */
+  #forgetCompacted(hasRecords: (prefix: string) => boolean): void {
     if (this.#ended.size === 0) {
       return;
     }
     const { revision: compacted, isSwept } = this.#dependencies.compaction();
+    const passed: string[] = [];
     for (const [prefix, revision] of this.#ended) {
       // A watch may start at the compacted revision, and would see the deleted keys there.
       if (!isSwept || compacted <= revision) {
-        return;
+        break;
       }
-      this.#ended.delete(prefix);
-      this.#rights = null;
+      passed.push(prefix);
+    }
+    const marked = new Set(passed.length === 0 ? [] : this.#marks.values());
+    for (const prefix of passed) {
+      if (marked.has(prefix) && hasRecords(prefix)) {
+        this.#end(prefix);
+      } else {
+        this.#ended.delete(prefix);
+        this.#rights = null;
+      }
     }
   }
+}
+
+function marksIn(state: AuthState): ReadonlyMap<string, string> {
+  return new Map(marksOfDeleted(state).map(({ role, prefix }) => [role, prefix]));
 }

@@ -170,6 +170,29 @@ describe("the commands about tenants", () => {
     },
   );
 
+  it("hide a marked prefix whose tenant is unknown for as long as it has values", async () => {
+    const driver = new KvDriver();
+    const refusal = (): unknown => driver.machine.auth.whyNotRead(remove("a/key"), ANONYMOUS)?.code;
+    const compact = async (): Promise<void> => {
+      await driver.apply(put("other"), put("other"));
+      await driver.done({ type: "compact", revision: driver.machine.revision() });
+      await driver.done({ type: "sweep" });
+    };
+    await driver.done({ type: "auth", change: { type: "setMode", mode: "Allow", command: "c" } });
+    // This is what a mirror or a restore to an earlier revision leaves.
+    const name = deletionMarkOf({ since: 1, prefix: "a/" });
+    await driver.done({ type: "auth", change: { type: "roleAdd", name } });
+    await driver.apply(put("a/key"));
+    expect(refusal()).toBe("PERMISSION_DENIED");
+
+    await compact();
+    expect(refusal()).toBe("PERMISSION_DENIED");
+
+    await driver.apply(remove("a/key"));
+    await compact();
+    expect(refusal()).toBeUndefined();
+  });
+
   it("do not delete the keys of a user who has come since the deletion was proposed", async () => {
     const driver = new KvDriver();
     await driver.apply(tenant("a"), put("a/key"));
