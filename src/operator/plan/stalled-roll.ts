@@ -30,12 +30,18 @@ export function isRollStalled(
   const isCreationRefused = (observation.workload?.whyPodIsMissing ?? null) !== null;
   const hasHadTime = (pod: PodObservation | undefined): boolean =>
     pod === undefined ? isCreationRefused : isLongAgo(pod.createdAt, nowMs);
-  const withoutRoom = absent.filter(
-    (pod) => pod === undefined || pod.problem?.startsWith("Unschedulable") === true,
-  );
+  const withoutRoom = absent.filter((pod) => pod === undefined || isKeptOutByPods(pod));
   return (
     absent.every(hasHadTime) && voters.able.size + withoutRoom.length >= majorityOf(voters.count)
   );
+}
+
+/**
+ * Whether the scheduler blames an anti-affinity rule, which a restart of the other pods can lift. A
+ * restart does not help a pod that is too large, or whose volume is on a lost Kubernetes node.
+ */
+function isKeptOutByPods({ problem }: PodObservation): boolean {
+  return /^Unschedulable.*anti-affinity/.test(problem ?? "") && !/volume/i.test(problem ?? "");
 }
 
 /** Whether the cluster has long been unavailable, and shows no sign of a leader. */

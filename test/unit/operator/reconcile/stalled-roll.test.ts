@@ -102,8 +102,13 @@ describe("a rolling update of a cluster without a leader", () => {
     expect(world.removals).toEqual([]);
   });
 
-  it("keeps the last running voter if the new spec cannot run", async () => {
-    const world = await startStuck(2, "ImagePullBackOff");
+  it.each([
+    "ImagePullBackOff",
+    "Unschedulable: 3 Insufficient memory",
+    "Unschedulable: 2 node(s) had volume node affinity conflict",
+    `${UNSCHEDULABLE}, 1 node(s) didn't match PersistentVolume's node affinity`,
+  ])("keeps the last running voter if the new pod has the problem %s", async (problem) => {
+    const world = await startStuck(2, problem);
 
     await look(world, after(600));
 
