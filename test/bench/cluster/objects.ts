@@ -51,6 +51,8 @@ export interface ObjectFigures {
   readonly name: string;
   /** In the order of `PHASES`. */
   readonly phases: readonly PhaseFigures[];
+  /** For each round, the figures of `REPEATED_PHASES`. */
+  readonly rounds: readonly (readonly PhaseFigures[])[];
   readonly peakMib: number;
   readonly restartSeconds: number;
 }
@@ -100,7 +102,13 @@ export async function measureObjects(
     );
     const peakMib = memoryMib(leader.pid)?.peak ?? Number.NaN;
     const restartSeconds = await timeRestart(subject, leader);
-    figures.push({ name: subject.name, phases: [...first, ...repeated], peakMib, restartSeconds });
+    figures.push({
+      name: subject.name,
+      phases: [...first, ...repeated],
+      rounds,
+      peakMib,
+      restartSeconds,
+    });
   }
   return figures;
 }
@@ -145,12 +153,26 @@ export function formatObjects(subjects: readonly ObjectFigures[], count: number)
         : []),
     ];
   });
-  return formatFigures(`${count} objects of 10 to 20 kB`, {
+  const table = formatFigures(`${count} objects of 10 to 20 kB`, {
     subjects,
     figures: [
       ...figures,
       { what: "most memory of the leader, MiB", of: ({ peakMib }) => peakMib, digits: 0 },
       { what: "from SIGKILL to a put, s", of: ({ restartSeconds }) => restartSeconds, digits: 1 },
     ],
+  });
+  return [table, ...rangeLines(subjects)].join("\n");
+}
+
+/** Says how much the ratio of the first two subjects varied between the rounds. */
+function rangeLines([first, second]: readonly ObjectFigures[]): readonly string[] {
+  if (first === undefined || second === undefined) {
+    return [];
+  }
+  return REPEATED_PHASES.map(({ title }, at) => {
+    const rate = ({ rounds }: ObjectFigures, round: number): number =>
+      rounds[round]?.[at]?.perSecond ?? Number.NaN;
+    const ratios = first.rounds.map((_, round) => rate(first, round) / rate(second, round));
+    return `${title}: ratios from ${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
   });
 }
