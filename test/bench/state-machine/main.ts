@@ -151,10 +151,12 @@ try {
   const rows = cases.map(([name, cluster], at) => {
     const own = figures[at] ?? [];
     const ratios = own.map(([rate], round) => rate / (figures[0]?.[round]?.[0] ?? Number.NaN));
+    const ratio =
+      median(own.map(([rate]) => rate)) / median((figures[0] ?? []).map(([rate]) => rate));
     return [
       name,
       median(own.map(([rate]) => rate)).toFixed(0),
-      `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`,
+      `${ratio.toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`,
       median(own.map(([, cpuUs]) => cpuUs)).toFixed(0),
       Math.max(...cluster.members().map(({ pid }) => memoryMib(pid)?.peak ?? 0)).toFixed(0),
     ];
