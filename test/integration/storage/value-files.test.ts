@@ -124,7 +124,9 @@ describe("large values", () => {
 
     const warnings: string[] = [];
     const again = await open(crashed, { warnings });
-    expect(warnings).toContainEqual(expect.stringContaining("a power failure tore values"));
+    expect(warnings).toContainEqual(
+      expect.stringContaining("a crash or power failure tore values"),
+    );
     expect(again.lastIndex()).toBe(index);
     expect(again.initialState().hardState.commit).toBe(index);
     await put(again, { key: "next", value: kept });
