@@ -80,3 +80,8 @@ export function toInternalError(error: unknown): RpcError {
         cause: error,
       });
 }
+
+/** Returns true if the error is an `RpcError` with exactly this message. */
+export function isRefusal(error: unknown, message: string): boolean {
+  return error instanceof RpcError && error.message === message;
+}

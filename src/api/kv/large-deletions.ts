@@ -1,5 +1,5 @@
 import { RaftError } from "../../core/errors.ts";
-import { RpcError } from "../../grpc/rpc-error.ts";
+import { isRefusal } from "../../grpc/rpc-error.ts";
 import {
   BEING_REMOVED,
   COUNTED_TOO_LONG_AGO,
@@ -184,8 +184,4 @@ async function removeDeleted({
       throw refusal;
     }
   }
-}
-
-function isRefusal(error: unknown, message: string): boolean {
-  return error instanceof RpcError && error.message === message;
 }

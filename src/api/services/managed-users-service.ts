@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { MANAGED_USERS } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
-import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { isRefusal, RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger, type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import {
@@ -270,8 +270,4 @@ function accepted(after: ReturnType<AuthState["after"]>): AuthState {
     return after;
   }
   throw rejectionError(after.code, after.message);
-}
-
-function isRefusal(error: unknown, message: string): boolean {
-  return error instanceof RpcError && error.message === message;
 }

@@ -1,7 +1,8 @@
 import { Buffer } from "node:buffer";
 import type { Tenant } from "../../../model/caller.ts";
 import type { KeyValueView } from "../../../model/key-value.ts";
-import { TABLE_HISTORY, TABLE_LATEST } from "../rows/layout.ts";
+import { prefixBounds } from "../rows/key-bounds.ts";
+import { historyBounds, latestKey } from "../rows/layout.ts";
 import { scanPages } from "../rows/pages.ts";
 import type { AuthState } from "./auth-state.ts";
 
@@ -55,11 +56,11 @@ export function marksOfDeleted({ roles, tenants }: AuthState): readonly Deletion
  * keeps its LATEST row until a sweep writes its HISTORY row, which stays until compaction.
  */
 export function hasRecords(view: KeyValueView, prefix: string): boolean {
-  return [TABLE_LATEST, TABLE_HISTORY].some((table) => {
-    const start = Buffer.concat([Buffer.of(table), Buffer.from(prefix)]);
-    // Every prefix ends with a slash, and "0" is the next character.
-    const end = Buffer.concat([start.subarray(0, -1), Buffer.from("0")]);
-    const [page = []] = scanPages(view, { start, end, areHeadsEnough: true }, 1);
+  const bounds = prefixBounds(prefix);
+  const [start, end] = [Buffer.from(bounds.start), Buffer.from(bounds.end)];
+  const latest = { start: latestKey(start), end: latestKey(end) };
+  return [latest, historyBounds({ start, end })].some((rows) => {
+    const [page = []] = scanPages(view, { ...rows, areHeadsEnough: true }, 1);
     return page.length > 0;
   });
 }
