@@ -41,12 +41,14 @@ export const DAMAGE_FAULTS: readonly Fault[] = [
       await scene.follow("alone", alone);
       await scene.expectAlerts("alone", { ours: ["RaftValuesDamaged"] });
 
-      for (const table of await filesOf(alone, /\.sst$/)) {
+      // A member learns the checksum of a table file some seconds after its start, or by a scrub.
+      // Until then, RocksDB's cache hides damage in that file.
+      const tables = await filesOf(alone, /\.sst$/);
+      await scrub(alone, "before");
+      for (const table of tables) {
         await overwrite(table, 10);
       }
-      const { addresses, token } = alone.node(1);
-      const limits = { deadlineMs: WAIT_MAX_MS, signal: new AbortController().signal };
-      await call({ address: addresses.admin, token }, CHECKS.StartScrub, { id: "alerts" }, limits);
+      await scrub(alone, "after");
       await scene.expectAlerts("alone", { ours: ["RaftDatabaseDamaged"] });
     },
   },
@@ -75,6 +77,18 @@ async function storeDamagedValue(cluster: RaftCluster): Promise<void> {
     await cluster.get(1, "large");
     const { integrity } = await cluster.node(1).status();
     return Boolean(integrity?.damage ?? integrity?.repairedValues);
+  });
+}
+
+/** Has node 1 scrub its data, and waits for the end. */
+async function scrub(cluster: RaftCluster, id: string): Promise<void> {
+  const node = cluster.node(1);
+  const limits = { deadlineMs: WAIT_MAX_MS, signal: new AbortController().signal };
+  const target = { address: node.addresses.admin, token: node.token };
+  await call(target, CHECKS.StartScrub, { id }, limits);
+  await cluster.until("node 1 has finished its scrub", async () => {
+    const { integrity } = await node.status();
+    return integrity?.lastScrub?.ids?.includes(id) === true;
   });
 }
 
