@@ -209,7 +209,7 @@ export function createNodeParts(
   );
   const leadership = new LeadershipListeners({ nodeId, term: core.term() });
   const yields = { yieldToIo: dependencies.yieldToIo ?? yieldToIo };
-  const readPacer = new TurnPacer({ reads, proposals: NO_PROPOSALS, ...yields });
+  const readPacer = new TurnPacer({ reads, proposals: NO_PROPOSALS, clock, ...yields });
   const earlyReads = new EarlyReads(
     {
       nodeId,

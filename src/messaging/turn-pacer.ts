@@ -1,3 +1,4 @@
+import type { Clock } from "../utils/clock.ts";
 import type { Pending } from "../utils/pending.ts";
 
 /**
@@ -5,6 +6,13 @@ import type { Pending } from "../utils/pending.ts";
  * proposals can arrive and share one fsync. It stops earlier if no new proposal has arrived.
  */
 const GATHERINGS_MAX = 8;
+
+/**
+ * A proposal that shares a turn saves less time than this. On a saturated node, each iteration of
+ * the event loop is so long that even a trickle of proposals adds one more, and waiting for these
+ * would only delay the first ones, and the entries that are committed meanwhile.
+ */
+const WAIT_MS_PER_PROPOSAL = 1;
 
 /**
  * While a node serves a lone client, its run loop yields only before one turn of this many. That
@@ -16,6 +24,7 @@ const LONE_TURNS = 16;
 export interface TurnPacerDependencies {
   readonly proposals: { readonly queuedCount: number; readonly pendingCount: number };
   readonly reads: { readonly pendingCount: number };
+  readonly clock: Pick<Clock, "now">;
   readonly yieldToIo: () => Promise<void>;
 }
 
@@ -41,15 +50,19 @@ export class TurnPacer {
   }
 
   /**
-   * Yields to the event loop once, and then for as long as new proposals keep arriving. Many
+   * Yields to the event loop once, and then for as long as new proposals arrive quickly. Many
    * clients send at almost the same moment, because the last turn answered all of them at once.
    */
   async #gather(): Promise<void> {
-    const { proposals, yieldToIo } = this.#dependencies;
+    const { proposals, clock, yieldToIo } = this.#dependencies;
+    const startMs = clock.now();
     await yieldToIo();
     let gathered = 1;
     for (let time = 0; time < GATHERINGS_MAX && proposals.queuedCount > gathered; time += 1) {
       gathered = proposals.queuedCount;
+      if (clock.now() - startMs > gathered * WAIT_MS_PER_PROPOSAL) {
+        return;
+      }
       await yieldToIo();
     }
   }

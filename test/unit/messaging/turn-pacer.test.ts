@@ -10,6 +10,7 @@ async function yieldsOf(
   const pacer = new TurnPacer({
     proposals: { queuedCount: 0, pendingCount: 0 },
     reads,
+    clock: { now: () => 0 },
     yieldToIo: async () => {
       yields += 1;
     },
@@ -20,6 +21,23 @@ async function yieldsOf(
     reads.pendingCount = calls;
     await pacer.beforeTurn(hasSlept);
   }
+  return yields;
+}
+
+/** Returns how often the loop yields before one turn, if each yield is like the given one. */
+async function gatheringsOf(iteration: { ms: number; proposals: number }): Promise<number> {
+  const proposals = { queuedCount: 1, pendingCount: 2 };
+  let yields = 0;
+  const pacer = new TurnPacer({
+    proposals,
+    reads: { pendingCount: 0 },
+    clock: { now: () => yields * iteration.ms },
+    yieldToIo: async () => {
+      yields += 1;
+      proposals.queuedCount += iteration.proposals;
+    },
+  });
+  await pacer.beforeTurn(true);
   return yields;
 }
 
@@ -34,5 +52,14 @@ describe("the run loop", () => {
 
   it("yields before every turn while it has work left, as when it catches up", async () => {
     expect(await yieldsOf(() => ({ calls: 0, hasSlept: false }))).toBe(160);
+  });
+
+  it("waits a limited number of times while many proposals arrive, even if that takes long", async () => {
+    expect(await gatheringsOf({ ms: 0.2, proposals: 1 })).toBe(9);
+    expect(await gatheringsOf({ ms: 30, proposals: 200 })).toBe(9);
+  });
+
+  it("does not wait for a trickle of proposals while other work saturates the node", async () => {
+    expect(await gatheringsOf({ ms: 30, proposals: 2 })).toBe(1);
   });
 });
