@@ -118,9 +118,9 @@ describe("a managed user", () => {
   });
 
   it("is told to reconnect after a revocation, even if it only holds a watch stream", async () => {
-    const pair = await shared.clientCa.issueTo("watcher");
+    const pair = await shared.clientCa.issueTo("streamer");
     const notBefore = Date.parse(new X509Certificate(pair.certificate).validFrom) / 1000;
-    await shared.users.put({ name: "watcher" });
+    await shared.users.put({ name: "streamer" });
     const session = shared.openSession(pair);
     onTestFinished(() => session.destroy());
     const headers = { ":method": "POST", "content-type": "application/grpc" };
@@ -130,7 +130,7 @@ describe("a managed user", () => {
     await once(watch.resume(), "data");
     const ended = Promise.all([once(session, "goaway"), once(session, "close")]);
 
-    await shared.users.put({ name: "watcher", certificatesNotBeforeSeconds: notBefore + 1 });
+    await shared.users.put({ name: "streamer", certificatesNotBeforeSeconds: notBefore + 1 });
 
     const [goaway] = await ended;
     expect(goaway[0]).toBe(0);
