@@ -64,7 +64,9 @@ describe("a cluster that has lost its quorum for good", () => {
 
     // Appended by both survivors, and never committed: it would add a member that does not exist.
     const { configurationIndex, lastIndex } = await nodes.node(leader).status();
-    await Promise.all(lost.map((nodeId) => nodes.kill(nodeId)));
+    // The leader steps down half a second after the signals, so the request cannot wait for the
+    // processes to exit.
+    const killed = Promise.all(lost.map((nodeId) => nodes.kill(nodeId)));
     const addition = raft.v1.AddLearnerNodeRequest.encode({
       configurationIndex,
       nodeId: 6,
@@ -72,6 +74,7 @@ describe("a cluster that has lost its quorum for good", () => {
       peerAddress: "127.0.0.1:1",
     }).finish();
     const unanswered = nodes.node(leader).admin("AddLearnerNode", addition, Boolean);
+    await killed;
     await nodes.until("the survivor has the change", async () => {
       return (await nodes.node(survivor).status()).lastIndex > lastIndex;
     });
