@@ -10,6 +10,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Browser, Page } from "playwright-core";
+import { poll } from "../../support/poll.ts";
 import {
   chooseKey,
   findBarriers,
@@ -196,16 +197,25 @@ async function followsTheCluster(subject: Subject): Promise<string> {
   const { page, context } = await openWatched(subject.browser, subject.address, look);
   const working = page.getByRole("heading", { name: "Writes work" });
   await working.waitFor();
-  const leader = await page.getByRole("row", { name: "Leader" }).getByRole("rowheader").innerText();
-  const [pod = ""] = leader.split(" ");
-  await cluster.signal([pod], "SIGKILL");
-  const election = page.getByRole("listitem").filter({ hasText: "leads in term" }).first();
-  await election.waitFor();
-  await working.waitFor();
-  // As in the table, so that people can compare them.
-  const [, term] = /leads in term (\S+)/.exec(await election.innerText()) ?? [];
+  const elections = page.getByRole("listitem").filter({ hasText: "leads in term" });
+  const newestTerm = async (): Promise<string | null> => {
+    const [newest = ""] = await elections.allInnerTexts();
+    return /leads in term (\S+)/.exec(newest)?.[1] ?? null;
+  };
+  // A busy machine can cause other elections, before the kill and after it.
+  const termBefore = await newestTerm();
   const leading = page.getByRole("row", { name: "Leader" });
-  await leading.getByRole("cell", { name: term!, exact: true }).waitFor();
+  const [pod = ""] = (await leading.getByRole("rowheader").innerText()).split(" ");
+  await cluster.signal([pod], "SIGKILL");
+  await poll("a new election is listed with the term that the table shows", async () => {
+    const term = await newestTerm();
+    return (
+      term !== null &&
+      term !== termBefore &&
+      (await leading.getByRole("cell", { name: term, exact: true }).count()) > 0
+    );
+  });
+  await working.waitFor();
   // Paused, not killed: those that end are started again at once.
   const others = ["page-0", "page-1"];
   await cluster.signal(others, "SIGSTOP");

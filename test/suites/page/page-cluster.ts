@@ -5,8 +5,10 @@ import {
   clientEndpoints,
   readCluster,
 } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { isRunning } from "../../../src/operator/local-host/process-identity.ts";
 import { addTenant, UserClient } from "../../support/user-client.ts";
 import { localEnvironment } from "../../support/local-environment.ts";
+import { poll } from "../../support/poll.ts";
 import { commandOf, programEnvironment } from "../../support/programs.ts";
 import { LivePage } from "./live-page.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -64,13 +66,19 @@ export class PageCluster {
     return (await this.#page?.close()) ?? null;
   }
 
-  /** Sends a signal to the processes of members. */
+  /** Sends a signal to the processes of members. It waits for a killed member to be restarted. */
   async signal(members: readonly string[], signal: NodeJS.Signals): Promise<void> {
-    const cluster = await readCluster(this.#folder, this.#key);
-    for (const { ordinal, process: member } of cluster?.state.pods ?? []) {
-      if (member !== null && members.includes(`${this.#key.name}-${ordinal}`)) {
-        process.kill(member.pid, signal);
-      }
+    const pids = await poll(`these members run: ${members.join(", ")}`, async () => {
+      const cluster = await readCluster(this.#folder, this.#key);
+      const running = (cluster?.state.pods ?? [])
+        .filter(({ ordinal }) => members.includes(`${this.#key.name}-${ordinal}`))
+        .flatMap(({ process: member }) =>
+          member !== null && isRunning(member) ? [member.pid] : [],
+        );
+      return running.length === members.length ? running : null;
+    });
+    for (const pid of pids) {
+      process.kill(pid, signal);
     }
   }
 
