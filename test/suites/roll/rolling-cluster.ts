@@ -165,8 +165,9 @@ export class RollingCluster {
       throw new Error(`no member of the ${from} version could send node ${nodeId} its state`);
     }
     await this.lead(sender);
-    const { lastIndex } = await this.#cluster.node(nodeId).status();
     await this.#cluster.kill(nodeId);
+    // The member receives entries until it dies, so only the leader knows how far its log can go.
+    const { lastIndex } = await this.#cluster.node(sender).status();
     await this.until("the log is cut behind a stopped member", async () => {
       const leader = this.#cluster.node(sender);
       await leader.admin("Snapshot", new Uint8Array(0), Boolean);
