@@ -58,6 +58,7 @@ export async function failedSyncStopsTheMember(): Promise<string> {
 
 async function whatItHolds(args: readonly string[]): Promise<number> {
   const { child, lines } = run([], args);
+  const exited = once(child, "exit");
   try {
     for await (const [word, value] of lines) {
       if (word === "holds") {
@@ -67,5 +68,7 @@ async function whatItHolds(args: readonly string[]): Promise<number> {
     throw new Error("the member did not start again");
   } finally {
     child.kill("SIGKILL");
+    // The member writes until it has exited, and the caller removes its folder.
+    await exited;
   }
 }
