@@ -67,13 +67,16 @@ describe("local up for a running cluster with a custom state machine", () => {
     await raftctl.run("propose", '"good"');
     expect((await raftctl.run("failed-command")).code).toBe(1);
 
-    await raftctl.run("propose", '{"secret":"hunter2"}', "--timeout", "2");
+    // This command never succeeds, but a short timeout could end it before it is sent.
+    const proposing = raftctl.start(["propose", '{"secret":"hunter2"}', "--timeout", "600"]);
 
     const { index } = await eventually(async () => {
       const found = await raftctl.run("failed-command", "--json");
       expect(JSON.parse(found.stdout)).toMatchObject({ command: { secret: "hunter2" } });
       return JSON.parse(found.stdout);
     });
+    proposing.child.kill("SIGKILL");
+    await proposing.finished;
     await eventually(async () => {
       expect((await raftctl.run("status")).stderr).toContain(`the command at index ${index}`);
     });
