@@ -137,7 +137,8 @@ describe("large values", () => {
 
   it("that are damaged are reported, never returned", async () => {
     const storage = await openMember(folder);
-    await put(storage, { key: "damaged", value: randomBytes(VALUE_BYTES) });
+    // A random value could already have the byte that is written over it.
+    await put(storage, { key: "damaged", value: Buffer.alloc(VALUE_BYTES, "v") });
     await put(storage, { key: "whole", value: randomBytes(VALUE_BYTES) });
     const [file = ""] = await filesIn(folder);
     const handle = await openFile(join(folder, file), "r+");
