@@ -88,6 +88,10 @@ describe("a damaged value in a cluster of three", () => {
     await live.leave();
     expect(response?.events[0]?.prevKv?.value).toEqual(valueOf("watched"));
 
+    // After a repair, the member checks the rest of the file, and could repair the next damage
+    // before the scrub that must count it. A scrub ends only after that check.
+    await cluster.scrub(2);
+
     // Nobody reads an old version, so only a scrub finds it. Newer versions are damaged elsewhere.
     await cluster.damage(2, "old");
     await cluster.damage(1, "old 2");
