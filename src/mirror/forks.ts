@@ -11,6 +11,7 @@ import { toByteString } from "../state-machine/bytes.ts";
 import { HistoryLost } from "./change-feed.ts";
 import { type Difference, isCopy, keyText } from "./differences.ts";
 import type { MirrorNote } from "./plans.ts";
+import type { Store } from "./ports.ts";
 import { hasReason, MirrorProblem } from "./problems.ts";
 import type { Run } from "./run.ts";
 import { tenantGatesIn } from "./tenant-gates.ts";
@@ -88,12 +89,19 @@ async function checkLandmark(run: Run): Promise<boolean> {
   if (landmark === undefined) {
     return false;
   }
-  const { key, revision, digest } = landmark;
-  const found = await run.source.record(Buffer.from(key, "base64"), revision);
-  if (found?.revision !== revision || digestOf(found) !== digest) {
-    await stopAtFork(run, `its revision ${revision} is not the one that was copied`);
+  if (!(await isInHistory(run.source, landmark))) {
+    await stopAtFork(run, `its revision ${landmark.revision} is not the one that was copied`);
   }
   return true;
+}
+
+/** Returns true if the source has had this put. @throws MirrorProblem if it is compacted. */
+export async function isInHistory(
+  source: Pick<Store, "record">,
+  { key, revision, digest }: NonNullable<MirrorNote["landmark"]>,
+): Promise<boolean> {
+  const found = await source.record(Buffer.from(key, "base64"), revision);
+  return found?.revision === revision && digestOf(found) === digest;
 }
 
 /** Compares the number of keys, and the key that was put last. */

@@ -1,9 +1,8 @@
-import { isDeepStrictEqual } from "node:util";
 import { type CopiedChange, type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
 import { differences } from "./differences.ts";
 import { describeGate, fenceOf } from "./fences.ts";
-import { landmarkOf } from "./forks.ts";
+import { isInHistory } from "./forks.ts";
 import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
 import type { MirrorClock, Source, SourceWatch, Target } from "./ports.ts";
 import { hasReason } from "./problems.ts";
@@ -116,9 +115,7 @@ export class Guard implements Disposable {
       return isForked;
     }
     try {
-      const put = await this.#source.record(Buffer.from(landmark.key, "base64"), landmark.revision);
-      const changes = put === null ? [] : [put];
-      return !isDeepStrictEqual(landmarkOf({ changes, part: "whole" }), { landmark });
+      return !(await isInHistory(this.#source, landmark));
     } catch (error) {
       if (!hasReason(error, "SourceCompacted")) {
         throw error;
