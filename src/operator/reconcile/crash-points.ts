@@ -5,6 +5,7 @@ export type ActingStep = Exclude<Step, { kind: "wait" }>;
 const ACTING_KINDS = [
   "addFinalizer",
   "recordTls",
+  "recordVolumeChange",
   "ensure",
   "reserveBootstrap",
   "bootstrap",
@@ -39,7 +40,10 @@ const ACTING_KINDS = [
   "deleteVolume",
   "removeFinalizer",
   "writeStatus",
-] as const satisfies readonly StepKind[];
+] as const;
+
+/** With this type, the compiler reports a kind of step that the list lacks or has in excess. */
+type ListedKind = (typeof ACTING_KINDS)[number] & StepKind;
 
 /**
  * The points at which a test can kill the operator with the environment variable `RAFT_CRASH_AT`:
@@ -50,6 +54,6 @@ export const OPERATOR_CRASH_POINTS: readonly string[] = ACTING_KINDS.flatMap((ki
   crashPointName("after", kind),
 ]);
 
-export function crashPointName(when: "before" | "after", kind: ActingStep["kind"]): string {
+export function crashPointName(when: "before" | "after", kind: ListedKind): string {
   return `operator-${when}-${kind.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
