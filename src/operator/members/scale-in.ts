@@ -126,7 +126,7 @@ function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
   if (view.hasDiverged(victim)) {
     return blockedBy(
       "MemberDiverged",
-      `${victim.podName} (node ${victim.nodeID}) may hold the only copy of acknowledged writes, and is not removed until you delete its volume: the condition Degraded says how`,
+      `${victim.podName} (node ${victim.nodeID}) may hold the only copy of acknowledged writes, and is not removed until you give up that data: the condition Degraded says how`,
     );
   }
   const staying = view.voters.filter(({ nodeID }) => nodeID !== victim.nodeID);

@@ -425,7 +425,7 @@ function decideIdentity(facts: Facts): Step {
     case "allUnassigned":
       // All volumes are empty, so a new cluster could be bootstrapped. That waits while the API
       // server refuses the StatefulSet and a person has to fix the spec, because once the cluster
-      // exists, its storage class can no longer be corrected.
+      // exists, correcting its storage class means replacing every member.
       return facts.context.failure?.step === "ensure" && facts.context.failure.needsPerson
         ? wait(facts, "StepFailed")
         : reserveBootstrap(facts, identity.first);
