@@ -1,19 +1,47 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { defineStateMachine, defineTable, since } from "../../../src/index.ts";
 import { createTestCluster } from "../../../src/testing/index.ts";
 import { readBlocks } from "../../support/manual.ts";
-import { locks } from "./reshaped-rows.ts";
+
+// Version 1 stored only the name of a lock's holder.
+type Holder = { name: string; takenAt: number | null };
+const holders = defineTable<string | Holder>("holders");
+const toHolder = (row: string | Holder): Holder =>
+  typeof row === "string" ? { name: row, takenAt: null } : row;
+
+const locks = defineStateMachine({
+  version: 2,
+  commands: {
+    take({ lock, name }: { lock: string; name: string }, { rows, now, version }) {
+      holders.put(rows, lock, version < 2 ? name : { name, takenAt: now });
+    },
+    // Returns the key at which the next call continues, or null at the end.
+    convert: since(2, (start: string, { rows }) => {
+      let count = 0;
+      for (const [lock, row] of holders.entries(rows, { start })) {
+        if (++count > 1000) return lock;
+        holders.put(rows, lock, toHolder(row));
+      }
+      return null;
+    }),
+  },
+  queries: {
+    holder: (lock: string, { rows }) => {
+      const row = holders.get(rows, lock);
+      return row === undefined ? null : toHolder(row).name;
+    },
+  },
+});
 
 describe("the manual's example of changing the shape of rows", () => {
   it("is the module that these tests run", () => {
-    const module = readFileSync(join(import.meta.dirname, "reshaped-rows.ts"), "utf8")
-      .replace("../../../src/index.ts", "raftcluster")
-      .replace("export const locks =", "export default");
-    const blocks = readBlocks("docs/extending/state-machines.md");
+    const { text } = readBlocks("docs/extending/state-machines.md").find(
+      ({ heading }) => heading === "Changing the shape of rows",
+    )!;
+    const module = text.replace(/^import .*\n/, "").replace("export default", "const locks =");
 
-    const printed = blocks.find(({ heading }) => heading === "Changing the shape of rows");
-    expect(printed?.text.trim()).toBe(module.trim());
+    expect(readFileSync(import.meta.filename, "utf8")).toContain(module);
   });
 
   it("writes the old shape until the switch, and reads both afterwards", async () => {
