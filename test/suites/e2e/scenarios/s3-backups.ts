@@ -5,6 +5,7 @@ import type { S3Server } from "../../../support/s3-server.ts";
 import {
   type Backup,
   backUp,
+  backupWith,
   BUCKET,
   checkComplete,
   createKeys,
@@ -22,6 +23,7 @@ import {
   waitReady,
 } from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
+import { inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
 
@@ -77,6 +79,22 @@ async function saveAndRestore(context: ScenarioContext, server: S3Server): Promi
     await expectKept(context, cluster, server);
     return scheduled;
   });
+  await step("a backup is kept forever, and then released", async () => {
+    const where = { namespace, name: backup.name };
+    const kept = await setKeepForever(context, where, true);
+    check(kept.includes("/kept-forever/"), `the kept backup is at ${kept}`);
+    check((await snapshotsIn(server)).includes(kept), `the bucket lacks ${kept}`);
+    const released = await setKeepForever(context, where, false);
+    check(released === backup.key, `the released backup is at ${released}`);
+    await expectKept(context, cluster, server);
+  });
+  await step("a trial restore on request passes", () =>
+    inManualFolder(context, async (folder) => {
+      const script = `kubectl raft trial-restore ${cluster.name}`;
+      const output = await runManual(context, { script, folder, namespace });
+      check(output.includes("the trial restore has passed"), output);
+    }),
+  );
 
   await step("a restore with a wrong secret key: the new cluster says why", async () => {
     const restore = { source: to(WRONG_KEYS), path: backup.key };
@@ -160,18 +178,39 @@ async function historyHash(
 async function expectKept(
   { kubernetes }: ScenarioContext,
   { namespace }: ClusterRef,
-  { client }: S3Server,
+  server: S3Server,
 ): Promise<void> {
-  const { Contents = [] } = await client.send(new ListObjectsV2Command({ Bucket: BUCKET }));
-  const objects = Contents.map(({ Key = "" }) => Key)
-    .filter((key) => !key.endsWith(".hash"))
-    .sort();
+  const objects = await snapshotsIn(server);
   const locations = (await kubernetes.list<Backup>("raftbackups", { namespace }))
     .filter(({ status }) => status?.phase === "Complete")
     .map(({ status }) => keyOf(status?.location))
     .sort();
   check(objects.length === KEPT, `the bucket has ${objects.join(", ")}`);
   check(objects.join() === locations.join(), `resources are left for ${locations.join(", ")}`);
+}
+
+async function snapshotsIn({ client }: S3Server): Promise<readonly string[]> {
+  const { Contents = [] } = await client.send(new ListObjectsV2Command({ Bucket: BUCKET }));
+  return Contents.map(({ Key = "" }) => Key)
+    .filter((key) => !key.endsWith(".hash"))
+    .sort();
+}
+
+/** Waits until the change has taken effect, and returns the key of the backup's file. */
+async function setKeepForever(
+  context: ScenarioContext,
+  where: { readonly namespace: string; readonly name: string },
+  keepForever: boolean,
+): Promise<string> {
+  const patch = JSON.stringify({ spec: { keepForever } });
+  const backup = ["raftbackup", where.name, `--namespace=${where.namespace}`];
+  await context.kubernetes.kubectl(["patch", ...backup, "--type=merge", "--patch", patch]);
+  const { location } = await backupWith(
+    context,
+    where,
+    ({ status }) => status?.kept === keepForever && status.keptMessage === undefined,
+  );
+  return keyOf(location);
 }
 
 function keyOf(location = ""): string {
