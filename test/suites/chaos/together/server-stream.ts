@@ -38,7 +38,12 @@ export async function* serverStream(
   { address, token, signal, throttle }: StreamOptions,
 ): AsyncGenerator<Buffer, void, void> {
   const session = connect(`http://${address}`, { settings: { initialWindowSize: WINDOW_BYTES } });
-  session.once("connect", () => session.setLocalWindowSize(WINDOW_BYTES));
+  session.once("connect", () => {
+    // Node.js emits this event even if the session has ended meanwhile.
+    if (!session.destroyed) {
+      session.setLocalWindowSize(WINDOW_BYTES);
+    }
+  });
   // The stream below fails with the same error.
   session.on("error", () => session.destroy());
   const leave = (): void => session.destroy();
