@@ -14,6 +14,9 @@ const GATHERINGS_MAX = 8;
  */
 const WAIT_MS_PER_PROPOSAL = 1;
 
+/** The loop may always wait this long, so that a short pause does not split a burst in two. */
+const WAIT_MS_MIN = 10;
+
 /**
  * While a node serves a lone client, its run loop yields only before one turn of this many. That
  * turn finds out whether other clients have come, and lets timers run even if all inputs come from
@@ -60,7 +63,7 @@ export class TurnPacer {
     let gathered = 1;
     for (let time = 0; time < GATHERINGS_MAX && proposals.queuedCount > gathered; time += 1) {
       gathered = proposals.queuedCount;
-      if (clock.now() - startMs > gathered * WAIT_MS_PER_PROPOSAL) {
+      if (clock.now() - startMs > WAIT_MS_MIN + gathered * WAIT_MS_PER_PROPOSAL) {
         return;
       }
       await yieldToIo();

@@ -55,7 +55,7 @@ describe("the run loop", () => {
   });
 
   it("waits a limited number of times while many proposals arrive, even if that takes long", async () => {
-    expect(await gatheringsOf({ ms: 0.2, proposals: 1 })).toBe(9);
+    expect(await gatheringsOf({ ms: 2, proposals: 1 })).toBe(9);
     expect(await gatheringsOf({ ms: 30, proposals: 200 })).toBe(9);
   });
 
