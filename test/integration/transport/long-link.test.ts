@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import type { PeerMessage } from "../../../src/transport/types.ts";
 import { RecordingReceiver, snapshotMessage, TestChunks } from "../../compliance/transport.ts";
-import { eventually } from "../../support/eventually.ts";
 import { createGrpcPeer, type GrpcPeer, untilReal } from "../../support/grpc-network.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
@@ -110,23 +109,20 @@ describe("a link whose answers take long", () => {
   });
 
   it("carries an entry and a chunk that each take longer than a peer may be silent", async () => {
-    // This starts again if the test's own process was paused for as long as a peer may be silent.
-    await eventually(async () => {
-      const { one, atOne, atTwo, proxy } = await connect({
-        electionTimeoutMs: 1000,
-        snapshotSilenceMaxMs: 2000,
-      });
-      proxy.setDistance({ roundTripMs: 200, bytesPerSecond: 400_000 });
-      const acceptedBefore = proxy.accepted;
-
-      one.transport.send(append(1, MIB));
-      const chunks = new TestChunks([new Uint8Array(MIB)]);
-      one.transport.sendSnapshot({ message: snapshotMessage(), chunks });
-      await untilReal(() => atOne.snapshots.length === 1);
-
-      expect(atOne.snapshots).toEqual([[2, "finished"]]);
-      expect(proxy.accepted).toBe(acceptedBefore + 1);
-      await untilReal(() => atTwo.received.length === 1);
+    const { one, atOne, atTwo, proxy } = await connect({
+      electionTimeoutMs: 1000,
+      snapshotSilenceMaxMs: 2000,
     });
+    proxy.setDistance({ roundTripMs: 200, bytesPerSecond: 400_000 });
+    const acceptedBefore = proxy.accepted;
+
+    one.transport.send(append(1, MIB));
+    const chunks = new TestChunks([new Uint8Array(MIB)]);
+    one.transport.sendSnapshot({ message: snapshotMessage(), chunks });
+    await untilReal(() => atOne.snapshots.length === 1);
+
+    expect(atOne.snapshots).toEqual([[2, "finished"]]);
+    expect(proxy.accepted).toBe(acceptedBefore + 1);
+    await untilReal(() => atTwo.received.length === 1);
   });
 });
