@@ -15,6 +15,8 @@ const TOKEN = "test-token-0123456789";
  * machine holds elections all the time, and is busy with heartbeats.
  */
 const ELECTIONS = ["--election-ticks=50", "--heartbeat-ticks=5"];
+/** No member starts an election because the machine is busy, so only the test moves the leader. */
+export const STEADY_ELECTIONS: readonly string[] = ["--election-ticks=1000", "--heartbeat-ticks=5"];
 
 export interface RaftClusterOptions {
   readonly clusterId?: string;

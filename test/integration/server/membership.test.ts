@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
+import { STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
 import { type TestMethod, leading, TestClient } from "./grpc-client.ts";
 import { NodeChild, NodeFolder, TOKEN } from "./node-child.ts";
 
@@ -37,11 +38,6 @@ async function configurationOf(member: Member): Promise<number> {
   return (await member.admin.status()).configurationIndex;
 }
 
-/**
- * Nobody stands for election because the machine is busy: leadership goes where it is handed to.
- */
-const STEADY = ["--election-ticks=1000", "--heartbeat-ticks=5"];
-
 async function addLearner(leader: Member, member: Member): Promise<void> {
   await call(leader, ADMIN.AddLearnerNode, {
     configurationIndex: await configurationOf(leader),
@@ -60,7 +56,7 @@ async function addNode(leader: Member, request: { nodeId: number; replacesNodeId
 
 async function start(nodeId: number): Promise<Member> {
   const folder = new NodeFolder();
-  const child = await NodeChild.start(folder, { args: STEADY });
+  const child = await NodeChild.start(folder, { args: STEADY_ELECTIONS });
   const admin = new TestClient(child.address("admin"));
   const client = new TestClient(child.address("client"));
   cleanups.push(async () => {
