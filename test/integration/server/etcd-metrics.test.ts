@@ -3,7 +3,11 @@ import { KV } from "../../../src/gen/methods.ts";
 import { EtcdProcess, findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import {
+  RaftCluster,
+  type RaftClusterOptions,
+  STEADY_ELECTIONS,
+} from "../../support/raft-cluster.ts";
 import { TestClient } from "./grpc-client.ts";
 
 const METHOD = ["grpc_method", "grpc_service", "grpc_type"];
@@ -122,11 +126,12 @@ class Page {
   }
 }
 
-describe("etcd's metrics on the client port", () => {
-  let cluster: RaftCluster;
+let cluster: RaftCluster;
 
+/** Runs three members for the tests of the enclosing group. */
+function useCluster(options: RaftClusterOptions = {}): void {
   beforeAll(async () => {
-    cluster = await RaftCluster.bootstrap({ args: [PATIENT_NODE] });
+    cluster = await RaftCluster.bootstrap({ ...options, args: [PATIENT_NODE] });
     await cluster.add(2);
     await cluster.add(3);
   });
@@ -134,15 +139,18 @@ describe("etcd's metrics on the client port", () => {
   afterAll(async () => {
     await cluster.close();
   });
+}
 
-  async function pageOf(nodeId: number): Promise<Page> {
-    return await Page.of(cluster.node(nodeId).addresses.client);
-  }
+async function pageOf(nodeId: number): Promise<Page> {
+  return await Page.of(cluster.node(nodeId).addresses.client);
+}
 
-  async function follower(): Promise<number> {
-    const leader = await cluster.leader();
-    return [...cluster.nodes.keys()].find((nodeId) => nodeId !== leader) ?? 0;
-  }
+function otherThan(member: number): number {
+  return [...cluster.nodes.keys()].find((nodeId) => nodeId !== member) ?? 0;
+}
+
+describe("etcd's metrics on the client port", () => {
+  useCluster({ elections: STEADY_ELECTIONS });
 
   it("stand beside the node's own, which port 2381 shows unchanged", async () => {
     const { addresses } = cluster.node(1);
@@ -168,6 +176,10 @@ describe("etcd's metrics on the client port", () => {
     for (let count = 0; count < 10; count += 1) {
       await cluster.put(leader, "k", value);
     }
+    // A put does not wait for every follower, but a linearizable read waits for its own member.
+    const follower = otherThan(leader);
+    const reader = new TestClient(cluster.node(follower).addresses.client);
+    await reader.get("k").finally(() => reader.close());
     const after = await pageOf(leader);
 
     const put = { grpc_service: "etcdserverpb.KV", grpc_method: "Put", grpc_type: "unary" };
@@ -183,7 +195,7 @@ describe("etcd's metrics on the client port", () => {
     // A key of one byte, and the tags and lengths of both fields.
     expect(grown("etcd_network_client_grpc_received_bytes_total")).toBe(10 * (3 + 3 + 1000));
     expect(grown("etcd_network_client_grpc_sent_bytes_total")).toBeGreaterThan(0);
-    const to = { To: String([...cluster.nodes.keys()].find((nodeId) => nodeId !== leader)) };
+    const to = { To: String(follower) };
     expect(grown("etcd_network_peer_sent_bytes_total", to)).toBeGreaterThan(10 * value.length);
     expect(after.sum("etcd_server_has_leader")).toBe(1);
     expect(after.sum("etcd_server_is_leader")).toBe(1);
@@ -203,20 +215,28 @@ describe("etcd's metrics on the client port", () => {
     expect(await openWatches()).toBe(0);
 
     const leaving = new AbortController();
-    await fetch(`http://${cluster.node(1).addresses.client}/v3/watch`, {
+    const response = await fetch(`http://${cluster.node(1).addresses.client}/v3/watch`, {
       method: "POST",
       body: '{"create_request": {"key": "YQ=="}}',
       signal: leaving.signal,
     });
     expect(await openWatches()).toBe(1);
+    // The response is used this late because garbage collection would end its stream.
+    expect(response.ok).toBe(true);
     leaving.abort();
     await eventually(async () => expect(await openWatches()).toBe(0));
   });
+});
+
+describe("etcd's metrics while members fail", () => {
+  useCluster();
 
   it("count a new leader, and the messages that a dead member misses", async () => {
+    // The pages come first, so that they cannot already count the successor of the killed leader.
+    const pages = await Promise.all([1, 2, 3].map(pageOf));
     const killed = await cluster.leader();
-    const survivor = await follower();
-    const before = await pageOf(survivor);
+    const survivor = otherThan(killed);
+    const before = pages[survivor - 1]!;
     await cluster.kill(killed);
 
     await eventually(async () => {

@@ -1,9 +1,11 @@
 import { truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { KV } from "../../../src/gen/methods.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
+import { bytes, TestClient } from "./grpc-client.ts";
 import { NO_SPACE, SpaceCalls } from "./space-calls.ts";
 
 const VOLUME_MIB = 256;
@@ -18,7 +20,10 @@ describe("three members whose volumes are full of old values", () => {
   let calls: SpaceCalls;
 
   beforeEach(async () => {
-    cluster = await RaftCluster.bootstrap({ args: [`--disk-limit-mb=${VOLUME_MIB}`] });
+    cluster = await RaftCluster.bootstrap({
+      elections: STEADY_ELECTIONS,
+      args: [`--disk-limit-mb=${VOLUME_MIB}`],
+    });
     await cluster.add(2);
     await cluster.add(3);
     calls = new SpaceCalls(cluster);
@@ -41,21 +46,30 @@ describe("three members whose volumes are full of old values", () => {
   /** As a kube-apiserver does: it notes the revision in a key of its own, then compacts. */
   async function noteRevision(nodeId: number, version: number): Promise<string> {
     const { CompareResult, CompareTarget } = etcdserverpb.Compare;
-    const revision = await calls.revision(nodeId);
-    const request = etcdserverpb.TxnRequest.encode({
-      compare: [
-        {
-          target: CompareTarget.VERSION,
-          result: CompareResult.EQUAL,
-          key: COMPACTOR_KEY,
-          version,
-        },
-      ],
-      success: [{ requestPut: { key: COMPACTOR_KEY, value: Buffer.from(String(revision)) } }],
-      failure: [{ requestRange: { key: COMPACTOR_KEY } }],
-    }).finish();
-    const said = await calls.call(nodeId, "KV/Txn", request);
-    return said === "ok" ? await calls.compact(nodeId, revision) : said;
+    // Each call has only one attempt, so it cannot have the short deadline of `SpaceCalls`.
+    const client = new TestClient(cluster.node(nodeId).addresses.client);
+    try {
+      const { header } = await client.unary(KV.Range, { key: bytes("a"), countOnly: true });
+      const revision = header?.revision ?? 0;
+      await client.unary(KV.Txn, {
+        compare: [
+          {
+            target: CompareTarget.VERSION,
+            result: CompareResult.EQUAL,
+            key: COMPACTOR_KEY,
+            version,
+          },
+        ],
+        success: [{ requestPut: { key: COMPACTOR_KEY, value: Buffer.from(String(revision)) } }],
+        failure: [{ requestRange: { key: COMPACTOR_KEY } }],
+      });
+      await client.unary(KV.Compact, { revision });
+      return "ok";
+    } catch (error) {
+      return String(error);
+    } finally {
+      client.close();
+    }
   }
 
   it("say so, and all take writes again after an apiserver's compactor has been there, amid other small writes", async () => {

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { KV, LEASE } from "../../../src/gen/methods.ts";
 import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
+import { LEASE_EXISTS } from "../../../src/state-machine/kv/commands/etcd-errors.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { bytes, text, TestClient } from "./grpc-client.ts";
@@ -43,7 +44,17 @@ describe("leases of three processes", () => {
   }
 
   async function grant(nodeId: number, request: etcdserverpb.LeaseGrantRequest.$Shape) {
-    return await at(nodeId, (client) => client.unary(LEASE.LeaseGrant, request));
+    return await at(nodeId, async (client) => {
+      try {
+        return await client.unary(LEASE.LeaseGrant, request);
+      } catch (error) {
+        // An attempt whose outcome was unknown has taken the id, which the next attempt needs.
+        if (String(error).includes(LEASE_EXISTS)) {
+          await client.unary(LEASE.LeaseRevoke, { ID: request.ID ?? 0 });
+        }
+        throw error;
+      }
+    });
   }
 
   async function put(nodeId: number, key: string, lease: number | bigint): Promise<void> {
@@ -87,8 +98,12 @@ describe("leases of three processes", () => {
 
   it("end by themselves with their keys, on all members", async () => {
     const [follower = 0] = await followers();
-    const { ID } = await grant(follower, { TTL: 5 });
-    await put(follower, "short", ID);
+    // The lease may expire before the put arrives, so each attempt has a new lease.
+    const ID = await at(follower, async (client) => {
+      const lease = await client.unary(LEASE.LeaseGrant, { TTL: 5 });
+      await client.unary(KV.Put, { key: bytes("short"), lease: lease.ID });
+      return lease.ID;
+    });
 
     for (const nodeId of MEMBERS) {
       await eventually(async () => {

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { KV, LEASE, LOCK } from "../../../src/gen/methods.ts";
 import { eventually } from "../../support/eventually.ts";
+import { PATIENT_NODE } from "../../support/patience.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { bytes, text, TestClient } from "./grpc-client.ts";
 
@@ -11,7 +12,7 @@ describe("a lock of three processes", () => {
   const clients: TestClient[] = [];
 
   beforeAll(async () => {
-    cluster = await RaftCluster.bootstrap({ tickMs: 20, args: ["--request-timeout-ms=5000"] });
+    cluster = await RaftCluster.bootstrap({ tickMs: 20, args: [PATIENT_NODE] });
     await cluster.add(2);
     await cluster.add(3);
   });
@@ -52,14 +53,17 @@ describe("a lock of three processes", () => {
     const leader = await cluster.leader();
     const [one = 0, other = 0] = MEMBERS.filter((nodeId) => nodeId !== leader);
     const [holder, waiter] = [connect(one), connect(other)];
-    const key = await lock(holder, await grant(holder));
+    const holderLease = await grant(holder);
+    // Calls with the same lease share one key, so a repeated call takes no second place.
+    const key = await eventually(() => lock(holder, holderLease));
     const lease = await grant(waiter);
     let isHeld = false;
     const next = lock(waiter, lease).then((found) => {
       isHeld = true;
       return found;
     });
-    await eventually(async () => expect(await waitingCount(holder)).toBe(2));
+    // The waiter's own member must have applied its key, or the kill could interrupt that write.
+    await eventually(async () => expect(await waitingCount(waiter)).toBe(2));
     await cluster.kill(leader);
     await eventually(async () => expect(await waitingCount(holder)).toBe(2));
     expect(isHeld).toBe(false);

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { KvClient } from "../../../src/etcd-client/kv-client.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
 import {
   followRestarts,
   giveUpRecovery,
@@ -14,6 +14,8 @@ import {
   withdrawn,
 } from "./recovered-cluster.ts";
 
+const NODE_IDS = [1, 2, 3, 4, 5, 6, 7, 8];
+
 let cluster: RaftCluster | null = null;
 
 afterEach(async () => {
@@ -21,8 +23,13 @@ afterEach(async () => {
   cluster = null;
 });
 
-async function started(members: number): Promise<RaftCluster> {
-  cluster = await RaftCluster.bootstrap({ tickMs: 10 });
+/** The members in `steady` neither start an election nor step down while the test needs them. */
+async function started(members: number, steady: readonly number[] = []): Promise<RaftCluster> {
+  const short = ["--election-ticks=50", "--heartbeat-ticks=5"];
+  const argsOf = new Map(
+    NODE_IDS.map((id) => [id, steady.includes(id) ? STEADY_ELECTIONS : short]),
+  );
+  cluster = await RaftCluster.bootstrap({ tickMs: 10, elections: [], argsOf });
   for (let nodeId = 2; nodeId <= members; nodeId += 1) {
     await cluster.add(nodeId);
   }
@@ -53,35 +60,38 @@ async function applied(
 
 describe("a cluster that has lost its quorum for good", () => {
   it("goes on with one survivor and all that it has, and grows again", async () => {
-    const nodes = await started(5);
-    const leader = await nodes.leader();
+    const [leader, survivor, lost] = [1, 2, [3, 4, 5]] as const;
+    // A recovery waits for ten of the survivor's election timeouts, so only its timeout is short.
+    // The others refuse to vote for it while they hear their leader.
+    const nodes = await started(5, [leader, ...lost]);
     for (let at = 0; at < 20; at += 1) {
       await nodes.put(leader, `key ${at}`, `value ${at}`);
     }
-    const [survivor = 0, ...lost] = [1, 2, 3, 4, 5].filter((nodeId) => nodeId !== leader);
     await applied(nodes, survivor, "key 19", "value 19");
     expect(await recover(nodes.node(survivor))).toBe(false);
 
     // Appended by both survivors, and never committed: it would add a member that does not exist.
     const { configurationIndex, lastIndex } = await nodes.node(leader).status();
-    // The leader steps down half a second after the signals, so the request cannot wait for the
-    // processes to exit.
-    const killed = Promise.all(lost.map((nodeId) => nodes.kill(nodeId)));
+    await Promise.all(lost.map((nodeId) => nodes.kill(nodeId)));
     const addition = raft.v1.AddLearnerNodeRequest.encode({
       configurationIndex,
       nodeId: 6,
       storeId: "never seen",
       peerAddress: "127.0.0.1:1",
     }).finish();
-    const unanswered = nodes.node(leader).admin("AddLearnerNode", addition, Boolean);
-    await killed;
+    const unanswered = nodes
+      .node(leader)
+      .admin("AddLearnerNode", addition, Boolean)
+      .catch(() => null);
     await nodes.until("the survivor has the change", async () => {
       return (await nodes.node(survivor).status()).lastIndex > lastIndex;
     });
+    // The restart ends the leadership, which would otherwise last for a long election timeout.
+    await restart(nodes, leader);
     await nodes.until("it accepts that its leader is gone", () => recover(nodes.node(survivor)));
     await restart(nodes, survivor);
     await leadsNewCluster(nodes, survivor);
-    await unanswered.catch(() => null);
+    await unanswered;
 
     const status = await nodes.node(survivor).status();
     expect(status.members.map(({ nodeId, voter }) => [nodeId, voter])).toEqual([[survivor, true]]);
@@ -134,6 +144,7 @@ describe("a cluster that has lost its quorum for good", () => {
       // The quorum was not lost after all.
       await listForAll(nodes, "");
       await followRestarts(nodes, [1, 2, 3]);
+      await applied(nodes, 1, "key", "value");
       await nodes.put(1, "key", "later value");
       await applied(nodes, 2, "key", "later value");
 

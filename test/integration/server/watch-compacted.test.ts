@@ -1,15 +1,18 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
+import { eventually } from "../../support/eventually.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 
 const NODES = [1, 2, 3];
+/** Steady until the restart, because a write that is sent twice would shift the revisions. */
+const elections = [...STEADY_ELECTIONS];
 let cluster: RaftCluster;
 
 beforeAll(async () => {
-  cluster = await RaftCluster.bootstrap();
+  cluster = await RaftCluster.bootstrap({ elections });
   await cluster.add(2);
   await cluster.add(3);
 });
@@ -35,7 +38,7 @@ it("watches on ranges that have not changed continue after a compaction and a re
   for (const key of ["quiet/a", "quiet/b", "busy/a", "gone/a"]) {
     await cluster.put(leader, key, "1");
   }
-  const { DeleteRangeRequest, CompactionRequest } = etcdserverpb;
+  const { DeleteRangeRequest, CompactionRequest, TxnRequest, Compare } = etcdserverpb;
   await call("DeleteRange", DeleteRangeRequest.encode({ key: Buffer.from("gone/a") }).finish());
   await cluster.put(leader, "busy/a", "2");
   // The revision of the last put.
@@ -51,12 +54,28 @@ it("watches on ranges that have not changed continue after a compaction and a re
   for (const nodeId of NODES) {
     await cluster.kill(nodeId);
   }
+  // The restarted members need an election.
+  elections.splice(0, elections.length, "--election-ticks=50", "--heartbeat-ticks=5");
   await Promise.all(NODES.map(async (nodeId) => await cluster.start(nodeId)));
-  await cluster.put(await cluster.leader(), "quiet/a", "2");
+  // The comparison keeps a repeated attempt from writing a second revision.
+  const key = Buffer.from("quiet/a");
+  const putOnce = TxnRequest.encode({
+    compare: [
+      {
+        key,
+        target: Compare.CompareTarget.VERSION,
+        result: Compare.CompareResult.EQUAL,
+        version: 1,
+      },
+    ],
+    success: [{ requestPut: { key, value: Buffer.from("2") } }],
+  }).finish();
+  await eventually(() => call("Txn", putOnce));
 
   for (const nodeId of NODES) {
     await cluster.until(`node ${nodeId} has the last put`, async () => {
-      return (await cluster.get(nodeId, "quiet/a")) === "2";
+      // The client port of a member that has just started may still be closed.
+      return (await cluster.get(nodeId, "quiet/a").catch(() => null)) === "2";
     });
     const client = WatchClient.connect(cluster.node(nodeId).addresses.client);
     client.create({ key: "quiet/", rangeEnd: "quiet0", startRevision: 4 });

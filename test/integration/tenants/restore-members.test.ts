@@ -10,7 +10,7 @@ import {
 } from "../../suites/roll/released-build.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
 import { clusterLogin, UserClient, UserManager } from "../../support/user-client.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { note } from "../../support/note.ts";
@@ -63,7 +63,7 @@ async function expectRestored(ann: UserClient): Promise<void> {
 }
 
 it("restores a tenant in three members, and finds its clients at any of them", async () => {
-  const cluster = await RaftCluster.bootstrap();
+  const cluster = await RaftCluster.bootstrap({ elections: STEADY_ELECTIONS });
   onTestFinished(() => cluster.close());
   await cluster.add(2);
   await cluster.add(3);
