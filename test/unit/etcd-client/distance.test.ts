@@ -17,6 +17,7 @@ import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { type Distance, TcpProxy } from "../../support/tcp-proxy.ts";
 import { TestCa } from "../../support/test-certificates.ts";
 import { startTestFront } from "../../support/test-front.ts";
+import { useRunningTime } from "./running-time.ts";
 
 const THIN: Distance = { roundTripMs: 200, bytesPerSecond: 100_000 };
 
@@ -117,6 +118,7 @@ describe("a client far from its member", () => {
 
 describe("a client on a thin link", () => {
   it("waits for a response, and for the calls and pings behind it, while data arrives", async () => {
+    useRunningTime();
     const value = Buffer.alloc(300_000);
     const ca = await TestCa.create("test");
     const { certificate, key } = await ca.issue();

@@ -6,6 +6,8 @@ import { saveFromAnyMember } from "../../../src/backup/adapters/member-snapshot.
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { serve, serveHalfSnapshot } from "../../support/fake-kv-server.ts";
 import type { Answer } from "../../support/fake-kv-server.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { useRunningTime } from "./running-time.ts";
 
 const SIGNAL = new AbortController().signal;
 const KEY = Buffer.from("k");
@@ -30,7 +32,7 @@ describe("the key-value client", () => {
         done({ code, details: "so it is" });
       },
     });
-    const client = new KvClient({ endpoints: [endpoint], timeoutMs: 5000, signal: SIGNAL });
+    const client = new KvClient({ endpoints: [endpoint], timeoutMs: WAIT_MAX_MS, signal: SIGNAL });
 
     const message = exitCode === 75 ? /may or may not have taken effect/ : /so it is$/;
     expect(await failureOf(client.put(KEY, KEY))).toMatchObject({
@@ -45,13 +47,14 @@ describe("the key-value client", () => {
     [grpcStatus.INVALID_ARGUMENT, 1],
   ])("after code %i of a read ends with %i", async (code, exitCode) => {
     const endpoint = await serve({ Range: (_call, done) => done({ code, details: "no" }) });
-    const client = new KvClient({ endpoints: [endpoint], timeoutMs: 5000, signal: SIGNAL });
+    const client = new KvClient({ endpoints: [endpoint], timeoutMs: WAIT_MAX_MS, signal: SIGNAL });
     const request = { key: KEY, prefix: false, limit: 1, serializable: false };
 
     expect(await failureOf(client.get(request))).toMatchObject({ exitCode });
   });
 
   it("asks the first endpoint that takes a connection", async () => {
+    useRunningTime();
     const endpoint = await serve({ DeleteRange: (_call, done) => done(null, { deleted: 3 }) });
     const client = new KvClient({
       endpoints: ["127.0.0.1:1", endpoint],
@@ -68,7 +71,7 @@ describe("the key-value client", () => {
     const error = { code: grpcStatus.UNAVAILABLE, details: "etcdserver: no leader", metadata };
     const without = await serve({ Put: (_call, done) => done(error) });
     const endpoint = await serve({ Put: (_call, done) => done(null, { header: { revision: 5 } }) });
-    const options = { timeoutMs: 5000, signal: SIGNAL };
+    const options = { timeoutMs: WAIT_MAX_MS, signal: SIGNAL };
 
     const client = new KvClient({ endpoints: [without, endpoint], ...options });
     expect(await client.put(KEY, KEY)).toBe(5);
@@ -87,7 +90,7 @@ describe("the key-value client", () => {
       done({ code: grpcStatus.UNAVAILABLE, details: "connection lost" });
     };
     const endpoints = [await serve({ Put: count }), await serve({ Put: count })];
-    const client = new KvClient({ endpoints, timeoutMs: 5000, signal: SIGNAL });
+    const client = new KvClient({ endpoints, timeoutMs: WAIT_MAX_MS, signal: SIGNAL });
 
     expect(await failureOf(client.put(KEY, KEY))).toMatchObject({ exitCode: 75 });
     expect(asked).toBe(1);
@@ -101,7 +104,7 @@ describe("the key-value client", () => {
     const endpoint = await serve({ Range: (_call, done) => done(null, { kvs }) });
     const client = new KvClient({
       endpoints: [failing, endpoint],
-      timeoutMs: 5000,
+      timeoutMs: WAIT_MAX_MS,
       signal: SIGNAL,
     });
 
@@ -110,6 +113,7 @@ describe("the key-value client", () => {
   });
 
   it("asks the next endpoint for a read if the machine of the first is gone", async () => {
+    useRunningTime();
     const silent = await serve({ Range: () => proxy.blackHole() });
     const port = Number(silent.split(":")[1]);
     const proxy = await TcpProxy.start(() => ({ host: "127.0.0.1", port }));
