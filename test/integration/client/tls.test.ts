@@ -2,6 +2,8 @@ import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/connect.ts";
+import { errorText } from "../../../src/utils/thrown.ts";
+import { poll } from "../../support/poll.ts";
 import { startTlsCluster } from "../../support/tls-cluster.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 
@@ -24,14 +26,23 @@ it("a client with the cluster's certificates is served, and others learn why the
 
   using client = connect([endpoint], { tls: { ca, cert, key }, timeoutMs: Infinity });
   expect((await client.session().propose("add hits 2")).toString()).toBe("2");
-  // Also after the only member that it was given.
-  await expect.poll(() => client.endpoints).toHaveLength(3);
+  // The first member list may lack an address, and only a request makes the client ask again.
+  await poll("the client knows all members", async () => {
+    await client.query("hits");
+    return client.endpoints.length === 3;
+  });
+  // The client is still served after the only member that it was given has gone.
   await cluster.kill(1);
   expect((await client.query("hits")).toString()).toBe("2");
 
   const [other = ""] = client.endpoints.filter((address) => address !== endpoint);
   using stranger = connect([other], { timeoutMs: 2000 });
   await expect(stranger.query("hits")).rejects.toMatchObject({ outcome: "notDone" });
-  using doubtful = connect([other], { tls: { cert, key }, timeoutMs: 2000 });
-  await expect(doubtful.query("hits")).rejects.toThrow(/certificate/);
+  // A request that times out before its first handshake has ended cannot know the reason.
+  const reason = await poll("a handshake ends in time", async () => {
+    using doubtful = connect([other], { tls: { cert, key }, timeoutMs: 2000 });
+    const text = await doubtful.query("hits").then(() => "it was served", errorText);
+    return text !== "no answer within 2000 ms" && text;
+  });
+  expect(reason).toMatch(/certificate/);
 });
