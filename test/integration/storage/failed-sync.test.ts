@@ -1,10 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { cp, open as openFile, readdir, readFile, rm, stat } from "node:fs/promises";
+import { copyFile, mkdir, open as openFile, readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { NOTHING } from "../../compliance/storage.ts";
 import { entryWith, open, openMember, put, VALUE_BYTES } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { errorCode } from "../../../src/utils/thrown.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 // After a failed sync, the page cache may have data that the disk lacks and that no later sync
@@ -22,6 +23,18 @@ afterEach(async () => {
   vi.restoreAllMocks();
   await rm(scratch, { recursive: true, force: true });
 });
+
+/** Copies an open store, whose obsolete files RocksDB may delete in the background meanwhile. */
+async function copyStore(from: string, to: string, without: readonly string[] = []): Promise<void> {
+  await mkdir(to);
+  for (const name of (await readdir(from)).filter((one) => !without.includes(one))) {
+    await copyFile(join(from, name), join(to, name)).catch((error: unknown) => {
+      if (errorCode(error) !== "ENOENT") {
+        throw error;
+      }
+    });
+  }
+}
 
 describe("a start after a sync that may have failed", () => {
   it("writes the values after the sync mark again, syncs them, and keeps their entries", async () => {
@@ -57,17 +70,14 @@ describe("a start after a sync that may have failed", () => {
     const storage = await openMember(folder);
     await storage.writeBatch({ ...NOTHING, entries: [entryWith(1, Buffer.from("small"))] });
     const killed = join(scratch, "killed");
-    await cp(folder, killed, { recursive: true });
+    await copyStore(folder, killed);
     await storage.close();
     const logs = (await readdir(killed)).filter((name) => name.endsWith(".log"));
     expect(logs).not.toEqual([]);
 
     const restarted = await open(killed);
     const failed = join(scratch, "power failure");
-    await cp(killed, failed, {
-      recursive: true,
-      filter: (path) => !logs.some((name) => path.endsWith(name)),
-    });
+    await copyStore(killed, failed, logs);
     await restarted.close();
 
     const again = await open(failed);
