@@ -43,14 +43,14 @@ interface Subject {
 
 async function fill(cluster: PageCluster): Promise<void> {
   for (const value of ["one", "two", "three"]) {
-    await cluster.raftctl(["kv", "put", "greeting", value]);
+    await cluster.put("greeting", value);
   }
-  await cluster.raftctl(["kv", "put", `markup/${MARKUP}`, MARKUP]);
-  await cluster.raftctl(["kv", "put", "json", '{"big":12345678901234567890}']);
-  await cluster.raftctl(["kv", "put", "control"], "red\u001B[31m\u0000\u202Eback");
-  await cluster.raftctl(["kv", "put", "large"], "x".repeat(LARGE_BYTES));
+  await cluster.put(`markup/${MARKUP}`, MARKUP);
+  await cluster.put("json", '{"big":12345678901234567890}');
+  await cluster.put("control", "red\u001B[31m\u0000\u202Eback");
+  await cluster.put("large", "x".repeat(LARGE_BYTES));
   for (let number = 0; number < LISTED_KEYS; number += 1) {
-    await cluster.raftctl(["kv", "put", `listed/${number}`, "value"]);
+    await cluster.put(`listed/${number}`, "value");
   }
 }
 
@@ -265,10 +265,7 @@ async function showsTenants(subject: Subject): Promise<string> {
   await firstRow("By key prefix").waitFor();
   await subject.cluster.addTenant("shop", 4 * LARGE_BYTES);
   for (const name of ["a", "b"]) {
-    await subject.cluster.raftctl(
-      ["kv", "put", `tenants/shop/<img src=x>/${name}`],
-      "x".repeat(LARGE_BYTES),
-    );
+    await subject.cluster.put(`tenants/shop/<img src=x>/${name}`, "x".repeat(LARGE_BYTES));
   }
   await firstRow("By user").filter({ hasText: "shop2.0 MiB4.0 MiB50%" }).waitFor();
   await firstRow("By key prefix").filter({ hasText: "shop<img src=x>/2.0 MiB" }).waitFor();

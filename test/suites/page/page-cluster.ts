@@ -5,6 +5,7 @@ import {
   clientEndpoints,
   readCluster,
 } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
 import { isRunning } from "../../../src/operator/local-host/process-identity.ts";
 import { addTenant, UserClient } from "../../support/user-client.ts";
 import { localEnvironment } from "../../support/local-environment.ts";
@@ -12,6 +13,9 @@ import { poll } from "../../support/poll.ts";
 import { commandOf, programEnvironment } from "../../support/programs.ts";
 import { LivePage } from "./live-page.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
+
+/** The exit codes of a write that an election or a timeout has interrupted. */
+const INTERRUPTED: ReadonlySet<unknown> = new Set([EXIT_CODE.unavailable, EXIT_CODE.temporary]);
 
 /** A local cluster of three members, and its live page, as people start them. */
 export class PageCluster {
@@ -41,6 +45,22 @@ export class PageCluster {
           : reject(new Error(`raftctl ${args.join(" ")}: ${notes}`, { cause: error })),
       );
       child.stdin?.end(input);
+    });
+  }
+
+  /** Repeats the put if it is interrupted, so the key may get the same value twice. */
+  async put(key: string, value: string): Promise<void> {
+    await poll(`the put of ${key} is acknowledged`, async () => {
+      try {
+        await this.raftctl(["kv", "put", key], value);
+        return true;
+      } catch (error) {
+        const { cause } = error as Error;
+        if (cause instanceof Error && "code" in cause && INTERRUPTED.has(cause.code)) {
+          return false;
+        }
+        throw error;
+      }
     });
   }
 
