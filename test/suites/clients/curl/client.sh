@@ -16,12 +16,12 @@ if [ -n "${ETCDCTL_CERT:-}" ]; then
 fi
 
 # ask PATH [BODY]: prints the answer of the first member that has one. An election gives errors of
-# 5xx, and a killed member none.
+# 5xx, and a killed member none. If a kill cuts a response off, curl fails but prints its status.
 ask() {
   local at=0 answer end=$((SECONDS + hangs_after_s))
   while [ $SECONDS -lt $end ]; do
-    answer=$(curl "${options[@]}" ${2:+--data "$2"} "$scheme://${members[at]}$1" 2>&1)
-    if [[ ${answer##*$'\n'} == [1-4]?? ]]; then
+    if answer=$(curl "${options[@]}" ${2:+--data "$2"} "$scheme://${members[at]}$1" 2>&1) &&
+      [[ ${answer##*$'\n'} == [1-4]?? ]]; then
       printf '%s' "${answer%$'\n'*}"
       return
     fi

@@ -58,6 +58,15 @@ async function create(client, key, value) {
   return (await answered(() => client.get(key).string())) === value;
 }
 
+/** A lease whose grant has failed keeps that error forever, so each attempt needs a new one. */
+async function grant(client, seconds, options) {
+  return await answered(async () => {
+    const lease = client.lease(seconds, options);
+    await lease.grant();
+    return lease;
+  });
+}
+
 async function keysAndValues(client) {
   for (const key of ["b", "c", "a"]) {
     await answered(() => client.put(`kv/${key}`).value(`of ${key}`));
@@ -77,7 +86,7 @@ async function transactions(client) {
 }
 
 async function leases(client) {
-  const lease = client.lease(3600, { autoKeepAlive: false });
+  const lease = await grant(client, 3600, { autoKeepAlive: false });
   await answered(() => lease.put("leased").value("here"));
   await answered(() => lease.keepaliveOnce());
   await answered(() => lease.revoke());
@@ -99,6 +108,11 @@ async function lastingWatch(client, killing) {
   const seen = [];
   const watcher = await client.watch().prefix("watched/").create();
   watcher.on("put", ({ key }) => seen.push(key.toString()));
+  // When a member confirms a resumed watch, etcd3 moves on to that member's revision, although the
+  // missed events are still to come. A kill at that moment would lose or repeat events.
+  let resumeAt;
+  watcher.on("connecting", (request) => (resumeAt = request.start_revision));
+  watcher.on("connected", () => (watcher.request.start_revision = resumeAt));
   const written = [];
   while (written.length < 50 || !killing.isOver) {
     const key = `watched/${written.length}`;
@@ -113,7 +127,7 @@ async function lastingWatch(client, killing) {
 }
 
 async function lastingLease(client, killing) {
-  const lease = client.lease(60);
+  const lease = await grant(client, 60);
   const lost = [];
   lease.on("lost", (error) => lost.push(String(error)));
   await answered(() => lease.put("alive").value("yes"));

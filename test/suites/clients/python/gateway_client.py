@@ -27,9 +27,12 @@ def connect(address):
     return etcd3gw.client(host=host, port=int(port), timeout=HANGS_AFTER_S, **options)
 
 
-def answered(request):
-    """Repeats a request that may be done twice: etcd3gw leaves that to the program."""
-    while True:
+def answered(request, done_before=None):
+    """Repeats a request that may be done twice: etcd3gw leaves that to the program.
+
+    `done_before` is the error that a repetition gets if an earlier attempt has taken effect.
+    """
+    for attempt in itertools.count():
         try:
             return request()
         except (exceptions.ConnectionFailedError, exceptions.ConnectionTimeoutError):
@@ -38,6 +41,10 @@ def answered(request):
             if "may still be carried out" not in error.detail_text:
                 raise
             time.sleep(0.02)
+        except exceptions.Etcd3Exception as error:
+            if attempt == 0 or done_before is None or done_before not in error.detail_text:
+                raise
+            return None
 
 
 def keys_and_values(client):
@@ -67,7 +74,7 @@ def leases(client):
     least = int(3600 - (time.monotonic() - started))
     expect(f"a refresh leaves {left} s, which is {least} to 3600", least <= left <= 3600, True)
     expect("its keys", answered(lease.keys), [b"leased"])
-    answered(lease.revoke)
+    answered(lease.revoke, done_before="etcdserver: requested lease not found")
     expect("its key after that", answered(lambda: client.get("leased")), [])
 
 

@@ -12,6 +12,8 @@ from report import HANGS_AFTER_S, expect, expect_time, kill_members, report
 
 
 LOG_IN_AGAIN = ("etcdserver: invalid auth token", "etcdserver: revision of auth store is old")
+# If a connection breaks while a stream sends its request, grpc.aio reports INTERNAL with this text.
+SEND_FAILED = "Internal error from Core"
 
 
 def connect(**options):
@@ -39,19 +41,28 @@ def connect(**options):
 
 def may_repeat(error):
     """Tells an election or a lost connection from an answer."""
-    return isinstance(
-        error, (aetcd.ConnectionFailedError, aetcd.ConnectionTimeoutError)
-    ) or "may still be carried out" in str(error)
+    return (
+        isinstance(error, (aetcd.ConnectionFailedError, aetcd.ConnectionTimeoutError))
+        or "may still be carried out" in str(error)
+        or str(error) == SEND_FAILED
+    )
 
 
-async def answered(request):
-    """Repeats a request that may be done twice: aetcd leaves that to the program."""
+async def answered(request, done_before=None):
+    """Repeats a request that may be done twice: aetcd leaves that to the program.
+
+    `done_before` is the error that a repetition gets if an earlier attempt has taken effect.
+    """
+    is_repeated = False
     while True:
         try:
             return await request()
         except aetcd.ClientError as error:
+            if is_repeated and str(error) == done_before:
+                return None
             if not may_repeat(error):
                 raise
+            is_repeated = True
             await asyncio.sleep(0.02)
 
 
@@ -91,7 +102,7 @@ async def leases(client):
     expect("the time granted", await answered(lease.granted_ttl), 3600)
     expect("its keys", list(await answered(lease.keys)), [b"leased"])
     expect_time("the time after a refresh", (await answered(lease.refresh)).TTL, 3600)
-    await answered(lease.revoke)
+    await answered(lease.revoke, done_before="etcdserver: requested lease not found")
     expect("its key after that", await answered(lambda: client.get(b"leased")), None)
 
 
@@ -105,7 +116,10 @@ async def watches(client):
         prev_kv=True,
     )
     expect("the deletion", (event.kind, event.prev_kv.value), ("DELETE", b"1"))
-    await answered(lambda: client.compact(event.kv.mod_revision))
+    await answered(
+        lambda: client.compact(event.kv.mod_revision),
+        done_before="etcdserver: mvcc: required revision has been compacted",
+    )
     with contextlib.suppress(aetcd.RevisionCompactedError):
         # It gives the error of a watch that was there already to its callback. A member that is
         # behind does not know of the compaction yet, and tells what was there.
