@@ -16,6 +16,7 @@ import {
 import { encodeStamped } from "../../../src/state-machine/sessions/session-envelope.ts";
 import { type Bank, bank } from "../../support/defined-bank.ts";
 import { freePort } from "../../support/free-port.ts";
+import { propose } from "./patient-calls.ts";
 
 const PATIENT = { timeoutMs: Infinity };
 let folder = "";
@@ -198,7 +199,7 @@ describe("a new cluster with a module of apply and query", () => {
     const members = await Promise.all([0, 1, 2].map((at) => start(at, { stateMachine: CARELESS })));
     const [first] = members;
 
-    await Promise.all([1, 2, 3].map(async (command) => await first?.propose(command, PATIENT)));
+    await Promise.all([1, 2, 3].map((command) => propose(first, command)));
 
     const rows = await Promise.all(members.map((member) => member.query(null, PATIENT)));
     expect(rows[0]).toEqual([3, 3, expect.any(Number), expect.any(String)]);

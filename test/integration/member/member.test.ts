@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Member, type MemberOptions, type RowRules, startMember } from "../../../src/index.ts";
 import { freePort } from "../../support/free-port.ts";
+import { PATIENT_CALL, propose, STEADY_NODE } from "./patient-calls.ts";
 
 /** Counts what is added. */
 const SUM: RowRules = {
@@ -38,7 +39,7 @@ async function start(at: number, options: Partial<MemberOptions> = {}): Promise<
     address: addresses[at] ?? "",
     peers: addresses,
     stateMachine: SUM,
-    nodeOptions: { "tick-ms": "20" },
+    nodeOptions: options.peers?.length === 0 ? STEADY_NODE : { "tick-ms": "20" },
     ...options,
   });
   started.push(member);
@@ -50,20 +51,22 @@ describe("members in a program's own process", () => {
     const members = await Promise.all([0, 1, 2].map((at) => start(at)));
     let sum = 0;
     for (const [at, member] of members.entries()) {
-      expect(await member.propose(1)).toBe((sum += 1));
+      expect(await propose(member, 1)).toBe((sum += 1));
       await member.close();
       members[at] = await start(at);
-      expect(await members[at]?.propose(1)).toBe((sum += 1));
+      expect(await propose(members[at], 1)).toBe((sum += 1));
     }
 
-    expect(await Promise.all(members.map((member) => member.query()))).toEqual([6, 6, 6]);
-    await expect(members[0]?.propose("one")).rejects.toThrow("a command is a number");
+    expect(await Promise.all(members.map((member) => member.query(null, PATIENT_CALL)))).toEqual([
+      6, 6, 6,
+    ]);
+    await expect(propose(members[0], "one")).rejects.toThrow("a command is a number");
     expect(new Set(members.map(({ self }) => self.nodeId))).toEqual(new Set([1, 2, 3]));
   });
 
   it("serve probes and metrics", async () => {
     const member = await start(0, { peers: [] });
-    await member.propose(1);
+    await propose(member, 1);
     const read = async (page: string): Promise<string> =>
       await (await fetch(`http://${member.addresses.http}${page}`)).text();
 
@@ -105,24 +108,25 @@ describe("members in a program's own process", () => {
 
   it("join a cluster that exists, once another member adds them", async () => {
     const first = await start(0, { peers: [] });
-    await first.propose(5);
+    await propose(first, 5);
     const second = await start(1);
-    const deadline = (): number => performance.now() + 30_000;
     const { configurationIndex } = first.node.status().memberBook;
     await first.node.addLearner({
       member: second.self,
       configurationIndex,
-      deadlineMs: deadline(),
+      deadlineMs: performance.now() + PATIENT_CALL.timeoutMs,
     });
 
-    expect(await second.query(null, { timeoutMs: 30_000 })).toBe(5);
+    expect(await second.query(null, PATIENT_CALL)).toBe(5);
   });
 
   it("get different ids if they join together, and become voters in any order", async () => {
     const first = await start(0, { peers: [] });
-    await first.propose(5);
+    await propose(first, 5);
     const peers = addresses.slice(0, 1);
-    const joiners = await Promise.all([1, 2].map((at) => start(at, { peers })));
+    const joiners = await Promise.all(
+      [1, 2].map((at) => start(at, { peers, nodeOptions: STEADY_NODE })),
+    );
     const selves = joiners.map(({ self }) => self).toSorted((a, b) => b.nodeId - a.nodeId);
     expect(selves.map(({ nodeId }) => nodeId)).toEqual([3, 2]);
     const voters = (): readonly number[] => first.node.status().confState.voters;
@@ -134,7 +138,9 @@ describe("members in a program's own process", () => {
     await Promise.all(selves.map(({ nodeId, address }) => first.node.addPeer(nodeId, address)));
 
     expect(new Set(voters())).toEqual(new Set([1, 2, 3]));
-    expect(await Promise.all(joiners.map((member) => member.query()))).toEqual([5, 5]);
+    expect(await Promise.all(joiners.map((member) => member.query(null, PATIENT_CALL)))).toEqual([
+      5, 5,
+    ]);
   });
 
   it("do not add a member of another cluster", async () => {
@@ -151,7 +157,7 @@ describe("members in a program's own process", () => {
     const member = await start(0, { peers: [] });
     const seen: boolean[] = [];
     member.onLeadershipChange(({ isLeader }) => seen.push(isLeader));
-    await member.propose(1);
+    await propose(member, 1);
     await member.close();
 
     expect(seen.slice(-2)).toEqual([true, false]);

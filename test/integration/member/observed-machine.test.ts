@@ -136,12 +136,15 @@ describe("a custom state machine", () => {
 
     await scene.restart(2, "export const version = 1; // A change in an imported file.");
     await scene.restart(3, "export const version = 2;");
-    const { stateMachine } = JSON.parse((await scene.status("--json")).stdout);
-    expect(stateMachine).toMatchObject({
-      rulesVersion: 1,
-      newerRules: [{ podName: "node 3", version: 2 }],
+    // A member that has just started listens before it can report its state machine.
+    await eventually(async () => {
+      const { stateMachine } = JSON.parse((await scene.status("--json")).stdout);
+      expect(stateMachine).toMatchObject({
+        rulesVersion: 1,
+        newerRules: [{ podName: "node 3", version: 2 }],
+      });
+      expect(stateMachine.warnings[0]).toMatch(/different code .* on node 1; \w{12} on node 2\)/);
     });
-    expect(stateMachine.warnings[0]).toMatch(/different code .* on node 1; \w{12} on node 2\)/);
 
     // A member that cannot learn the time sends its clients elsewhere, instead of stamping.
     await scene.cluster.kill(1);

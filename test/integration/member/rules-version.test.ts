@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Member, type RowRules, startMember } from "../../../src/index.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
+import { PATIENT_CALL, propose } from "./patient-calls.ts";
 
 const sample = async (name: string): Promise<RowRules> =>
   await import(new URL(`../../../samples/job-queue/${name}`, import.meta.url).href);
@@ -46,16 +47,18 @@ async function restart(at: number, stateMachine: RowRules): Promise<void> {
  */
 async function forgets(): Promise<boolean> {
   const [first, second, third] = members as [Member, Member, Member];
-  const id = String(await first.propose({ add: "sweep" }));
-  await second.propose({ take: { worker: "ann", now: 1, until: 2 } });
-  await third.propose({ finish: { worker: "ann", id, result: "swept" } });
-  const refusal = await first.propose({ forget: id }).then(
+  const id = String(await propose(first, { add: "sweep" }));
+  await propose(second, { take: { worker: "ann", now: 1, until: 2 } });
+  await propose(third, { finish: { worker: "ann", id, result: "swept" } });
+  const refusal = await propose(first, { forget: id }).then(
     () => null,
     (error: Error) => error.message,
   );
   const record = [`done/${id}`, { job: "sweep", result: "swept" }];
 
-  const records = await Promise.all(members.map((member) => member.query(`done/${id}`)));
+  const records = await Promise.all(
+    members.map((member) => member.query(`done/${id}`, PATIENT_CALL)),
+  );
   expect(records).toEqual(members.map(() => (refusal === null ? [] : [record])));
   expect([null, "a command is add, take or finish"]).toContain(refusal);
   return refusal === null;
