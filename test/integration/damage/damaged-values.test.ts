@@ -4,11 +4,17 @@ import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
+import { STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import { DamagedCluster, valueOf } from "./damaged-cluster.ts";
 
 const ALL = [1, 2, 3];
 const keysOf = (count: number): string[] => Array.from({ length: count }, (_, at) => `k${at}`);
+
+/** An election would fail calls that are sent only once, and no test here needs a new leader. */
+function startCluster(size: number): Promise<DamagedCluster> {
+  return DamagedCluster.start(size, { elections: STEADY_ELECTIONS });
+}
 
 async function compactLog(cluster: DamagedCluster, nodeId: number): Promise<void> {
   await cluster.members.node(nodeId).admin("Snapshot", new Uint8Array(0), Boolean);
@@ -16,7 +22,7 @@ async function compactLog(cluster: DamagedCluster, nodeId: number): Promise<void
 
 describe("a damaged value in a cluster of three", () => {
   it("is repaired on all members at once, under writes, with no restart and no wrong response", async () => {
-    const cluster = await DamagedCluster.start(3);
+    const cluster = await startCluster(3);
     const keys = keysOf(12);
     await cluster.write(keys);
     for (const [at, key] of keys.entries()) {
@@ -48,7 +54,7 @@ describe("a damaged value in a cluster of three", () => {
   });
 
   it("is repaired for each kind of reader", async () => {
-    const cluster = await DamagedCluster.start(3);
+    const cluster = await startCluster(3);
     await cluster.write(["applied", "watched", "old", "entry"]);
     const oldRevision = (await cluster.members.node(2).status()).revision;
     await cluster.write(["old"], " 2");
@@ -107,7 +113,7 @@ describe("a damaged value in a cluster of three", () => {
   });
 
   it("is restored with its whole file, if that is missing or cut short at a start", async () => {
-    const cluster = await DamagedCluster.start(3);
+    const cluster = await startCluster(3);
     await cluster.write(["a", "b"]);
     await cluster.restart(3);
     await cluster.write(["c", "d"]);
@@ -132,7 +138,7 @@ describe("a damaged value in a cluster of three", () => {
   });
 
   it("is repaired from a member that has received a snapshot, and on such a member", async () => {
-    const cluster = await DamagedCluster.start(1);
+    const cluster = await startCluster(1);
     await cluster.write(["a", "b"]);
     await cluster.write(["a"], " 2");
     await compactLog(cluster, 1);
@@ -151,7 +157,7 @@ describe("a damaged value in a cluster of three", () => {
   });
 
   it("in the log of a leader delays a member that lags, but stops nobody", async () => {
-    const cluster = await DamagedCluster.start(3);
+    const cluster = await startCluster(3);
     await cluster.members.kill(3);
     await cluster.write(keysOf(6));
     await cluster.damage(1, "k2", -2);
@@ -172,7 +178,7 @@ describe("a damaged value in a cluster of three", () => {
   fullOnly?.it(
     "keeps writes that would need it out of the log if all members have the same damage",
     async () => {
-      const cluster = await DamagedCluster.start(3);
+      const cluster = await startCluster(3);
       await cluster.write(["lost"]);
       for (const nodeId of ALL) {
         await cluster.damage(nodeId, "lost");
@@ -194,7 +200,7 @@ describe("a damaged value in a cluster of three", () => {
   );
 
   it("stops a member that needs it after all others have removed it", async () => {
-    const cluster = await DamagedCluster.start(3);
+    const cluster = await startCluster(3);
     await cluster.write(["gone"]);
     await compactLog(cluster, 3);
     await cluster.members.kill(3, "SIGTERM");
@@ -225,7 +231,7 @@ describe("a damaged value in a cluster of three", () => {
 
 describe("a damaged value on a single member", () => {
   it("is reported with its key, remembered, and stops nothing else", async () => {
-    const cluster = await DamagedCluster.start(1);
+    const cluster = await startCluster(1);
     await cluster.write(["bad", "good"]);
     await cluster.damage(1, "bad");
 
@@ -267,7 +273,7 @@ describe("a damaged value on a single member", () => {
   });
 
   it("fails no call that does not need it, and such a call does not halt the member", async () => {
-    const cluster = await DamagedCluster.start(1);
+    const cluster = await startCluster(1);
     await cluster.write(["a", "bad", "c"]);
     await cluster.damage(1, "bad");
     await cluster.scrub(1);
@@ -297,7 +303,7 @@ describe("a damaged value on a single member", () => {
   });
 
   it("refuses a wrong id and a wrong schedule", async () => {
-    const cluster = await DamagedCluster.start(1);
+    const cluster = await startCluster(1);
     const checkSchedule = { intervalSeconds: 5 };
     const request = raft.v1.StatusRequest.encode({ checkSchedule }).finish();
 

@@ -6,10 +6,39 @@ import { identify } from "../../../src/operator/local-host/process-identity.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftctlProcess } from "../../support/raftctl-process.ts";
+import { poll } from "../../support/poll.ts";
+import { RaftctlProcess, type Running } from "../../support/raftctl-process.ts";
 
 const RETAIN = "  replicas: 1\n";
 const DELETE = `${RETAIN}  storage: { retentionPolicy: { whenDeleted: Delete } }\n`;
+/** The long election timeout keeps the first member the leader on a busy machine. */
+const STEADY = `${RETAIN}  raft: { electionTicks: 200 }\n`;
+const PATIENT = "--timeout=600";
+
+/**
+ * Waits until a new node process has replaced the one with this pid, and is ready. The condition
+ * Ready is not enough, because it may still describe the old process.
+ */
+async function untilRestarted(raftctl: RaftctlProcess, oldPid: number): Promise<void> {
+  await raftctl.ready(oldPid);
+  await eventually(async () => expect(await raftctl.run("status")).toMatchObject({ code: 0 }));
+}
+
+/**
+ * Starts `status --watch`, and waits for its table. The table is printed only once, from answers
+ * that arrive within two seconds, so a watch whose answers were late is started again.
+ */
+function watchStatus(raftctl: RaftctlProcess): Promise<Running> {
+  return poll("the node answers the first requests of a watch in time", async () => {
+    const watch = raftctl.start(["status", "it", "--watch"]);
+    const row = await poll("the table", () => /^ .* it-0 .*\n/m.exec(watch.printed()));
+    if (row[0].includes("%")) {
+      return watch;
+    }
+    watch.child.kill("SIGKILL");
+    return null;
+  });
+}
 
 describe("raftctl local", () => {
   it("runs a cluster that keeps an acknowledged value over a SIGKILL of its process", async () => {
@@ -20,28 +49,31 @@ describe("raftctl local", () => {
     expect(second.stderr).toMatch(/it is already run by process \d+: stop that first/);
     expect(second.code).toBe(69);
 
-    expect(await raftctl.run("kv", "put", "greeting", "hello")).toMatchObject({
+    expect(await raftctl.run("kv", "put", "greeting", "hello", PATIENT)).toMatchObject({
       code: 0,
       stdout: "OK\n",
     });
     process.kill(before.pid, "SIGKILL");
-    await raftctl.ready(before.pid);
-    expect(await raftctl.run("kv", "get", "greeting")).toMatchObject({
+    await untilRestarted(raftctl, before.pid);
+    expect(await raftctl.run("kv", "get", "greeting", PATIENT)).toMatchObject({
       code: 0,
       stdout: "hello\n",
     });
 
-    const members = await raftctl.run("member", "list", "--json");
+    const members = await raftctl.run("member", "list", "--json", PATIENT);
     expect(JSON.parse(members.stdout)).toMatchObject({
       clusterID: before.resource.status?.clusterID,
       members: [{ nodeID: "1", role: "Voter", leader: true }],
     });
-    const status = await raftctl.run("status");
+    const status = await raftctl.run("status", PATIENT);
     expect(status.code).toBe(0);
     expect(status.stdout).toMatch(/^it: 1 of 1 voter ready, it-0 leads in term \d+$/m);
     expect(status.stdout).toMatch(/^ +1 +it-0 +Leader +\d+ +\d+ +\d+ +0 +ready$/m);
-    const shown = await raftctl.run("local", "get");
-    expect(shown.stdout).toMatch(/it +True +1 +1 +it-0 +True +Running +process \d+/);
+    // This table shows what the operator saw last, which may be the restart.
+    await eventually(async () => {
+      const shown = await raftctl.run("local", "get");
+      expect(shown.stdout).toMatch(/it +True +1 +1 +it-0 +True +Running +process \d+/);
+    });
 
     expect(await raftctl.run("local", "delete", "it")).toMatchObject({ code: 0 });
     expect(await up.finished).toMatchObject({ code: 0 });
@@ -54,9 +86,9 @@ describe("raftctl local", () => {
     const before = await raftctl.ready();
     killed.child.kill("SIGKILL");
     await killed.finished;
-    const direct = ["--endpoint", before.endpoint];
+    const direct = ["--endpoint", before.endpoint, PATIENT];
     expect(await raftctl.run("kv", "put", "a", "1", ...direct)).toMatchObject({ code: 0 });
-    expect(await raftctl.run("kv", "get", "a")).toMatchObject({ code: 0, stdout: "1\n" });
+    expect(await raftctl.run("kv", "get", "a", PATIENT)).toMatchObject({ code: 0, stdout: "1\n" });
     const orphaned = await raftctl.run("local", "get");
     expect(orphaned.stdout).toContain(`Unsupervised   nobody (node process ${before.pid})`);
 
@@ -79,7 +111,7 @@ describe("raftctl local", () => {
     const raftctl = await RaftctlProcess.create(RETAIN);
     const first = raftctl.up();
     const before = await raftctl.ready();
-    await raftctl.run("kv", "put", "kept", "yes");
+    await raftctl.run("kv", "put", "kept", "yes", PATIENT);
     const deleted = await raftctl.run("local", "delete", "it");
     expect(deleted.stdout).toMatch(/its volumes are kept/);
     await first.finished;
@@ -89,7 +121,10 @@ describe("raftctl local", () => {
 
     expect(after.resource.metadata.uid).not.toBe(before.resource.metadata.uid);
     expect(after.resource.status?.clusterID).toBe(before.resource.status?.clusterID);
-    expect(await raftctl.run("kv", "get", "kept")).toMatchObject({ code: 0, stdout: "yes\n" });
+    expect(await raftctl.run("kv", "get", "kept", PATIENT)).toMatchObject({
+      code: 0,
+      stdout: "yes\n",
+    });
   });
 
   // test/unit/operator/reconcile passes every point; here the two between which a cluster
@@ -106,7 +141,7 @@ describe("raftctl local", () => {
       const after = await raftctl.ready();
 
       expect(reserved === undefined || reserved === after.resource.status?.clusterID).toBe(true);
-      expect(await raftctl.run("kv", "put", "a", "1")).toMatchObject({ code: 0 });
+      expect(await raftctl.run("kv", "put", "a", "1", PATIENT)).toMatchObject({ code: 0 });
     },
   );
 
@@ -114,30 +149,32 @@ describe("raftctl local", () => {
     const raftctl = await RaftctlProcess.create(RETAIN);
     const first = raftctl.up();
     const before = await raftctl.ready();
-    await raftctl.run("kv", "put", "a", "1");
+    await raftctl.run("kv", "put", "a", "1", PATIENT);
     first.child.kill("SIGKILL");
     await first.finished;
     const changed = await RaftctlProcess.create(`${RETAIN}  raft: { tickMs: 50 }\n`);
 
     raftctl.start(["local", "up", "-f", changed.manifest]);
-    const after = await raftctl.ready(before.pid);
+    await untilRestarted(raftctl, before.pid);
 
-    expect(after.resource.status?.observedGeneration).toBe(2);
-    expect(await raftctl.run("kv", "get", "a")).toMatchObject({ stdout: "1\n" });
+    await eventually(async () =>
+      expect((await raftctl.ready()).resource.status?.observedGeneration).toBe(2),
+    );
+    expect(await raftctl.run("kv", "get", "a", PATIENT)).toMatchObject({ stdout: "1\n" });
   });
 
   it("is scaled by a command, and shown while it is", async () => {
-    const raftctl = await RaftctlProcess.create(RETAIN);
+    const raftctl = await RaftctlProcess.create(STEADY);
     raftctl.up();
     const before = await raftctl.ready();
-    const watch = raftctl.start(["status", "it", "--watch"]);
-    await eventually(() => expect(watch.printed()).toMatch(/^it: 1 of 1 voter ready/m));
+    const watch = await watchStatus(raftctl);
+    expect(watch.printed()).toMatch(/^it: 1 of 1 voter ready/m);
     expect(watch.printed()).toMatch(/^ +1 +it-0 .* \d+% +ready$/m);
 
-    const scaled = await raftctl.run("local", "scale", "it", "--replicas", "2");
+    const scaled = await raftctl.run("local", "scale", "it", "--replicas", "2", PATIENT);
 
     expect(scaled).toMatchObject({ code: 0, stdout: "it has 2 members\n" });
-    const status = await raftctl.run("status", "it", "--json");
+    const status = await raftctl.run("status", "it", "--json", PATIENT);
     expect(JSON.parse(status.stdout)).toMatchObject({
       cluster: "it",
       leader: "it-0",

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
@@ -17,6 +17,20 @@ const { v1 } = raft;
 const MODULE = fileURLToPath(new URL("../../../samples/job-queue/queue.js", import.meta.url));
 const WORKER = fileURLToPath(new URL("../../../samples/job-queue/worker.js", import.meta.url));
 const TAKE = { take: { worker: "ann", now: 1, until: 2 } };
+/**
+ * Returns a module that holds a worker in its first job until `file` exists. A job takes only a
+ * second, which may be over before the test acts.
+ */
+const holdingModule = (file: string): string => `
+  import { existsSync, writeSync } from "node:fs";
+  const { log } = console;
+  console.log = (line) => {
+    console.log = log;
+    writeSync(1, line + "\\n");
+    while (!existsSync(${JSON.stringify(file)})) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+    }
+  };`;
 
 const cleanups: (() => void | Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -120,8 +134,9 @@ class Worker {
   readonly #ended: Promise<unknown>;
   printed = "";
 
-  constructor(endpoints: string) {
-    this.#child = spawn(process.execPath, [WORKER, endpoints], {
+  constructor(endpoints: string, resumeFile: string) {
+    const hold = `--import=data:text/javascript,${encodeURIComponent(holdingModule(resumeFile))}`;
+    this.#child = spawn(process.execPath, [hold, WORKER, endpoints], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     this.#ended = once(this.#child, "close");
@@ -154,12 +169,15 @@ describe("the workers of the job queue", () => {
       ids.push(JSON.parse(answer.toString()));
     }
 
-    const unlucky = new Worker(endpoints.join());
+    const resumeFile = join(createFolder().path, "resume");
+    const startWorker = (): Worker => new Worker(endpoints.join(), resumeFile);
+    const unlucky = startWorker();
     await unlucky.begins();
     await unlucky.end("SIGKILL");
-    const workers = [new Worker(endpoints.join()), new Worker(endpoints.join())];
+    const workers = [startWorker(), startWorker()];
     await Promise.all(workers.map((worker) => worker.begins()));
     await cluster.kill(await cluster.leader());
+    writeFileSync(resumeFile, "");
 
     await eventually(async () => {
       expect((await client.query('"open/"')).toString()).toBe("[]");
