@@ -10,12 +10,6 @@ import {
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { longestPauseMs, Writer } from "../writer.ts";
 
-/**
- * The operator rightly raises `minAvailable` while a voter has not kept up for three election
- * timeouts. With these timers that takes 15 s instead of 3 s, so a short stall adds no value.
- */
-const PATIENT_TIMERS = { raft: { electionTicks: 50 } };
-
 /** For the short run: one scale-out, one scale-in and the loss of the leader, all under writes. */
 export const SCALE_AND_BACK: Scenario = {
   name: "3 -> 5 -> 3 under writes, and the leader's pod deleted",
@@ -54,8 +48,7 @@ async function underWrites(
 ): Promise<void> {
   const { kubernetes, step } = context;
   await step("three members", async () => {
-    const timers = plan.budgets === null ? {} : PATIENT_TIMERS;
-    await kubernetes.apply(raftCluster(cluster, { replicas: 3, ...timers }));
+    await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
     await waitReady(context, cluster);
   });
   const watch = new MembershipWatch(context, cluster);
