@@ -9,6 +9,7 @@ import type { PeerDialer } from "./peer-dialer.ts";
 import { PeerLink } from "./peer-link.ts";
 import { type PeerCallContext, PeerRequests } from "./peer-requests.ts";
 import { Backoff } from "../utils/backoff.ts";
+import { startSilenceChecks } from "./silence-checks.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshot-sender.ts";
 import { decodeMessagesHello, decodeSnapshotHello } from "./stream-codec.ts";
@@ -144,7 +145,6 @@ export class GrpcTransport implements Transport {
   readonly #snapshotSender: SnapshotSender;
   readonly #snapshotReceiver: SnapshotReceiver;
   readonly #watch: Disposable;
-  #watchedAtMs: number;
   #receiver: TransportReceiver | null = null;
   #isClosed = false;
   #epoch: number;
@@ -169,9 +169,10 @@ export class GrpcTransport implements Transport {
       { nodeId: options.self.nodeId, answerIntervalMs: this.#timings.intervalMs },
       { clock },
     );
-    this.#watchedAtMs = clock.now();
-    this.#watch = clock.every(this.#timings.intervalMs, () => {
-      this.#watchStreams(snapshotSilenceMaxMs);
+    this.#watch = startSilenceChecks(clock, this.#timings.intervalMs, (wasPaused) => {
+      if (!wasPaused) {
+        this.#watchStreams(snapshotSilenceMaxMs);
+      }
     });
   }
 
@@ -586,13 +587,9 @@ export class GrpcTransport implements Transport {
    */
   #watchStreams(snapshotSilenceMaxMs: number): void {
     const nowMs = this.#dependencies.clock.now();
-    const isStalled = nowMs - this.#watchedAtMs > 2 * this.#timings.intervalMs;
-    this.#watchedAtMs = nowMs;
-    if (!isStalled) {
-      const silenceMaxMs = this.#timings.silenceMaxMs + this.#timings.intervalMs;
-      this.#messageStreams.failSilent({ nowMs, silenceMaxMs });
-      this.#snapshotStreams.failSilent({ nowMs, silenceMaxMs: snapshotSilenceMaxMs });
-    }
+    const silenceMaxMs = this.#timings.silenceMaxMs + this.#timings.intervalMs;
+    this.#messageStreams.failSilent({ nowMs, silenceMaxMs });
+    this.#snapshotStreams.failSilent({ nowMs, silenceMaxMs: snapshotSilenceMaxMs });
   }
 
   #logChunksError(error: unknown): void {

@@ -9,6 +9,7 @@ import { isElsewhere } from "./other-cluster.ts";
 import { OutgoingQueue } from "./outgoing-queue.ts";
 import type { PeerCall, PeerDialer } from "./peer-dialer.ts";
 import type { Backoff } from "../utils/backoff.ts";
+import { startSilenceChecks } from "./silence-checks.ts";
 import { decodeReceived, encodeFrame, encodeMessagesHello } from "./stream-codec.ts";
 import { TransportError } from "./transport-error.ts";
 import type { PeerMetrics } from "./transport-metrics.ts";
@@ -149,7 +150,6 @@ export class PeerLink {
   #framesInFlight = 0;
   #bytesInFlight = 0;
   #heardAtMs = 0;
-  #watchedAtMs = 0;
   #isSentSinceWatch = false;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
   #reportTimer: Disposable | null = null;
@@ -170,7 +170,9 @@ export class PeerLink {
       itemsMax: options.queueMessagesMax,
       bytesMax: options.queueBytesMax,
     });
-    this.#watch = dependencies.clock.every(options.pingIntervalMs, () => this.#watchPeer());
+    this.#watch = startSilenceChecks(dependencies.clock, options.pingIntervalMs, (wasPaused) =>
+      this.#watchPeer(wasPaused),
+    );
     this.#open();
   }
 
@@ -293,7 +295,6 @@ export class PeerLink {
     this.#framesInFlight = 0;
     this.#bytesInFlight = 0;
     this.#heardAtMs = clock.now();
-    this.#watchedAtMs = this.#heardAtMs;
     const address = this.#nextAddress();
     const lastHost = this.#lastHost;
     const call = dialer.open(
@@ -504,18 +505,14 @@ export class PeerLink {
    * the peer has been silent for too long. Without keepalives, which the peer responds to, a broken
    * connection would look the same as an idle one.
    */
-  #watchPeer(): void {
+  #watchPeer(wasPaused: boolean): void {
     const { clock } = this.#dependencies;
     const state = this.#state;
     if (state.name !== "opening" && state.name !== "open") {
       return;
     }
     const now = clock.now();
-    const isStalled = now - this.#watchedAtMs > 2 * this.#options.pingIntervalMs;
-    this.#watchedAtMs = now;
-    if (isStalled) {
-      // This periodic check ran late, so this process itself was paused, and the peer's responses
-      // may be waiting unread. Do not count the pause as silence of the peer.
+    if (wasPaused) {
       this.#heardAtMs = now;
     }
     const silenceMs = now - this.#heardAtMs;

@@ -9,6 +9,7 @@ import { endChunks } from "./chunks.ts";
 import type { Hello } from "./hello.ts";
 import { sizeMessage } from "./message-codec.ts";
 import type { PeerCall, PeerDialer } from "./peer-dialer.ts";
+import { startSilenceChecks } from "./silence-checks.ts";
 import { encodeChunks } from "./snapshot-chunks.ts";
 import { encodeSnapshotHello, encodeSnapshotMessage, isHashOptional } from "./stream-codec.ts";
 import { TransportError } from "./transport-error.ts";
@@ -155,7 +156,9 @@ class OutgoingTransfer {
         ended: (error) => this.#end(error),
       },
     );
-    this.#watch = clock.every(options.silenceMaxMs / 4, () => this.#failIfSilent());
+    this.#watch = startSilenceChecks(clock, options.silenceMaxMs / 4, (wasPaused) =>
+      this.#failIfSilent(wasPaused),
+    );
     this.#call.write([encodeSnapshotHello(createHello(options.peer))], () => undefined);
   }
 
@@ -207,8 +210,12 @@ class OutgoingTransfer {
     this.fail(error);
   }
 
-  #failIfSilent(): void {
-    const silenceMs = this.#dependencies.clock.now() - this.#movedAtMs;
+  #failIfSilent(wasPaused: boolean): void {
+    const nowMs = this.#dependencies.clock.now();
+    if (wasPaused) {
+      this.#movedAtMs = nowMs;
+    }
+    const silenceMs = nowMs - this.#movedAtMs;
     if (silenceMs >= this.#silenceMaxMs) {
       this.fail(
         new TransportError(

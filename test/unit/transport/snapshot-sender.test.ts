@@ -9,15 +9,22 @@ import {
   encodeSnapshotAccepted,
 } from "../../../src/transport/stream-codec.ts";
 import { TransportMetrics } from "../../../src/transport/transport-metrics.ts";
-import { SystemClock } from "../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { chunksOf, snapshotMessage, TestChunks } from "../../compliance/transport.ts";
-import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { ManualClock } from "../../support/manual-clock.ts";
 
 const PEER = { nodeId: 2, address: "127.0.0.1:1", storeId: "store-2" };
+const SILENCE_MAX_MS = 1000;
 
-/** Sends two chunks to a peer that gives this first response, and returns the requests. */
-async function sendTo(accepted: Uint8Array): Promise<readonly Uint8Array[]> {
+interface Sending {
+  readonly clock: ManualClock;
+  readonly requests: readonly Uint8Array[];
+  readonly outcome: Promise<"finished" | "failed">;
+}
+
+/** Starts to send two chunks to a peer that gives this first response. */
+function sendTo(accepted: Uint8Array): Sending {
+  const clock = new ManualClock();
   const requests: Uint8Array[] = [];
   const dialer: PeerDialer = {
     open: (_, listener) => {
@@ -35,10 +42,10 @@ async function sendTo(accepted: Uint8Array): Promise<readonly Uint8Array[]> {
   };
   const metrics = new TransportMetrics({ registry: new Registry() });
   const sender = new SnapshotSender(
-    { transfersMax: 1, silenceMaxMs: WAIT_MAX_MS },
+    { transfersMax: 1, silenceMaxMs: SILENCE_MAX_MS },
     {
       dialer,
-      clock: new SystemClock(),
+      clock,
       logger: SILENT_LOGGER,
       metrics: (nodeId) => metrics.ofPeer(nodeId),
       createHello: () => ({
@@ -53,8 +60,7 @@ async function sendTo(accepted: Uint8Array): Promise<readonly Uint8Array[]> {
     },
   );
   const transfer = { message: snapshotMessage(), chunks: new TestChunks(chunksOf(2)) };
-  expect(await sender.send(transfer, PEER)).toBe("finished");
-  return requests;
+  return { clock, requests, outcome: sender.send(transfer, PEER) };
 }
 
 describe("SnapshotSender", () => {
@@ -66,10 +72,29 @@ describe("SnapshotSender", () => {
     ["sends a SHA-256 to an older release, which requires it", encodeReceived(0), sha256],
     ["omits the SHA-256 if the receiver allows that", encodeSnapshotAccepted(), ""],
   ])("%s", async (_, accepted, expected) => {
-    const parts = (await sendTo(accepted)).slice(1).map(decodeSnapshotPart);
+    const { requests, outcome } = sendTo(accepted);
 
+    expect(await outcome).toBe("finished");
+    const parts = requests.slice(1).map(decodeSnapshotPart);
     const end = parts.find((part) => part.kind === "end");
     expect(parts[0]).toMatchObject({ kind: "message", isHashed: expected !== "" });
     expect(Buffer.from(end?.sha256 ?? [0]).toString("hex")).toBe(expected);
+  });
+
+  it("gives up on a peer that stays silent", async () => {
+    const { clock, outcome } = sendTo(encodeSnapshotAccepted());
+
+    clock.advance(SILENCE_MAX_MS);
+
+    expect(await outcome).toBe("failed");
+  });
+
+  it("does not count a pause of its own process as the peer's silence", async () => {
+    const { clock, outcome } = sendTo(encodeSnapshotAccepted());
+
+    clock.stall(10 * SILENCE_MAX_MS);
+    clock.advance(SILENCE_MAX_MS / 2);
+
+    expect(await outcome).toBe("finished");
   });
 });
