@@ -20,11 +20,13 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
+import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import java.io.File;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -38,7 +40,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
@@ -300,25 +301,9 @@ public final class JetcdClient {
 
   private static void lastingWatch(Client client, Killing killing) throws Exception {
     var store = client.getKVClient();
-    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-    var created = new CountDownLatch(1);
-    var lastError = new AtomicReference<Throwable>();
     var now = answered(() -> store.get(bytes("watched/"))).getHeader().getRevision();
-    var option =
-        WatchOption.builder().isPrefix(true).withCreateNotify(true).withRevision(now + 1).build();
-    var listener =
-        Watch.listener(
-            answer -> {
-              created.countDown();
-              for (WatchEvent event : answer.getEvents()) {
-                seen.add(event.getEventType() + " " + event.getKeyValue().getKey().toString(UTF_8));
-              }
-            },
-            // It tells of each lost connection, and goes on by itself.
-            lastError::set,
-            () -> seen.add("the watch ended after " + lastError.get()));
-    try (var watcher = client.getWatchClient().watch(bytes("watched/"), option, listener)) {
-      if (!created.await(HANGS_AFTER_S, TimeUnit.SECONDS)) {
+    try (var watch = new PrefixWatch(client, "watched/", now + 1)) {
+      if (!watch.created.await(HANGS_AFTER_S, TimeUnit.SECONDS)) {
         throw new TimeoutException("the watch was not created");
       }
       killing.prepared.countDown();
@@ -328,8 +313,66 @@ public final class JetcdClient {
         written += 1;
       }
       for (var number = 0; number < written; number += 1) {
-        expect("the next event", next(seen), "PUT watched/" + number);
+        expect("the next event", next(watch.seen), "PUT watched/" + number);
       }
+    }
+  }
+
+  /**
+   * jetcd resumes a watch by itself, unless gRPC notices a lost connection while it writes to it.
+   * gRPC then makes up the code UNKNOWN, and the program must open the watch again. Any other end
+   * is the member's fault, and appears among the events.
+   */
+  private static final class PrefixWatch implements Watch.Listener, AutoCloseable {
+    final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    final CountDownLatch created = new CountDownLatch(1);
+    private final Client client;
+    private final ByteSequence prefix;
+    private volatile long nextRevision;
+    private volatile Throwable lastError;
+    private volatile Watch.Watcher watcher;
+
+    PrefixWatch(Client client, String prefix, long startRevision) {
+      this.client = client;
+      this.prefix = bytes(prefix);
+      this.nextRevision = startRevision;
+      open();
+    }
+
+    private void open() {
+      lastError = null;
+      var option =
+          WatchOption.builder().isPrefix(true).withCreateNotify(true).withRevision(nextRevision);
+      watcher = client.getWatchClient().watch(prefix, option.build(), this);
+    }
+
+    @Override
+    public void onNext(WatchResponse answer) {
+      lastError = null;
+      created.countDown();
+      for (WatchEvent event : answer.getEvents()) {
+        seen.add(event.getEventType() + " " + event.getKeyValue().getKey().toString(UTF_8));
+        nextRevision = event.getKeyValue().getModRevision() + 1;
+      }
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      lastError = error;
+    }
+
+    @Override
+    public void onCompleted() {
+      if (lastError != null && lastError.getCause() instanceof ClosedChannelException) {
+        open();
+      } else {
+        seen.add("the watch ended after " + lastError);
+      }
+    }
+
+    @Override
+    public void close() {
+      watcher.close();
     }
   }
 
