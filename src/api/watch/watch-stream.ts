@@ -306,9 +306,13 @@ export class WatchStream {
         this.#woken.ring();
       },
     };
-    this.#answer({ watchId: watch.id, created: true });
     const { historyFrom } = this.#dependencies.rights;
-    if (first < compactedRevision || (askedStart > 0 && askedStart < historyFrom)) {
+    const isCompacted = first < compactedRevision || (askedStart > 0 && askedStart < historyFrom);
+    this.#answer(
+      { watchId: watch.id, created: true },
+      createdRevision(isCompacted ? askedStart : first, revision),
+    );
+    if (isCompacted) {
       this.#account?.free(watch.range);
       this.#answer(this.#endCompacted(watch, Math.max(compactedRevision, historyFrom)), 0);
       return;
@@ -606,6 +610,16 @@ export class WatchStream {
     this.#answers.push(this.#dependencies.encoder.progress(id, revision));
     this.#woken.ring();
   }
+}
+
+/**
+ * Returns the revision for the header of a `created` response, where `first` is the first revision
+ * that the watch needs. jetcd and etcd3 resume from this header too, so they would skip the past
+ * events if it had the current revision, as in etcd. Revision 1 is the empty store and has no
+ * events.
+ */
+function createdRevision(first: number, current: number): number {
+  return Math.min(Math.max(first - 1, 1), current);
 }
 
 /**

@@ -182,6 +182,15 @@ function undonePuts(events: readonly string[]): ReadonlySet<string> {
   return new Set([...keys].filter((key) => keys.has(`delete ${key}`)));
 }
 
+/**
+ * etcd confirms a watch from the past with the current revision, and we with one before its first
+ * event. This lowers the revision of such a response to `revisionMax`.
+ */
+function lowerCreated(heard: readonly string[], revisionMax: number): readonly string[] {
+  const revision = /(?<= r)\d+(?= created(?! canceled))/;
+  return heard.map((said) => said.replace(revision, (told) => `${Math.min(+told, revisionMax)}`));
+}
+
 /** Many are refused, or begin in the past. */
 function nextWatchRequest(
   random: Random,
@@ -241,9 +250,11 @@ describe.skipIf(etcd === null)("watches beside a real etcd (needs etcd)", () => 
     }
     for (let step = 0; step < STEPS; step += 1) {
       let said = "";
+      let start = 0;
       if (random.chance(25)) {
         const request = nextWatchRequest(random, { revision, compacted });
         said = JSON.stringify(request);
+        start = request.createRequest?.startRevision ?? 0;
         await Promise.all(sides.map(async (side) => await side.ask(request)));
       } else {
         const request = requests.next();
@@ -256,8 +267,14 @@ describe.skipIf(etcd === null)("watches beside a real etcd (needs etcd)", () => 
         }
       }
       revision += 1;
-      const expected = await theirs!.heard();
-      expect(await ours!.heard(), `seed ${seed}, step ${step}: ${said}`).toEqual(expected);
+      let [expected, heard] = [await theirs!.heard(), await ours!.heard()];
+      if (start > 0) {
+        const before = Math.max(start - 1, 1);
+        expected = lowerCreated(expected, before);
+        // We skip the compacted revision if none of the watched keys changed in it.
+        heard = start === compacted ? lowerCreated(heard, before) : heard;
+      }
+      expect(heard, `seed ${seed}, step ${step}: ${said}`).toEqual(expected);
     }
   });
 
@@ -278,7 +295,10 @@ describe.skipIf(etcd === null)("watches beside a real etcd (needs etcd)", () => 
       }),
     );
 
-    expect(told[1]).toEqual(told[0]);
-    expect(told[1]?.[1]).toBe("0 r6 | a=2@3 | a=3@4 was a=2@3");
+    const events = "0 r6 | a=2@3 | a=3@4 was a=2@3";
+    expect(told).toEqual([
+      ["0 r6 created", events],
+      ["0 r2 created", events],
+    ]);
   });
 });

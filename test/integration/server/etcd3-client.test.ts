@@ -6,6 +6,7 @@ import { RaftCluster } from "../../support/raft-cluster.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 
 const NODES = [1, 2, 3];
+const HISTORY_VALUE_BYTES = 64 * 1024;
 
 let cluster: RaftCluster;
 const clients: Etcd3[] = [];
@@ -49,6 +50,27 @@ async function untilAnswered<T>(request: () => PromiseLike<T>): Promise<T> {
 /** May be repeated, unlike a put, which may have been carried out although no answer came. */
 async function create(client: Etcd3, key: string, value: string | number): Promise<void> {
   await client.if(key, "Create", "==", 0).then(client.put(key).value(value)).commit();
+}
+
+/** Writes more than fits into one watch response. Returns the keys, and where to watch from. */
+async function writeHistory(
+  prefix: string,
+): Promise<{ readonly written: readonly string[]; readonly start: string }> {
+  const writer = connect();
+  const { header } = await untilAnswered(() => writer.get(prefix).exec());
+  const written = Array.from({ length: 64 }, (_, number) => `${prefix}${number}`);
+  for (const key of written) {
+    await untilAnswered(() => create(writer, key, "x".repeat(HISTORY_VALUE_BYTES)));
+  }
+  return { written, start: String(Number(header.revision) + 1) };
+}
+
+async function connectByProxy(): Promise<{ readonly client: Etcd3; readonly proxy: TcpProxy }> {
+  const [host, port] = cluster.node(1).addresses.client.split(":");
+  const proxy = await TcpProxy.start(() => ({ host: host!, port: Number(port) }));
+  const client = new Etcd3({ hosts: `http://${proxy.address}` });
+  clients.push(client);
+  return { client, proxy };
 }
 
 describe("the client etcd3 of npm", () => {
@@ -141,18 +163,9 @@ describe("the client etcd3 of npm", () => {
 
   // It resumes after the revision of the last header, whatever events came with it.
   it("misses nothing if its connection breaks while it reads the history", async () => {
-    const writer = connect();
-    const { header } = await untilAnswered(() => writer.get("history").exec());
-    const written = Array.from({ length: 64 }, (_, number) => `history/${number}`);
-    for (const key of written) {
-      await untilAnswered(() => create(writer, key, "x".repeat(64 * 1024)));
-    }
-    const [host, port] = cluster.node(1).addresses.client.split(":");
-    const proxy = await TcpProxy.start(() => ({ host: host!, port: Number(port) }));
-    const client = new Etcd3({ hosts: `http://${proxy.address}` });
-    clients.push(client);
+    const { written, start } = await writeHistory("history/");
+    const { client, proxy } = await connectByProxy();
 
-    const start = String(Number(header.revision) + 1);
     const seen: string[] = [];
     let seenAtBreak: number | null = null;
     const watcher = await client.watch().prefix("history/").startRevision(start).create();
@@ -167,6 +180,30 @@ describe("the client etcd3 of npm", () => {
     await expect.poll(() => seen.length).toBeGreaterThanOrEqual(written.length);
     expect(seen).toEqual(written);
     expect(seenAtBreak).toBeLessThan(written.length);
+    await watcher.cancel();
+    await proxy.close();
+  });
+
+  it("misses nothing if its connection breaks before the history's first event", async () => {
+    const { written, start } = await writeHistory("unread/");
+    const { client, proxy } = await connectByProxy();
+    // This is enough for the response that confirms the watch, but not for an event.
+    const bytesMax = HISTORY_VALUE_BYTES / 2;
+    proxy.tamper(
+      (bytes) => bytes.subarray(0, Math.max(0, bytes.length + bytesMax - proxy.bytes("backward"))),
+      "backward",
+    );
+
+    const seen: string[] = [];
+    const watcher = await client.watch().prefix("unread/").startRevision(start).create();
+    watcher.on("put", (kv: IKeyValue) => seen.push(kv.key.toString()));
+    proxy.reset();
+    proxy.heal();
+    const writer = connect();
+    await untilAnswered(() => create(writer, "unread/last", ""));
+
+    await expect.poll(() => seen).toContain("unread/last");
+    expect(seen).toEqual([...written, "unread/last"]);
     await watcher.cancel();
     await proxy.close();
   });

@@ -88,7 +88,24 @@ describe("faults that watches of etcd had", () => {
     client.create({ key: "a", startRevision: 1 });
     client.requestProgress();
 
-    expect(await client.take(3)).toEqual(["0 r2 created", "0 r2 | a=1@2", "-1 r2"]);
+    expect(await client.take(3)).toEqual(["0 r1 created", "0 r2 | a=1@2", "-1 r2"]);
+  });
+
+  it("a client that resumes from the header of the created response misses the past", async () => {
+    const watch = await WatchDriver.create();
+    await watch.kv.apply(put("a", "1"), put("a", "2"), put("a", "3"));
+    const confirm = async (startRevision: number): Promise<string | null> => {
+      const client = watch.open();
+      client.create({ key: "a", startRevision });
+      return await client.next();
+    };
+
+    expect(await confirm(1)).toBe("0 r1 created");
+    expect(await confirm(3)).toBe("0 r2 created");
+    expect(await confirm(4)).toBe("0 r3 created");
+    for (const withoutPast of [0, 5, 100]) {
+      expect(await confirm(withoutPast)).toBe("0 r4 created");
+    }
   });
 
   it("the deletion at the compacted revision is lost", async () => {
@@ -99,7 +116,7 @@ describe("faults that watches of etcd had", () => {
     const client = watch.open();
     client.create({ key: "a", rangeEnd: "c", startRevision: 4 });
 
-    expect(await client.take(2)).toEqual(["0 r5 created", "0 r5 | delete a=@4 | b=2@5"]);
+    expect(await client.take(2)).toEqual(["0 r3 created", "0 r5 | delete a=@4 | b=2@5"]);
   });
 
   it("whether the compacted revision has previous records depends on what is in memory", async () => {
@@ -113,7 +130,7 @@ describe("faults that watches of etcd had", () => {
     await watch.kv.done({ type: "compact", revision: 3 });
     client.create({ key: "a", prevKv: true, startRevision: 3 });
 
-    expect(await client.take(2)).toEqual(["0 r4 created", "0 r4 | a=2@3 | a=3@4 was a=2@3"]);
+    expect(await client.take(2)).toEqual(["0 r2 created", "0 r4 | a=2@3 | a=3@4 was a=2@3"]);
   });
 
   it("a watch on keys that have not changed ends when its client resumes after a compaction", async () => {
@@ -131,17 +148,17 @@ describe("faults that watches of etcd had", () => {
     client.create({ key: "g", rangeEnd: "r", startRevision: 5 });
     client.create({ key: "g", rangeEnd: "r", startRevision: 6 });
     expect(await client.take(11)).toEqual([
-      "0 r7 created",
-      "1 r7 created",
+      "0 r6 created",
+      "1 r1 created",
       "1 r0 canceled compacted 6",
-      "2 r7 created",
+      "2 r3 created",
       "2 r0 canceled compacted 6",
-      "3 r7 created",
+      "3 r4 created",
       "3 r0 canceled compacted 6",
-      "4 r7 created",
-      "5 r7 created",
+      "4 r6 created",
+      "5 r4 created",
       "5 r0 canceled compacted 6",
-      "6 r7 created",
+      "6 r6 created",
     ]);
 
     await watch.kv.apply(put("quiet", "2"));

@@ -42,8 +42,8 @@ describe("etcdserverpb.Watch", () => {
     client.create({ key: "a", rangeEnd: "c", startRevision: 3 });
 
     expect(await client.take(4)).toEqual([
-      "0 r6 created",
-      "1 r6 created",
+      "0 r1 created",
+      "1 r2 created",
       "0 r6 | a=1@2 | a=2@4 was a=1@2 | delete a=@5 was a=2@4 | a=3@6",
       "1 r6 | b=1@3 | a=2@4 | delete a=@5 | a=3@6",
     ]);
@@ -104,10 +104,10 @@ describe("etcdserverpb.Watch", () => {
     await watch.kv.done({ type: "compact", revision: 4 });
     const client = watch.open();
     client.create({ key: "a", startRevision: 3 });
-    expect(await client.take(2)).toEqual(["0 r5 created", "0 r0 canceled compacted 4"]);
+    expect(await client.take(2)).toEqual(["0 r2 created", "0 r0 canceled compacted 4"]);
 
     client.create({ key: "a", startRevision: 4 });
-    expect(await client.take(2)).toEqual(["1 r5 created", "1 r5 | delete a=@4 | a=3@5"]);
+    expect(await client.take(2)).toEqual(["1 r3 created", "1 r5 | delete a=@4 | a=3@5"]);
   });
 
   it("keeps the id of a watch that a compaction has ended until its client cancels it", async () => {
@@ -116,7 +116,7 @@ describe("etcdserverpb.Watch", () => {
     await watch.kv.done({ type: "compact", revision: 4 });
     const client = watch.open();
     client.create({ key: "a", startRevision: 2, watchId: 7 });
-    expect(await client.take(2)).toEqual(["7 r4 created", "7 r0 canceled compacted 4"]);
+    expect(await client.take(2)).toEqual(["7 r1 created", "7 r0 canceled compacted 4"]);
 
     client.create({ key: "a", watchId: 7 });
     expect(await client.next()).toContain("duplicate watch ID");
@@ -166,7 +166,7 @@ describe("etcdserverpb.Watch", () => {
     client.create({ key: "a", rangeEnd: "z", startRevision: 2, fragment: true });
 
     expect(await client.take(4)).toEqual([
-      "0 r3 created",
+      "0 r1 created",
       "0 r2 fragment | a=50000 bytes@2 | b=50000 bytes@2",
       "0 r2 fragment | c=50000 bytes@2 | d=50000 bytes@2",
       "0 r3 | e=50000 bytes@2 | a=1@3",
@@ -208,7 +208,7 @@ describe("etcdserverpb.Watch", () => {
     await yieldToIo();
     expect(await client.take(3)).toEqual([
       "0 r2 canceled",
-      "1 r2 created",
+      "1 r1 created",
       "1 r2 | c=50000 bytes@2",
     ]);
   });
