@@ -14,7 +14,7 @@ const TOKEN = "test-token-0123456789";
  * An election after one second, a heartbeat each tenth of it, as users have them. With less, a busy
  * machine holds elections all the time, and is busy with heartbeats.
  */
-const ELECTIONS = ["--election-ticks=50", "--heartbeat-ticks=5"];
+export const USUAL_ELECTIONS: readonly string[] = ["--election-ticks=50", "--heartbeat-ticks=5"];
 /** No member starts an election because the machine is busy, so only the test moves the leader. */
 export const STEADY_ELECTIONS: readonly string[] = ["--election-ticks=1000", "--heartbeat-ticks=5"];
 
@@ -94,7 +94,7 @@ export class RaftCluster {
       },
       tickMs: this.#options.tickMs ?? 20,
       args: [
-        ...(this.#options.elections ?? ELECTIONS),
+        ...(this.#options.elections ?? USUAL_ELECTIONS),
         ...(this.#options.args ?? []),
         ...(this.#options.argsOf?.get(nodeId) ?? []),
       ],

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { KvClient } from "../../../src/etcd-client/kv-client.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
+import { RaftCluster, STEADY_ELECTIONS, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import {
   followRestarts,
   giveUpRecovery,
@@ -25,9 +25,8 @@ afterEach(async () => {
 
 /** The members in `steady` neither start an election nor step down while the test needs them. */
 async function started(members: number, steady: readonly number[] = []): Promise<RaftCluster> {
-  const short = ["--election-ticks=50", "--heartbeat-ticks=5"];
   const argsOf = new Map(
-    NODE_IDS.map((id) => [id, steady.includes(id) ? STEADY_ELECTIONS : short]),
+    NODE_IDS.map((id) => [id, steady.includes(id) ? STEADY_ELECTIONS : USUAL_ELECTIONS]),
   );
   cluster = await RaftCluster.bootstrap({ tickMs: 10, elections: [], argsOf });
   for (let nodeId = 2; nodeId <= members; nodeId += 1) {

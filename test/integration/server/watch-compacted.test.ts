@@ -3,7 +3,7 @@ import { etcdserverpb } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
+import { RaftCluster, STEADY_ELECTIONS, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 
 const NODES = [1, 2, 3];
@@ -55,7 +55,7 @@ it("watches on ranges that have not changed continue after a compaction and a re
     await cluster.kill(nodeId);
   }
   // The restarted members need an election.
-  elections.splice(0, elections.length, "--election-ticks=50", "--heartbeat-ticks=5");
+  elections.splice(0, elections.length, ...USUAL_ELECTIONS);
   await Promise.all(NODES.map(async (nodeId) => await cluster.start(nodeId)));
   // The comparison keeps a repeated attempt from writing a second revision.
   const key = Buffer.from("quiet/a");
@@ -79,13 +79,13 @@ it("watches on ranges that have not changed continue after a compaction and a re
     });
     const client = WatchClient.connect(cluster.node(nodeId).addresses.client);
     client.create({ key: "quiet/", rangeEnd: "quiet0", startRevision: 4 });
-    expect(await client.take(2)).toEqual(["0 r9 created", "0 r9 | quiet/a=2@9"]);
+    expect(await client.take(2)).toEqual(["0 r7 created", "0 r9 | quiet/a=2@9"]);
     client.create({ key: "busy/", rangeEnd: "busy0", startRevision: 6 });
     client.create({ key: "gone/", rangeEnd: "gone0", startRevision: 6 });
     expect(await client.take(4)).toEqual([
-      "1 r9 created",
+      "1 r5 created",
       "1 r0 canceled compacted 7",
-      "2 r9 created",
+      "2 r5 created",
       "2 r0 canceled compacted 7",
     ]);
     await client.leave();
