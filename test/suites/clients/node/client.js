@@ -108,11 +108,13 @@ async function lastingWatch(client, killing) {
   const seen = [];
   const watcher = await client.watch().prefix("watched/").create();
   watcher.on("put", ({ key }) => seen.push(key.toString()));
-  // When a member confirms a resumed watch, etcd3 moves on to that member's revision, although the
-  // missed events are still to come. A kill at that moment would lose or repeat events.
-  let resumeAt;
-  watcher.on("connecting", (request) => (resumeAt = request.start_revision));
-  watcher.on("connected", () => (watcher.request.start_revision = resumeAt));
+  // If a member that is behind confirms a resumed watch, etcd3 goes back to that member's revision.
+  // Another interruption at that moment would repeat events.
+  let resumeAt = 0;
+  watcher.on("connecting", (request) => (resumeAt = Number(request.start_revision)));
+  watcher.on("connected", () => {
+    watcher.request.start_revision = Math.max(resumeAt, Number(watcher.request.start_revision));
+  });
   const written = [];
   while (written.length < 50 || !killing.isOver) {
     const key = `watched/${written.length}`;
