@@ -272,7 +272,10 @@ describe.skipIf(etcd === null)("watches beside a real etcd (needs etcd)", () => 
         const before = Math.max(start - 1, 1);
         expected = lowerCreated(expected, before);
         // We skip the compacted revision if none of the watched keys changed in it.
-        heard = start === compacted ? lowerCreated(heard, before) : heard;
+        if (start === compacted) {
+          const skipped = new RegExp(` r${start} created(?! canceled)`);
+          heard = heard.map((one) => one.replace(skipped, ` r${before} created`));
+        }
       }
       expect(heard, `seed ${seed}, step ${step}: ${said}`).toEqual(expected);
     }

@@ -237,8 +237,6 @@ describe.skipIf(etcd === null)("answers by HTTP beside a real etcd (needs etcd)"
       return answers;
     };
 
-    const expected = (await answersOf(theirs.endpoint)).map(withOurCreatedRevision);
-
-    expect(await answersOf(ours.addresses.client)).toEqual(expected);
+    expect(await answersOf(ours.addresses.client)).toEqual(await answersOf(theirs.endpoint));
   });
 });

@@ -66,8 +66,8 @@ export class SpaceCalls {
     return etcdserverpb.RangeResponse.decode(answer).header?.revision ?? 0;
   }
 
-  async compact(nodeId: number, revision?: number): Promise<string> {
-    const request = { revision: revision ?? (await this.revision(nodeId)) };
+  async compact(nodeId: number): Promise<string> {
+    const request = { revision: await this.revision(nodeId) };
     const said = await this.call(
       nodeId,
       "KV/Compact",
