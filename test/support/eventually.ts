@@ -1,37 +1,30 @@
-import { vi } from "vitest";
-import { WAIT_MAX_MS } from "./patience.ts";
+import { type PollOptions, poll } from "./poll.ts";
 
 /**
- * Of the time waited so far, until the next look: who looks all the time takes the processor from
- * what is waited for.
- */
-const PAUSE_SHARE = 0.1;
-
-/**
- * Repeats `check` until it no longer throws, and returns its result. Costs a passing test nothing.
+ * Repeats `check` until it no longer throws, and returns its result. This is `poll` for conditions
+ * that are written as assertions. When the wait ends in vain, its cause is the last failed one.
  */
 export async function eventually<T>(
   check: () => T | Promise<T>,
-  options: { readonly everyMs?: number } = {},
+  options: Pick<PollOptions, "everyMs"> = {},
 ): Promise<T> {
-  const startMs = performance.now();
-  let nextMs = startMs;
-  let failure: unknown;
-  const checkWhenDue = async (): Promise<T> => {
-    if (performance.now() < nextMs) {
-      throw failure;
-    }
+  let failure: unknown = new Error("its first attempt has not ended");
+  const attempt = async (): Promise<{ readonly result: T } | null> => {
     try {
-      return await check();
+      return { result: await check() };
     } catch (error) {
       failure = error;
-      const nowMs = performance.now();
-      nextMs = nowMs + PAUSE_SHARE * (nowMs - startMs);
-      throw error;
+      return null;
     }
   };
-  return await vi.waitFor(checkWhenDue, {
-    timeout: WAIT_MAX_MS,
-    interval: options.everyMs ?? 20,
-  });
+  const explain = (): string => `; last: ${messageOf(failure)}`;
+  try {
+    return (await poll("a check passes", attempt, { ...options, explain })).result;
+  } catch (error) {
+    throw new Error(messageOf(error), { cause: failure });
+  }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

@@ -137,5 +137,5 @@ export async function untilReal(
   condition: () => boolean,
   timeoutMs: number = WAIT_MAX_MS,
 ): Promise<void> {
-  await poll(condition.toString(), condition, { waitMs: timeoutMs, pauseMs: () => 2 });
+  await poll(condition.toString(), condition, { waitMs: timeoutMs, everyMs: 2 });
 }

@@ -227,9 +227,7 @@ export class RaftCluster {
       [...this.nodes]
         .map(([nodeId, node]) => `\nnode ${nodeId}:\n${node.logLines.slice(-15).join("\n")}`)
         .join("");
-    // Most conditions connect to every member, which takes the processor from a long wait.
-    const pauseMs = (waitedMs: number): number => Math.min(Math.max(20, waitedMs / 10), 100);
-    await poll(what, condition, { waitMs: timeoutMs, pauseMs, explain });
+    await poll(what, condition, { waitMs: timeoutMs, explain });
   }
 
   async close(): Promise<void> {

@@ -29,8 +29,7 @@ export interface Subject {
 export const SETTLE_MS_MAX = 30_000;
 const POLL_MS = 25;
 /** A long wait asks less often, so that asking takes little CPU from the members. */
-const POLL_MS_MAX = 200;
-const POLL_SHARE = 1 / 50;
+const LONG_POLL_MS = 100;
 
 /** Waits for the first answer that is not null, and returns it. */
 export async function settle<T>(
@@ -38,9 +37,8 @@ export async function settle<T>(
   ask: () => Promise<T | null>,
   waitMs: number = SETTLE_MS_MAX,
 ): Promise<T> {
-  const pauseMs = (waitedMs: number): number =>
-    Math.min(Math.max(POLL_MS, waitedMs * POLL_SHARE), POLL_MS_MAX);
-  return await poll(what, ask, { waitMs, pauseMs });
+  const everyMs = waitMs > SETTLE_MS_MAX ? LONG_POLL_MS : POLL_MS;
+  return await poll(what, ask, { waitMs, everyMs });
 }
 
 /** A call that writes. */

@@ -8,5 +8,5 @@ export async function waitUntil(
   condition: () => Promise<boolean>,
   state: () => string = () => "",
 ): Promise<void> {
-  await poll(what, condition, { pauseMs: () => LOOK_EVERY_MS, explain: state });
+  await poll(what, condition, { everyMs: LOOK_EVERY_MS, explain: state });
 }

@@ -175,7 +175,7 @@ export async function waitFor<T>(
       return null;
     }
   };
-  const options = { waitMs: timeoutMs, pauseMs: () => POLL_MS, explain: () => last };
+  const options = { waitMs: timeoutMs, everyMs: POLL_MS, explain: () => last };
   return (await poll(what, attempt, options)).answer;
 }
 

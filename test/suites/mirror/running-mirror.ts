@@ -77,7 +77,7 @@ export class RunningMirror {
       return isDeepStrictEqual({ ...status, ...expected }, status) ? status : null;
     };
     return await poll(`the mirror reports ${JSON.stringify(expected)}`, ask, {
-      pauseMs: () => 100,
+      everyMs: 100,
       explain: () => `, but it reports ${JSON.stringify(status)}`,
     });
   }
@@ -87,7 +87,7 @@ export class RunningMirror {
     const nowMs = Date.now();
     const ask = async (): Promise<boolean> =>
       Date.parse((await this.until({ reason: "Following" })).caughtUpAt ?? "") > nowMs;
-    await poll("the mirror has caught up", ask, { pauseMs: () => 100 });
+    await poll("the mirror has caught up", ask, { everyMs: 100 });
   }
 
   /** Runs `raftctl promote` once. Returns null if it has found no mirror at work. */

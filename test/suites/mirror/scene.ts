@@ -88,5 +88,5 @@ export async function retried<T>(what: string, call: () => Promise<T>): Promise<
     }
     return { outcome };
   };
-  return (await poll(what, ask, { pauseMs: () => 100, explain: () => `: ${failure}` })).outcome;
+  return (await poll(what, ask, { everyMs: 100, explain: () => `: ${failure}` })).outcome;
 }

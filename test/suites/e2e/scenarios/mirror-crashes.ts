@@ -97,7 +97,7 @@ async function holdIn(bench: MirrorBench, etcd: SourceEtcd, phase: string): Prom
       status = await (await fetch(`${url}/status`)).json();
       return textAt(status, "phase") === phase && (phase !== "Fencing" || (await isFenced(etcd)));
     },
-    { waitMs: WAIT_MAX_MS, pauseMs: () => 20, explain: () => `; last: ${JSON.stringify(status)}` },
+    { waitMs: WAIT_MAX_MS, everyMs: 20, explain: () => `; last: ${JSON.stringify(status)}` },
   );
   etcd.link.pause();
   return name;

@@ -111,7 +111,7 @@ async function startShared(scene: Scene, name: string): Promise<SharedCluster> {
         const periods = await restorablePeriods(archive, { folder });
         return (periods.at(-1)?.untilRevision ?? 0) >= revision && periods;
       },
-      { pauseMs: () => 1000 },
+      { everyMs: 1000 },
     );
   await archivedUpTo(oldest);
   const writer = startWriter(scene, { addresses: [address], login }, "neighbour");
