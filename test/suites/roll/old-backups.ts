@@ -7,7 +7,7 @@ import {
   formatVersionOfBackup,
 } from "../../../src/model/format-versions.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { type RaftNodeProcess, range } from "../../support/raft-node-process.ts";
 import { runRaftctl, startRaftctl } from "../../support/raftctl-child.ts";
 import { restorablePeriods, withRestoredNode } from "../../support/restored-node.ts";
@@ -50,6 +50,7 @@ export async function restoreOldBackups(
     argsOf,
     isDirect: true,
     tickMs: 50,
+    elections: USUAL_ELECTIONS,
     programs: new Map([[1, programs.released]]),
   });
   try {

@@ -1,7 +1,7 @@
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 
 const CALL_TIMEOUT_MS = 20_000;
 const WRITES = 60;
@@ -29,6 +29,7 @@ export async function keepPastRevisions(
   const cluster = await RaftCluster.bootstrap({
     isDirect: true,
     tickMs: 50,
+    elections: USUAL_ELECTIONS,
     programs: new Map([[1, programs.released]]),
     argsOf: args,
   });

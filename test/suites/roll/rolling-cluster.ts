@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 import { LargeValueClient } from "../../support/large-value-client.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import type { Random } from "../../support/random.ts";
 import { range } from "../../support/raft-node-process.ts";
 
@@ -64,6 +64,7 @@ export class RollingCluster {
     const cluster = await RaftCluster.bootstrap({
       isDirect: true,
       tickMs: 50,
+      elections: USUAL_ELECTIONS,
       argsOf: args,
       programs: new Map([[1, options.programs.released]]),
     });

@@ -3,7 +3,7 @@ import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { imageEnvironment } from "../../bench/cluster/default-pod.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { SoakViolation } from "./ledger.ts";
 import { PeakMemory } from "./peak-memory.ts";
 import { LargeValueClient } from "../../support/large-value-client.ts";
@@ -92,6 +92,7 @@ export class SnapshotSoak {
   ): Promise<SnapshotSoakResult> {
     const cluster = await RaftCluster.bootstrap({
       tickMs: TICK_MS,
+      elections: USUAL_ELECTIONS,
       isDirect: true,
       args: [`--memory-limit-mb=${options.memoryLimitMib}`],
       environment: { ...imageEnvironment(), NODE_OPTIONS: heapOptions(options.memoryLimitMib) },
