@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 # Generated from src/operator/crd/raftcluster.yaml by scripts/gen-definition.mjs: change that and run npm run gen.
@@ -2990,7 +2990,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -3005,7 +3005,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -3023,7 +3023,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [raft.crabmq.io]
@@ -3118,7 +3118,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -3137,7 +3137,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   # The permission to create cannot be limited to a name.
@@ -3162,7 +3162,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -3182,7 +3182,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
     raft.crabmq.io/operator: "raft-operator"
 spec:
@@ -3205,7 +3205,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 2
@@ -3221,7 +3221,7 @@ spec:
         app.kubernetes.io/instance: raft-operator
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: raft-operator
-        app.kubernetes.io/version: 0.5.0
+        app.kubernetes.io/version: 0.6.0
     spec:
       serviceAccountName: "raft-operator"
       enableServiceLinks: false
@@ -3237,11 +3237,11 @@ spec:
       terminationGracePeriodSeconds: 45
       containers:
         - name: operator
-          image: "raftcluster:0.5.0"
+          image: "raftcluster:0.6.0"
           imagePullPolicy: IfNotPresent
           command: [raft-operator]
           args:
-            - --default-node-image=raftcluster:0.5.0
+            - --default-node-image=raftcluster:0.6.0
             - --lease-name=raft-operator
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080

@@ -1,6 +1,7 @@
 import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { quoteWord } from "../../../src/cli/raftctl/shell/invocation.ts";
+import { readVersion } from "../../../src/process/version.ts";
 import { readCommands } from "../../support/manual.ts";
 import { mustRun } from "./command.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
@@ -8,7 +9,7 @@ import { runInShell } from "./shell.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** The image that the README, the manual, the chart and the manifest name. */
-const IMAGE = "docker.io/library/raftcluster:0.5.0";
+const IMAGE = `docker.io/library/raftcluster:${readVersion()}`;
 const ETCDCTL_IMAGE = /gcr\.io\/etcd-development\/etcd:\S+/g;
 
 /** Why the manual's commands cannot be run as they are printed; else null. */
@@ -41,7 +42,7 @@ export function forThisCluster(
     .replaceAll(/^docker build .*\n/gm, "")
     .replaceAll(/oci:\S+\/charts\/raft-operator --version \S+/g, "charts/raft-operator")
     .replaceAll("REGISTRY/", "docker.io/library/")
-    .replaceAll(/(?<=[:=])NEW\b/g, "0.5.0")
+    .replaceAll(/(?<=[:=])NEW\b/g, readVersion())
     .replaceAll(/\bNAMESPACE\b/g, namespace)
     .replaceAll(ETCDCTL_IMAGE, images.etcdctl);
 }

@@ -34,6 +34,11 @@ export const RELEASES: readonly Release[] = [
     formatVersionMax: 15,
     backups: "timelines",
   },
+  {
+    commit: "2744f6bae31b62cbc87f888f7d4f675fdac48bae",
+    formatVersionMax: 17,
+    backups: "timelines",
+  },
 ];
 
 /**

@@ -83,6 +83,18 @@ const RELEASED_LINKS: readonly (readonly [commit: string, links: readonly string
       "docs/reference/conditions.md",
     ],
   ],
+  [
+    "2744f6b",
+    [
+      "docs/decisions/reads.md",
+      "docs/extending/clients.md",
+      "docs/operating/installing.md#without-helm",
+      "docs/reference/alerts.md#raftdiskslow",
+      "docs/reference/alerts.md#rafttimersfailed",
+      "docs/reference/alerts.md#raftwritesdiffer",
+      "docs/weaknesses.md#large-revisions-reach-a-watch-in-parts",
+    ],
+  ],
 ];
 
 it("lists the links of every release", () => {

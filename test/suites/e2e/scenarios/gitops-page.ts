@@ -2,6 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+import { readVersion } from "../../../../src/process/version.ts";
 import { listAt, textAt, valueAt } from "../../../../src/utils/json.ts";
 import { readBlocks } from "../../../support/manual.ts";
 import { ARGO_NAMESPACE, whyNoArgoCd, withArgoCd } from "../argo-cd.ts";
@@ -78,7 +79,7 @@ async function followPage(context: ScenarioContext, folder: string): Promise<voi
   });
   const first = await commit(home, cluster(false), user);
   await run(
-    `mkdir raftcluster.git\ncd raftcluster.git\ncp -r "${root}/charts" .\n${COMMIT}\ngit tag v0.5.0`,
+    `mkdir raftcluster.git\ncd raftcluster.git\ncp -r "${root}/charts" .\n${COMMIT}\ngit tag v${readVersion()}`,
   );
 
   await step("both Applications are applied at once, and become healthy", async () => {
