@@ -1,6 +1,7 @@
 import process from "node:process";
 import { stripVTControlCharacters } from "node:util";
 import type { Reporter, SerializedError, TestModule } from "vitest/node";
+import { needsRealTime } from "./real-time.ts";
 
 /** What a test run tells the process that started it. */
 export type Progress =
@@ -12,6 +13,8 @@ export type Progress =
       readonly ms: number;
       /** One for each error; empty if the file passed. */
       readonly failures: readonly string[];
+      /** The tests that opt out of pauses. */
+      readonly realTime: readonly string[];
     };
 
 function tell(progress: Progress): void {
@@ -49,12 +52,16 @@ export class ProgressReporter implements Reporter {
   onTestModuleEnd(module: TestModule): void {
     const { collectDuration, duration } = module.diagnostic();
     const file = module.relativeModuleId;
-    tell({ kind: "end", file, ms: collectDuration + duration, failures: failuresOf(module) });
+    const ms = collectDuration + duration;
+    const names = [...module.children.allTests()].map((test) => test.fullName);
+    const realTime = names.filter((name) => needsRealTime(name));
+    tell({ kind: "end", file, ms, failures: failuresOf(module), realTime });
   }
 
   onTestRunEnd(_modules: readonly TestModule[], errors: readonly SerializedError[]): void {
     if (errors.length > 0) {
-      tell({ kind: "end", file: null, ms: 0, failures: errors.map((error) => textOf(error)) });
+      const failures = errors.map((error) => textOf(error));
+      tell({ kind: "end", file: null, ms: 0, failures, realTime: [] });
     }
   }
 }

@@ -17,6 +17,8 @@ export interface StressOptions {
   readonly busy: number;
   /** How many files run at the same time. */
   readonly atOnce: number;
+  /** Whether the processes of the tests are paused at random. */
+  readonly pauses: boolean;
   readonly stopAtFailure: boolean;
 }
 
@@ -27,6 +29,7 @@ export class Stress {
   readonly #folder = mkdtempSync(join(tmpdir(), "raft-stress-"));
   readonly #tally = new Tally();
   readonly #running = new Set<TestRun>();
+  readonly #realTime = new Set<string>();
   #started = 0;
   #failedRuns = 0;
   #fileCount = 0;
@@ -47,6 +50,10 @@ export class Stress {
     await Promise.all(loops.map((loop) => loop.terminate()));
 
     console.log(`\n${this.#tally.table().join("\n")}\n`);
+    if (this.#options.pauses) {
+      const names = [...this.#realTime].toSorted();
+      console.log([`Tests that opted out of pauses: ${names.length}`, ...names].join("\n  "));
+    }
     this.#say(`${this.#progress()}, beside ${busy} busy loops`);
     if (this.#failedRuns === 0) {
       rmSync(this.#folder, { recursive: true });
@@ -68,8 +75,11 @@ export class Stress {
 
   async #runAllFiles(number: number): Promise<void> {
     const outputFile = join(this.#folder, `run-${number}.log`);
+    const { files, atOnce, times, pauses } = this.#options;
     const run = new TestRun({
-      files: this.#options.files,
+      files,
+      workers: Math.max(1, Math.floor(atOnce / times)),
+      pauses,
       seed: number,
       stopAtFailure: this.#options.stopAtFailure,
       outputFile,
@@ -94,9 +104,14 @@ export class Stress {
       this.#fileCount = progress.files;
       return;
     }
-    const { file, ms, failures } = progress;
+    const { file, ms, failures, realTime } = progress;
     if (file !== null) {
       this.#tally.add(file, { ms, failed: failures.length > 0 });
+      realTime.forEach((name) => this.#realTime.add(`${file} > ${name}`));
+      if (this.#options.pauses) {
+        const result = failures.length > 0 ? "failed" : "passed";
+        this.#say(`${result} in ${(ms / 1000).toFixed(1)} s: ${file}`);
+      }
     }
     for (const failure of failures) {
       this.#say(`FAILED in run ${number}: ${file ?? "outside of the tests"}\n${failure}\n`);

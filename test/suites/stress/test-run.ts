@@ -12,13 +12,16 @@ export interface TestRunOptions {
   readonly files: readonly string[];
   /** Decides the order of the files. */
   readonly seed: number;
+  /** How many files run at the same time. */
+  readonly workers: number;
+  readonly pauses: boolean;
   readonly stopAtFailure: boolean;
   /** Gets all that the run prints. */
   readonly outputFile: string;
   onProgress(progress: Progress): void;
 }
 
-/** One run of vitest over all files, one file after the other. */
+/** One run of vitest over all files. */
 export class TestRun {
   readonly #child: ChildProcess;
   /** The exit code; null if a signal ended it. */
@@ -26,8 +29,10 @@ export class TestRun {
 
   constructor(options: TestRunOptions) {
     const args = [VITEST, "run", `--config=${CONFIG}`, `--sequence.seed=${options.seed}`];
+    args.push(`--maxWorkers=${options.workers}`);
     const bail = options.stopAtFailure ? ["--bail=1"] : [];
     const child = spawn(process.execPath, [...args, ...bail, ...options.files], {
+      env: { ...process.env, RAFT_PAUSES: String(options.pauses) },
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     this.#child = child;

@@ -1,3 +1,4 @@
+import process from "node:process";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 import base from "../../../vitest.config.ts";
 import { ProgressReporter } from "./progress-reporter.ts";
@@ -7,7 +8,7 @@ const config: ViteUserConfig = defineConfig({
   test: {
     ...base.test,
     reporters: ["default", new ProgressReporter()],
-    maxWorkers: 1,
+    setupFiles: process.env["RAFT_PAUSES"] === "true" ? ["test/suites/stress/pauses.ts"] : [],
     sequence: { shuffle: { files: true, tests: false } },
   },
 });
