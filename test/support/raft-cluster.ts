@@ -1,7 +1,13 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { freeAddress } from "./free-port.ts";
-import { putKey, RaftNodeProcess, range } from "./raft-node-process.ts";
+import {
+  putKey,
+  RaftNodeProcess,
+  range,
+  STEADY_TIMERS,
+  withDefaults,
+} from "./raft-node-process.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
 import { createTempFolder } from "./temp-folder.ts";
@@ -15,13 +21,18 @@ const TOKEN = "test-token-0123456789";
  * machine holds elections all the time, and is busy with heartbeats.
  */
 export const USUAL_ELECTIONS: readonly string[] = ["--election-ticks=50", "--heartbeat-ticks=5"];
-/** No member starts an election because the machine is busy, so only the test moves the leader. */
-export const STEADY_ELECTIONS: readonly string[] = ["--election-ticks=1000", "--heartbeat-ticks=5"];
+export const STEADY_ELECTIONS: readonly string[] = STEADY_TIMERS;
 
 export interface RaftClusterOptions {
   readonly clusterId?: string;
   readonly tickMs?: number;
-  /** Options for the election and heartbeat timers. An empty list keeps the node's defaults. */
+  /** The number of voters that `bootstrap` starts. The default is 1. */
+  readonly size?: number;
+  /**
+   * The options for the timers. With the default, `STEADY_TIMERS`, replacing a killed leader takes
+   * 20 to 40 seconds, so tests of failover choose `USUAL_ELECTIONS`. An empty list keeps the
+   * program's own defaults.
+   */
   readonly elections?: readonly string[];
   /** Returns the command that is put before a node's program. */
   readonly wrapperOf?: (nodeId: number) => readonly string[];
@@ -62,14 +73,23 @@ export class RaftCluster {
     this.programs = new Map(options.programs);
   }
 
-  /** One voter, node 1. */
+  /** Starts the voters from node 1, which leads, to node `size`. */
   static async bootstrap(options: RaftClusterOptions = {}): Promise<RaftCluster> {
     const cluster = new RaftCluster(await createTempFolder("raft-cluster-"), options);
-    const node = await cluster.start(1);
-    if (!(await node.bootstrap({ clusterId: options.clusterId ?? CLUSTER_ID }))) {
-      throw new Error("Bootstrap was refused");
+    try {
+      const node = await cluster.start(1);
+      if (!(await node.bootstrap({ clusterId: options.clusterId ?? CLUSTER_ID }))) {
+        throw new Error("Bootstrap was refused");
+      }
+      await cluster.leader();
+      for (let nodeId = 2; nodeId <= (options.size ?? 1); nodeId += 1) {
+        await cluster.add(nodeId);
+      }
+      await cluster.allApplied();
+    } catch (error) {
+      await cluster.close();
+      throw error;
     }
-    await cluster.leader();
     return cluster;
   }
 
@@ -93,11 +113,10 @@ export class RaftCluster {
         ...(clientAddress === undefined ? {} : { client: clientAddress }),
       },
       tickMs: this.#options.tickMs ?? 20,
-      args: [
-        ...(this.#options.elections ?? USUAL_ELECTIONS),
+      args: withDefaults(this.#options.elections ?? STEADY_TIMERS, [
         ...(this.#options.args ?? []),
         ...(this.#options.argsOf?.get(nodeId) ?? []),
-      ],
+      ]),
       environment: this.#options.environment ?? {},
       wrapper: this.#options.wrapperOf?.(nodeId) ?? [],
     });
@@ -116,8 +135,7 @@ export class RaftCluster {
   async kill(nodeId: number, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const node = this.node(nodeId);
     this.nodes.delete(nodeId);
-    node.kill(signal);
-    await node.exited;
+    await node.stop(signal);
   }
 
   node(nodeId: number): RaftNodeProcess {
@@ -206,11 +224,30 @@ export class RaftCluster {
     });
   }
 
-  /** From the member's own state, which may be behind. Null where there is no such key. */
+  /** Reads linearizably through this member. Null if there is no such key, or if it refuses. */
   async get(nodeId: number, key: string): Promise<string | null> {
+    return await this.#read(nodeId, { key: Buffer.from(key) });
+  }
+
+  /** Like `get`, but from the member's own state, which may be behind. */
+  async getStale(nodeId: number, key: string): Promise<string | null> {
+    return await this.#read(nodeId, { key: Buffer.from(key), serializable: true });
+  }
+
+  /** Waits until these members have applied everything that the leader has committed by now. */
+  async allApplied(nodeIds: Iterable<number> = this.nodes.keys()): Promise<void> {
+    const { commitIndex } = await this.node(await this.leader()).status();
+    for (const nodeId of nodeIds) {
+      await this.until(`node ${nodeId} has applied entry ${commitIndex}`, async () => {
+        return (await this.node(nodeId).status()).appliedIndex >= commitIndex;
+      });
+    }
+  }
+
+  async #read(nodeId: number, request: Parameters<typeof range>[1]): Promise<string | null> {
     const connection = await this.node(nodeId).connectClient();
     try {
-      const answer = await range(connection, { key: Buffer.from(key), serializable: true });
+      const answer = await range(connection, request);
       const value = answer?.kvs?.[0]?.value;
       return value === null || value === undefined ? null : Buffer.from(value).toString();
     } finally {
@@ -220,13 +257,11 @@ export class RaftCluster {
 
   async until(
     what: string,
-    condition: () => Promise<boolean>,
+    condition: () => boolean | Promise<boolean>,
     timeoutMs: number = WAIT_MAX_MS,
   ): Promise<void> {
     const explain = (): string =>
-      [...this.nodes]
-        .map(([nodeId, node]) => `\nnode ${nodeId}:\n${node.logLines.slice(-15).join("\n")}`)
-        .join("");
+      [...this.nodes].map(([nodeId, node]) => `\nnode ${nodeId}:\n${node.logTail}`).join("");
     await poll(what, condition, { waitMs: timeoutMs, explain });
   }
 

@@ -6,20 +6,39 @@ import { createInterface } from "node:readline";
 import type { ConnectionOptions } from "node:tls";
 import { etcdserverpb, raft } from "../../src/gen/proto.js";
 import { H2Connection } from "./h2-client.ts";
+import { PATIENT_NODE } from "./patience.ts";
+import { poll } from "./poll.ts";
 import { commandOf, programEnvironment } from "./programs.ts";
 import { createTempFolder } from "./temp-folder.ts";
+import { reportUnexpectedExit } from "./unexpected-exits.ts";
 
 /** Another build of raft-node, so that a long run is not disturbed by changes to this one. */
 const OTHER_BUILD = process.env["RAFT_NODE_PROGRAM"];
 const LOG_LINES_MAX = 2000;
+const LAST_LINES = 15;
 const NO_PEER_ADDRESS = "127.0.0.1:2380";
+const ENDING_SIGNALS: readonly NodeJS.Signals[] = ["SIGKILL", "SIGTERM", "SIGINT"];
+
+/**
+ * The options of a node that neither a busy machine nor a pause disturbs: it starts no election,
+ * does not think itself stuck, and lets no request time out. So only the test moves the leader.
+ * Leases last at least one and a half of these long election timeouts.
+ */
+export const STEADY_TIMERS: readonly string[] = [
+  "--election-ticks=1000",
+  "--heartbeat-ticks=5",
+  PATIENT_NODE,
+];
 
 export interface RaftNodeProcessOptions {
-  /** Contains `data/`, `token` and the log; the caller removes it. */
-  readonly folder: string;
+  /** Contains `data/` and `token`. The default is a new folder, which `close` removes. */
+  readonly folder?: string;
   /** Another build of `raft-node`; this package's where left out. */
   readonly program?: string;
-  /** Default 10, so that tests elect quickly. Where `args` has a `--tick-ms`, that one counts. */
+  /**
+   * By default, a tick takes 10 ms and the node has `STEADY_TIMERS`. A caller that chooses the
+   * tick, here or in `args`, gets the program's own defaults for the other timers.
+   */
   readonly tickMs?: number;
   /** The address for other members; default `127.0.0.1:2380`, where nobody listens. */
   readonly peerAddress?: string;
@@ -28,6 +47,7 @@ export interface RaftNodeProcessOptions {
    * be of `freePort`.
    */
   readonly listen?: Readonly<Partial<Record<PortName, string>>>;
+  /** An option that is given here replaces the default of the same name. */
   readonly args?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   /** Put before the program, for example strace and its options. */
@@ -37,6 +57,11 @@ export interface RaftNodeProcessOptions {
 export interface Exit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
+}
+
+export interface LogLine {
+  readonly msg: string;
+  readonly [field: string]: unknown;
 }
 
 type PortName = "client" | "peer" | "http" | "admin";
@@ -51,17 +76,45 @@ function hostPort(address: string): { readonly host: string; readonly port: numb
   return { host: address.slice(0, at), port: Number(address.slice(at + 1)) };
 }
 
+/** Returns `given`, preceded by the defaults whose options it does not name. */
+export function withDefaults(defaults: readonly string[], given: readonly string[]): string[] {
+  const names = new Set(given.map((argument) => argument.split("=")[0]));
+  return [...defaults.filter((argument) => !names.has(argument.split("=")[0])), ...given];
+}
+
+function argumentsOf(options: RaftNodeProcessOptions, folder: string): readonly string[] {
+  const { tickMs, args = [], listen, peerAddress = NO_PEER_ADDRESS } = options;
+  const hasTick = tickMs !== undefined || args.some((given) => given.startsWith("--tick-ms="));
+  const defaults = [
+    `--data-dir=${join(folder, "data")}`,
+    `--admin-token-file=${join(folder, "token")}`,
+    `--advertise-peer-address=${peerAddress}`,
+    ...PORT_NAMES.map((port) => `--listen-${port}=${listen?.[port] ?? "127.0.0.1:0"}`),
+    `--tick-ms=${tickMs ?? 10}`,
+    ...(hasTick ? [] : STEADY_TIMERS),
+  ];
+  return withDefaults(defaults, args);
+}
+
 /** A folder for one node's volume, token and log. */
 export async function createNodeFolder(): Promise<string> {
   return await createTempFolder("raft-node-");
 }
 
-/** A real `raft-node`, on loopback ports of its own choice. */
+/**
+ * A real `raft-node`, on loopback ports of its own choice. If it exits after it has listened, and
+ * nobody asked for that with `kill`, `expectExit` or a crash point, the test's waits end at once.
+ */
 export class RaftNodeProcess {
   readonly child: ChildProcess;
+  /** Resolves when the process is gone and its whole log has been read. */
   readonly exited: Promise<Exit>;
+  /** The beginning of the log, which is all of it unless the node logs very much. */
   readonly logLines: string[] = [];
-  readonly #folder: string;
+  readonly folder: string;
+  #lastLines: readonly string[] = [];
+  #isExitExpected = false;
+  #exitReport: Disposable | null = null;
   readonly #token: string;
   readonly #peerAddress: string;
   #addresses: Addresses | null = null;
@@ -73,15 +126,29 @@ export class RaftNodeProcess {
 
   private constructor(
     child: ChildProcess,
-    options: { readonly folder: string; readonly token: string; readonly peerAddress: string },
+    options: {
+      readonly folder: string;
+      readonly token: string;
+      readonly peerAddress: string;
+      readonly hasCrashPoint: boolean;
+    },
   ) {
     this.child = child;
     this.#peerAddress = options.peerAddress;
-    this.#folder = options.folder;
+    this.folder = options.folder;
     this.#token = options.token;
     this.exited = new Promise((resolve, reject) => {
       child.once("error", reject);
-      child.once("exit", (code, signal) => resolve({ code, signal }));
+      child.once("close", (code, signal) => {
+        const hasCrashed = options.hasCrashPoint && signal === "SIGKILL";
+        // An exit before the node listens is what `listening` reports.
+        if (!this.#isExitExpected && !hasCrashed && this.#addresses !== null) {
+          this.#exitReport = reportUnexpectedExit(
+            `the raft-node in ${this.folder} exited with ${code ?? signal}:\n${this.logTail}`,
+          );
+        }
+        resolve({ code, signal });
+      });
     });
     if (child.stderr === null) {
       throw new Error("raft-node was started without a pipe for its log");
@@ -92,6 +159,7 @@ export class RaftNodeProcess {
         if (this.logLines.length < LOG_LINES_MAX) {
           this.logLines.push(line);
         }
+        this.#lastLines = [...this.#lastLines.slice(1 - LAST_LINES), line];
         if (line.includes('"msg":"listening"')) {
           const listening = JSON.parse(line) as Addresses & { readonly pid: number };
           this.#addresses = listening;
@@ -104,9 +172,10 @@ export class RaftNodeProcess {
   }
 
   /** The token is made at the folder's first start. */
-  static async spawn(options: RaftNodeProcessOptions): Promise<RaftNodeProcess> {
-    const tokenFile = join(options.folder, "token");
-    await mkdir(options.folder, { recursive: true });
+  static async spawn(options: RaftNodeProcessOptions = {}): Promise<RaftNodeProcess> {
+    const folder = options.folder ?? (await createNodeFolder());
+    const tokenFile = join(folder, "token");
+    await mkdir(folder, { recursive: true });
     const token = await readFile(tokenFile, "utf8").catch(async (error: NodeJS.ErrnoException) => {
       if (error.code !== "ENOENT") {
         throw error;
@@ -117,8 +186,6 @@ export class RaftNodeProcess {
     });
     const peerAddress = options.peerAddress ?? NO_PEER_ADDRESS;
     const build = options.program ?? OTHER_BUILD;
-    const given = options.args ?? [];
-    const hasTicks = given.some((argument) => argument.startsWith("--tick-ms="));
     const [runtime, ...script] =
       build === undefined ? commandOf("raft-node") : [process.execPath, build];
     const command = [
@@ -126,24 +193,54 @@ export class RaftNodeProcess {
       runtime,
       ...(await shebangFlags(script.at(-1) ?? "")),
       ...script,
-      `--data-dir=${join(options.folder, "data")}`,
-      `--admin-token-file=${tokenFile}`,
-      `--advertise-peer-address=${peerAddress}`,
-      ...PORT_NAMES.map((port) => `--listen-${port}=${options.listen?.[port] ?? "127.0.0.1:0"}`),
-      ...(hasTicks ? [] : [`--tick-ms=${options.tickMs ?? 10}`]),
-      ...given,
+      ...argumentsOf(options, folder),
     ];
     const [program = "", ...args] = command;
     const child = spawn(program, args, {
       stdio: ["ignore", "ignore", "pipe"],
       env: programEnvironment(options.environment),
     });
-    return new RaftNodeProcess(child, { folder: options.folder, token, peerAddress });
+    const hasCrashPoint = options.environment?.["RAFT_CRASH_AT"] !== undefined;
+    return new RaftNodeProcess(child, { folder, token, peerAddress, hasCrashPoint });
+  }
+
+  /** @throws Error with the node's log if it exits before it listens. */
+  static async start(options: RaftNodeProcessOptions = {}): Promise<RaftNodeProcess> {
+    const node = await RaftNodeProcess.spawn(options);
+    if (!(await node.listening())) {
+      throw new Error(`raft-node exited before it listened:\n${node.logTail}`);
+    }
+    return node;
   }
 
   /** False where the process ended before it listened. */
   listening(): Promise<boolean> {
     return this.#listening;
+  }
+
+  /** The last lines of the log, for the message of a failure. */
+  get logTail(): string {
+    return this.#lastLines.join("\n");
+  }
+
+  /** The lines of `logLines` that the node's logger wrote. */
+  get log(): readonly LogLine[] {
+    return this.logLines
+      .filter((line) => line.startsWith("{"))
+      .map((line) => JSON.parse(line) as LogLine);
+  }
+
+  /** Waits for the first line of the log with this message. */
+  async line(message: string): Promise<LogLine> {
+    return await this.until(
+      `the node logs "${message}"`,
+      () => this.log.find(({ msg }) => msg === message) ?? null,
+    );
+  }
+
+  /** Like `poll`, but a wait in vain shows the end of the node's log. */
+  async until<T>(what: string, ask: Parameters<typeof poll<T>>[1]): Promise<T> {
+    return await poll(what, ask, { explain: () => `\n${this.logTail}` });
   }
 
   /** What its admin port is called with. */
@@ -160,6 +257,10 @@ export class RaftNodeProcess {
       throw new Error(`raft-node does not listen; its log:\n${this.logLines.join("\n")}`);
     }
     return this.#addresses;
+  }
+
+  port(name: PortName): number {
+    return hostPort(this.addresses[name]).port;
   }
 
   /** Null before it listens. */
@@ -211,7 +312,28 @@ export class RaftNodeProcess {
     return (await this.admin("Bootstrap", request, () => true)) ?? false;
   }
 
+  /** Makes a node without a cluster the only member of a new one, and waits until it is ready. */
+  async lead(options: { readonly clusterId?: string } = {}): Promise<void> {
+    if ((await this.status()).clusterId === "" && !(await this.bootstrap(options))) {
+      throw new Error(`Bootstrap was refused:\n${this.logTail}`);
+    }
+    await this.ready();
+  }
+
+  async ready(): Promise<void> {
+    await this.until("the node is ready", async () => (await this.status()).ready);
+  }
+
+  /** Announces that the node may exit by itself. Call it before whatever makes the node exit. */
+  expectExit(): void {
+    this.#isExitExpected = true;
+    this.#exitReport?.[Symbol.dispose]();
+  }
+
   kill(signal: NodeJS.Signals = "SIGKILL"): void {
+    if (ENDING_SIGNALS.includes(signal)) {
+      this.expectExit();
+    }
     if (this.#pid === null) {
       this.child.kill(signal);
     } else if (this.child.exitCode === null && this.child.signalCode === null) {
@@ -219,8 +341,19 @@ export class RaftNodeProcess {
     }
   }
 
+  async stop(signal: NodeJS.Signals = "SIGKILL"): Promise<Exit> {
+    this.kill(signal);
+    return await this.exited;
+  }
+
+  /** Kills the node, and removes its folder once nothing writes there any more. */
+  async close(): Promise<void> {
+    await this.stop();
+    await this.removeFolder();
+  }
+
   async removeFolder(): Promise<void> {
-    await rm(this.#folder, { recursive: true, force: true });
+    await rm(this.folder, { recursive: true, force: true });
   }
 }
 

@@ -1,8 +1,6 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { TimelineText } from "../../src/backup/archive/timeline.ts";
-import { WAIT_MAX_MS } from "./patience.ts";
 import { RaftNodeProcess } from "./raft-node-process.ts";
 import { type RaftctlOptions, runRaftctl, startRaftctl } from "./raftctl-child.ts";
 
@@ -37,27 +35,13 @@ export async function withRestoredNode<T>(
       ["snapshot", "restore", source, `--data-dir=${join(folder, "data")}`, ...until],
       { folder, encryptionKey, ...(programs && { program: programs.raftctl }) },
     );
-    node = await RaftNodeProcess.spawn({ folder, ...(programs && { program: programs.node }) });
-    await beginCluster(node, source);
+    node = await RaftNodeProcess.start({ folder, ...(programs && { program: programs.node }) });
+    await node.lead({ clusterId: "restored" });
     return await read(node);
   } finally {
-    node?.kill();
-    await node?.exited;
+    await node?.stop();
     await rm(folder, { recursive: true, force: true });
   }
-}
-
-async function beginCluster(node: RaftNodeProcess, source: string): Promise<void> {
-  const untilMs = performance.now() + WAIT_MAX_MS;
-  if ((await node.listening()) && (await node.bootstrap({ clusterId: "restored" }))) {
-    while (performance.now() < untilMs) {
-      if ((await node.status()).ready) {
-        return;
-      }
-      await sleep(50);
-    }
-  }
-  throw new Error(`the restore of ${source} does not start:\n${node.logLines.join("\n")}`);
 }
 
 /** The ranges of revisions that `raftctl backups` shows as restorable from a folder. */

@@ -46,10 +46,9 @@ export async function startTlsCluster(
   });
   const cluster = await RaftCluster.bootstrap({
     ...options,
+    size: 3,
     args: [...(options.args ?? []), `--tls-dir=${members}`],
   });
-  await cluster.add(2);
-  await cluster.add(3);
   for (const [nodeId, node] of cluster.nodes) {
     await cluster.until(`node ${nodeId} requires TLS`, () =>
       tellPolicy(node, { client: "Require", clientCertificates, peers: "Off" }),
