@@ -185,9 +185,15 @@ function importsOf(source: string): readonly string[] {
   );
 }
 
+const sources = new Map(files.map((file) => [file, readFileSync(path.join("src", file), "utf8")]));
+
+function sourceOf(file: string): string {
+  return sources.get(file) ?? readFileSync(path.join("src", file), "utf8");
+}
+
 /** The files that a source file imports, below `src`. */
 function targetsOf(file: string): readonly string[] {
-  return importsOf(readFileSync(path.join("src", file), "utf8"))
+  return importsOf(sourceOf(file))
     .filter((specifier) => specifier.startsWith("."))
     .map((specifier) => path.normalize(path.join(path.dirname(file), specifier)));
 }
@@ -238,6 +244,14 @@ function withoutComments(source: string): string {
   return source.replaceAll(/\/\*[\s\S]*?\*\//g, "").replaceAll(/(^|\s)\/\/[^\n]*/g, "$1");
 }
 
+/** Returns `file: text` for each of the source files whose code matches the pattern. */
+function findInCode(pattern: RegExp, among: readonly string[] = files): readonly string[] {
+  return among.flatMap((file) => {
+    const found = pattern.exec(withoutComments(sourceOf(file)));
+    return found === null ? [] : [`${file}: ${found[0].trim()}`];
+  });
+}
+
 describe("the sources", () => {
   it("has found the sources", () => {
     expect(files.length).toBeGreaterThan(50);
@@ -251,52 +265,64 @@ describe("the sources", () => {
     expect(modules.filter((name) => name !== "proto" && !(name in allowed))).toEqual([]);
   });
 
-  it.each(files)("%s imports only what its module may import", (file) => {
-    const [home = "", folder] = file.split("/");
-    const further = folder === "adapters" ? allowedInAdapters[home] : [];
-    for (const target of targetsOf(file)) {
-      const inside = target === home || target.startsWith(`${home}/`);
-      const permitted = [...(allowed[home] ?? []), ...(further ?? [])].some(
-        (rule) => target === rule || target.startsWith(`${rule}/`),
-      );
-      expect(inside || permitted, `${file} -> ${target}`).toBe(true);
-    }
+  it("imports only what each module may import", () => {
+    const forbidden = files.flatMap((file) => {
+      const [home = "", folder] = file.split("/");
+      const further = folder === "adapters" ? allowedInAdapters[home] : [];
+      const rules = [home, ...(allowed[home] ?? []), ...(further ?? [])];
+      return targetsOf(file)
+        .filter((target) => !rules.some((rule) => target === rule || target.startsWith(`${rule}/`)))
+        .map((target) => `${file} -> ${target}`);
+    });
+
+    expect(forbidden).toEqual([]);
   });
 
-  it.each(Object.keys(allowedInAdapters))("%s uses gRPC only in its adapters", (home) => {
-    const adapters = `${home}/adapters/`;
-    const imported = files
-      .filter((file) => file.startsWith(`${home}/`) && !file.startsWith(adapters))
-      .flatMap((file) => [
-        ...targetsOf(file),
-        ...importsOf(readFileSync(path.join("src", file), "utf8")),
-      ]);
+  it("uses gRPC only in the adapters of a module that has adapters", () => {
+    const forbidden = Object.keys(allowedInAdapters).flatMap((home) => {
+      const adapters = `${home}/adapters/`;
+      return files
+        .filter((file) => file.startsWith(`${home}/`) && !file.startsWith(adapters))
+        .flatMap((file) =>
+          [...targetsOf(file), ...importsOf(sourceOf(file))]
+            .filter((target) => target.startsWith(adapters) || target.startsWith("@grpc/"))
+            .map((target) => `${file} -> ${target}`),
+        );
+    });
 
-    expect(imported.filter((one) => one.startsWith(adapters) || one.startsWith("@grpc/"))).toEqual(
-      [],
-    );
+    expect(forbidden).toEqual([]);
   });
 
-  it.each(files.filter((file) => file.startsWith("operator/") && file.split("/").length > 2))(
-    "%s imports only what its folder of the operator may import",
-    (file) => {
-      const [, home = ""] = file.split("/");
-      const foreign = importsOf(readFileSync(path.join("src", file), "utf8"))
-        .map((specifier) => path.normalize(path.join(path.dirname(file), specifier)).split("/"))
-        .flatMap(([module, folder = ""]) => (module === "operator" ? [folder] : []))
-        .filter((folder) => folder !== home);
+  it("imports only what each folder of the operator may import", () => {
+    const forbidden = files
+      .filter((file) => file.startsWith("operator/") && file.split("/").length > 2)
+      .flatMap((file) => {
+        const [, home = ""] = file.split("/");
+        const rules = allowedInOperator[home];
+        if (rules === undefined) {
+          return [`${file} is in a folder that the table does not know`];
+        }
+        return targetsOf(file)
+          .filter((target) => target.startsWith("operator/"))
+          .filter((target) => ![home, ...rules].includes(target.split("/")[1] ?? ""))
+          .map((target) => `${file} -> ${target}`);
+      });
 
-      expect(allowedInOperator[home]).toEqual(expect.arrayContaining(foreign));
-    },
-  );
+    expect(forbidden).toEqual([]);
+  });
 
   it("has no cycle of imports between files, not even of types", () => {
     expect(findCycle(new Map(files.map((file) => [file, targetsOf(file)])))).toBeNull();
   });
 
   // Two folders can import each other through different files, which form no cycle themselves.
-  it.each(folders)("%s has no cycle of imports through its folders", (folder) => {
-    expect(findCycle(importsWithin(folder))).toBeNull();
+  it("has no cycle of imports between the parts of a folder", () => {
+    const cycles = folders.flatMap((folder) => {
+      const cycle = findCycle(importsWithin(folder));
+      return cycle === null ? [] : [`${folder}: ${cycle}`];
+    });
+
+    expect(cycles).toEqual([]);
   });
 
   it("names the parts of a cycle of imports, and no others", () => {
@@ -310,15 +336,17 @@ describe("the sources", () => {
     expect(findCycle(imports)).toBe("rows -> commands -> reading -> rows");
   });
 
-  it.each(files.filter((file) => file.startsWith("raft/")))(
-    "%s is pure and synchronous",
-    (file) => {
-      const source = readFileSync(path.join("src", file), "utf8");
+  it("keeps raft/ pure and synchronous", () => {
+    const pure = files.filter((file) => file.startsWith("raft/"));
+    const packages = pure.flatMap((file) =>
+      importsOf(sourceOf(file))
+        .filter((specifier) => !specifier.startsWith("."))
+        .map((specifier) => `${file} -> ${specifier}`),
+    );
 
-      expect(importsOf(source).filter((specifier) => !specifier.startsWith("."))).toEqual([]);
-      expect(builtinInRaft.exec(withoutComments(source))?.[0]).toBeUndefined();
-    },
-  );
+    expect(pure).not.toEqual([]);
+    expect([...packages, ...findInCode(builtinInRaft, pure)]).toEqual([]);
+  });
 
   it("keeps what raft/ imports as pure as raft/", () => {
     const source = readFileSync("src/utils/assert.ts", "utf8");
@@ -327,17 +355,22 @@ describe("the sources", () => {
     expect(builtinInRaft.exec(withoutComments(source))?.[0]).toBeUndefined();
   });
 
-  it.each(files)(
-    `%s has a kebab-case name and at most ${LINES_MAX} lines besides comments`,
-    (file) => {
-      const lines = readFileSync(path.join("src", file), "utf8")
-        .split("\n")
-        .filter((line) => !COMMENT_LINE.test(line)).length;
+  it("has only file names in kebab-case", () => {
+    const kebabCase = /^[a-z0-9]+(-[a-z0-9]+)*\.tsx?$/;
 
-      expect(path.basename(file)).toMatch(/^[a-z0-9]+(-[a-z0-9]+)*\.tsx?$/);
-      expect(lines).toBeLessThanOrEqual(LINES_MAX);
-    },
-  );
+    expect(files.filter((file) => !kebabCase.test(path.basename(file)))).toEqual([]);
+  });
+
+  it(`has no file with more than ${LINES_MAX} lines besides comments`, () => {
+    const long = files.flatMap((file) => {
+      const { length } = sourceOf(file)
+        .split("\n")
+        .filter((line) => !COMMENT_LINE.test(line));
+      return length > LINES_MAX ? [`${file}: ${length} lines`] : [];
+    });
+
+    expect(long).toEqual([]);
+  });
 
   it("lists the tests that replace modules, which need modules of their own", () => {
     const replacing = readdirSync("test", { recursive: true, encoding: "utf8" })
@@ -390,7 +423,7 @@ describe("the sources", () => {
   it("defines metrics only in files that are named after them", () => {
     const defining = files.filter((file) =>
       /\bnew (?:Tallied)?(?:Counter|Gauge|Histogram|Summary)\b/.test(
-        withoutComments(readFileSync(path.join("src", file), "utf8")),
+        withoutComments(sourceOf(file)),
       ),
     );
 
@@ -398,15 +431,22 @@ describe("the sources", () => {
     expect(defining.filter((file) => !file.endsWith("-metrics.ts"))).toEqual([]);
   });
 
-  it.each(files)("%s keeps to the house's words", (file) => {
-    const source = withoutComments(readFileSync(path.join("src", file), "utf8"));
-
+  it("has no vague names, such as handleX, XManager, XHelper or XImpl", () => {
     // `fieldManager` is a word of the Kubernetes API.
-    expect(
-      /\b(?:handle[A-Z]\w*|(?!fieldManager\b)\w+(?:Manager|Helper|Impl))\b/.exec(source)?.[0],
-    ).toBeUndefined();
-    expect(/^\s*export \* from/m.exec(source)?.[0]).toBeUndefined();
-    expect(/^\s*(?:export )?(?:const )?enum /m.exec(source)?.[0]).toBeUndefined();
-    expect(/catch(?: \(\w+\))? \{\s*\}/.exec(source)?.[0]).toBeUndefined();
+    const vague = /\b(?:handle[A-Z]\w*|(?!fieldManager\b)\w+(?:Manager|Helper|Impl))\b/;
+
+    expect(findInCode(vague)).toEqual([]);
+  });
+
+  it("names everything that it exports again", () => {
+    expect(findInCode(/^\s*export \* from/m)).toEqual([]);
+  });
+
+  it("has no enum", () => {
+    expect(findInCode(/^\s*(?:export )?(?:const )?enum /m)).toEqual([]);
+  });
+
+  it("has no empty catch block", () => {
+    expect(findInCode(/catch(?: \(\w+\))? \{\s*\}/)).toEqual([]);
   });
 });

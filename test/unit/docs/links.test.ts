@@ -65,15 +65,23 @@ describe("the manual", () => {
     }
   });
 
-  it.each(manual)("%s names no commit hash", (page) => {
-    expect(readFileSync(page, "utf8").match(COMMIT_HASH)).toBeNull();
+  it("names no commit hash", () => {
+    const hashes = manual.flatMap((page) =>
+      (readFileSync(page, "utf8").match(COMMIT_HASH) ?? []).map((hash) => `${page}: ${hash}`),
+    );
+
+    expect(hashes).toEqual([]);
   });
 
   it("is found", () => {
     expect(pages.length).toBeGreaterThan(30);
   });
 
-  it.each(pages)("%s links and names only what exists", (page) => {
-    expect([...linksOf(page).filter(isBroken), ...missingFiles(page)]).toEqual([]);
+  it("links and names only what exists", () => {
+    const missing = pages.flatMap((page) =>
+      [...linksOf(page).filter(isBroken), ...missingFiles(page)].map((name) => `${page}: ${name}`),
+    );
+
+    expect(missing).toEqual([]);
   });
 });

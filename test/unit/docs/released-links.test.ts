@@ -103,8 +103,8 @@ it("lists the links of every release", () => {
   );
 });
 
-it.each(RELEASED_LINKS.flatMap(([, links]) => links))("the released link %s resolves", (link) => {
-  expect(isBroken(link)).toBe(false);
+it("the released links resolve", () => {
+  expect(RELEASED_LINKS.flatMap(([, links]) => links).filter(isBroken)).toEqual([]);
 });
 
 it("the links that the next release will contain resolve", () => {
