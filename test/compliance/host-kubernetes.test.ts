@@ -82,4 +82,4 @@ async function makeKubernetes(): Promise<HostSubject> {
   };
 }
 
-describeHost("KubernetesHost", makeKubernetes, { waitMs: 150_000 });
+describeHost("KubernetesHost", makeKubernetes);

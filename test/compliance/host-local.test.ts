@@ -78,4 +78,4 @@ async function makeLocal(): Promise<HostSubject> {
   };
 }
 
-describeHost("LocalHost", makeLocal, { waitMs: 150_000 });
+describeHost("LocalHost", makeLocal);

@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { FINALIZER } from "../../src/operator/crd/api-types.ts";
 import type { RaftClusterSpec } from "../../src/operator/crd/api-types.ts";
 import type { ClusterKey } from "../../src/operator/crd/names.ts";
 import type { Host, HostObservation } from "../../src/operator/facts/host.ts";
+import { poll } from "../support/poll.ts";
 import { TestCa } from "../support/test-certificates.ts";
 
 /**
@@ -27,11 +27,7 @@ export interface HostSubject {
 }
 
 /** What every Host promises. `makeSubject` gives a new, empty place each time. */
-export function describeHost(
-  name: string,
-  makeSubject: () => Promise<HostSubject>,
-  options: { readonly waitMs: number },
-): void {
+export function describeHost(name: string, makeSubject: () => Promise<HostSubject>): void {
   describe(`${name} as a Host`, () => {
     const signal = new AbortController().signal;
     let subject: HostSubject;
@@ -51,22 +47,17 @@ export function describeHost(
       return observation;
     };
 
-    /** Looks again until it is so: hosts act on their own time. */
+    /** Returns the first observation that satisfies `isSo`. Hosts act in their own time. */
     const until = async (
       what: string,
       isSo: (observation: HostObservation) => boolean,
     ): Promise<HostObservation> => {
-      const endMs = performance.now() + options.waitMs;
-      for (;;) {
-        const observation = await observe();
-        if (isSo(observation)) {
-          return observation;
-        }
-        if (performance.now() > endMs) {
-          throw new Error(`not ${what}: ${JSON.stringify(observation, null, 1)}`);
-        }
-        await sleep(50);
-      }
+      let last: HostObservation | null = null;
+      const ask = async (): Promise<HostObservation | null> => {
+        last = await observe();
+        return isSo(last) ? last : null;
+      };
+      return await poll(what, ask, { explain: () => `; last: ${JSON.stringify(last, null, 1)}` });
     };
 
     const allRun =

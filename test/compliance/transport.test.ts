@@ -1,6 +1,7 @@
 import { MemoryNetwork } from "../../src/transport/memory-transport.ts";
-import { createGrpcPeer, untilReal } from "../support/grpc-network.ts";
+import { createGrpcPeer } from "../support/grpc-network.ts";
 import { until } from "../support/node-harness.ts";
+import { poll } from "../support/poll.ts";
 import { describeTransport } from "./transport.ts";
 
 describeTransport("MemoryTransport", () => {
@@ -35,7 +36,9 @@ describeTransport("GrpcTransport", async () => {
     first: first.transport,
     second: second.transport,
     peers: { first: first.peer, second: second.peer },
-    until: untilReal,
+    until: async (condition) => {
+      await poll(condition.toString(), condition, { everyMs: 2 });
+    },
     floodMessages: 257,
     close: async () => {
       await first.close();

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { poll } from "../../support/poll.ts";
 
 export interface Outcome {
   readonly code: number | null;
@@ -12,7 +13,7 @@ export interface RunningProgram {
    *
    * @throws Error with all output where the program ends or the time is over before.
    */
-  saw(text: string, options: { readonly timeoutMs: number }): Promise<void>;
+  saw(text: string): Promise<void>;
   /** Sends SIGTERM and waits for the end. */
   stop(): Promise<Outcome>;
 }
@@ -45,16 +46,11 @@ export class Shell {
   start(line: string): RunningProgram {
     const { child, outcome, output } = this.#spawn(`exec ${line}`);
     return {
-      saw: async (text, { timeoutMs }) => {
-        const deadline = Date.now() + timeoutMs;
-        while (!output().includes(text)) {
-          const isOver = child.exitCode !== null || Date.now() > deadline;
-          if (isOver && !output().includes(text)) {
-            throw new Error(`${line}\ndid not say "${text}":\n${output()}`);
-          }
-          await new Promise((resolve) => {
-            setTimeout(resolve, 50);
-          });
+      saw: async (text) => {
+        const isOver = (): boolean => output().includes(text) || child.exitCode !== null;
+        await poll(`${line} says "${text}"`, isOver, { explain: () => `\n${output()}` });
+        if (!output().includes(text)) {
+          throw new Error(`${line}\ndid not say "${text}":\n${output()}`);
         }
       },
       stop: async () => {

@@ -11,9 +11,6 @@ export interface Project {
   readonly shell: Shell;
 }
 
-/** Generous: the machine may be busy with something else. */
-const TIMEOUT_MS = 180_000;
-
 export async function tryHelp({ shell }: Project): Promise<void> {
   for (const program of ["raft-node", "raft-operator", "raftctl", "kubectl-raft"]) {
     const help = await shell.run(`npx --no -- ${program} --help`);
@@ -73,9 +70,7 @@ export async function tryWithoutApiServer({ folder, shell }: Project): Promise<v
     `node_modules/.bin/raft-operator --kubeconfig=${kubeconfig} --default-node-image=raftcluster:none --listen-http=127.0.0.1:0`,
   );
   try {
-    await operator.saw("no answer from the API server: connect ECONNREFUSED", {
-      timeoutMs: TIMEOUT_MS,
-    });
+    await operator.saw("no answer from the API server: connect ECONNREFUSED");
   } finally {
     const { code, stderr } = await operator.stop();
     assert.equal(code, 0, `the operator ended with ${code}:\n${stderr}`);

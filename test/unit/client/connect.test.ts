@@ -5,6 +5,7 @@ import type { RaftClient } from "../../../src/client/types.ts";
 import type { raft } from "../../../src/gen/proto.js";
 import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
 import { createDeferred } from "../../../src/utils/deferred.ts";
+import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { type FakeAnswers, notDone, serveMember } from "./fake-member.ts";
 
@@ -171,7 +172,7 @@ describe("propose", () => {
       code: "RESOURCE_EXHAUSTED",
       outcome: "notDone",
     });
-    await expect.poll(() => running).toBe(2);
+    await eventually(() => expect(running).toBe(2));
     gate.resolve();
 
     expect(String(await Promise.all(answers))).toBe("0,1,2,3,4");

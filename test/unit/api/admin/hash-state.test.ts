@@ -5,6 +5,7 @@ import { toRaftStatus } from "../../../../src/api/status.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { RpcContext, RpcService } from "../../../../src/grpc/rpc.ts";
+import { eventually } from "../../../support/eventually.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { Gate } from "../../../support/gate.ts";
 import { rejection } from "../../../support/node-harness.ts";
@@ -34,7 +35,7 @@ describe("the hash of a member's state", () => {
       return { index: 1, hash: new Uint8Array(0) };
     });
     const first = callUnary(service, "HashState", new Uint8Array(0));
-    await expect.poll(() => hashing.waitingCount).toBe(1);
+    await eventually(() => expect(hashing.waitingCount).toBe(1));
 
     const second = await rejection(callUnary(service, "HashState", new Uint8Array(0)));
     hashing.open();
@@ -66,7 +67,7 @@ describe("the hash of a member's state", () => {
       const hash = (context: RpcContext): Promise<Uint8Array> =>
         callUnary(service, "HashState", new Uint8Array(0), context);
       const answer = rejection(hash(fakeContext({ [name]: abort.signal })));
-      await expect.poll(() => hashing).toBe(1);
+      await eventually(() => expect(hashing).toBe(1));
 
       abort.abort(new RpcError(RPC_CODE.CANCELLED, "the client ended the call"));
 

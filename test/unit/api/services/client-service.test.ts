@@ -14,6 +14,7 @@ import {
   encodeOpenSession,
 } from "../../../../src/state-machine/sessions/session-envelope.ts";
 import type { StateMachine } from "../../../../src/state-machine/types.ts";
+import { eventually } from "../../../support/eventually.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import {
@@ -445,7 +446,7 @@ describe("client Query within a budget", () => {
     const refused = expect(callUnary(service, "Query", query, context)).rejects.toMatchObject({
       code: RPC_CODE.DEADLINE_EXCEEDED,
     });
-    await expect.poll(() => budget.waiting).toBe(1);
+    await eventually(() => expect(budget.waiting).toBe(1));
 
     clock.advance(200);
 

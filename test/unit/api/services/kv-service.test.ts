@@ -6,6 +6,7 @@ import { etcdClusterId } from "../../../../src/api/response-header.ts";
 import { encodeRangeAnswer } from "../../../../src/api/kv/range-response.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { RECORD_OVERHEAD_BYTES } from "../../../../src/state-machine/kv/reading/range.ts";
+import { eventually } from "../../../support/eventually.ts";
 import { createKvServiceHarness } from "../../../support/kv-service-harness.ts";
 import { type FakeContext, callUnary, fakeContext } from "../../../support/service-fakes.ts";
 
@@ -521,7 +522,7 @@ describe("kv service: Txn", () => {
       { success: [requestPut("b"), requestRange("a", { rangeEnd: bytes("z") })] },
       context,
     );
-    await expect.poll(() => kv.rangeBudget.waiting).toBe(1);
+    await eventually(() => expect(kv.rangeBudget.waiting).toBe(1));
     expect(kv.node.proposed).toHaveLength(proposed);
 
     const single = fakeContext({});
@@ -558,7 +559,7 @@ describe("ranges within a budget", () => {
     const answer = kv.range(ALL).finally(() => {
       isAnswered = true;
     });
-    await expect.poll(() => kv.rangeBudget.waiting).toBe(1);
+    await eventually(() => expect(kv.rangeBudget.waiting).toBe(1));
     await kv.put({ key: bytes("a"), value: bytes("1") });
     expect(isAnswered).toBe(false);
 
@@ -576,7 +577,7 @@ describe("ranges within a budget", () => {
       code: RPC_CODE.RESOURCE_EXHAUSTED,
       message: "etcdserver: too many requests",
     });
-    await expect.poll(() => kv.rangeBudget.waiting).toBe(1);
+    await eventually(() => expect(kv.rangeBudget.waiting).toBe(1));
 
     kv.clock.advance(520);
 
@@ -593,7 +594,7 @@ describe("ranges within a budget", () => {
       await kv.range(request, context);
       context.end();
     });
-    await expect.poll(() => kv.rangeBudget.waiting).toBe(2);
+    await eventually(() => expect(kv.rangeBudget.waiting).toBe(2));
 
     await expect(kv.range(ALL)).rejects.toMatchObject({
       code: RPC_CODE.RESOURCE_EXHAUSTED,
@@ -610,7 +611,7 @@ describe("ranges within a budget", () => {
     const abort = new AbortController();
     const answer = kv.range(ALL, fakeContext({ signal: abort.signal }));
     const failed = expect(answer).rejects.toMatchObject({ code: RPC_CODE.INTERNAL });
-    await expect.poll(() => kv.rangeBudget.waiting).toBe(1);
+    await eventually(() => expect(kv.rangeBudget.waiting).toBe(1));
 
     abort.abort(new Error("gone"));
     await failed;

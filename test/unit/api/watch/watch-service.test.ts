@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
+import { eventually } from "../../../support/eventually.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
 import { put, remove } from "../../../support/kv-driver.ts";
@@ -347,7 +348,7 @@ describe("etcdserverpb.Watch", () => {
     await leader.apply(...Array.from({ length: 1000 }, () => put("other")), put("key-7", "1"));
     await watch.kv.install(leader);
 
-    await expect.poll(() => watch.hubs.counts).toEqual({ all: 100, behind: 1 });
+    await eventually(() => expect(watch.hubs.counts).toEqual({ all: 100, behind: 1 }));
     expect(await client.next()).toBe("7 r1002 | key-7=1@1002");
   });
 

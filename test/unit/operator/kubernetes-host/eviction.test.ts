@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+import { eventually } from "../../../support/eventually.ts";
 import type { FakeEvictions } from "../../../support/fake-evictions.ts";
 import {
   errorOf,
@@ -73,7 +74,7 @@ async function eventsOf({ server }: World, reason: string): Promise<readonly str
       .list(server.kind("events"), KEY.namespace)
       .filter((event) => event["reason"] === reason)
       .map((event) => String(event["note"]));
-  await expect.poll(find).not.toEqual([]);
+  await eventually(() => expect(find()).not.toEqual([]));
   return find();
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { KubernetesNodes } from "../../../../src/operator/kubernetes-host/kubernetes-nodes.ts";
+import { eventually } from "../../../support/eventually.ts";
 import type { FakeInput } from "../../../support/fake-api-server.ts";
 import { LABELS, SIGNAL, startWorld, type World } from "./kubernetes-world.ts";
 
@@ -217,7 +218,7 @@ describe("whether a pod could run on another machine", () => {
     world.server.change("nodes", "c1", { spec: { unschedulable: true } });
     expect(await roomOf()).toBe(true);
     record({ podName: "demo-2", podUID, machine: "a1" });
-    await expect.poll(roomOf, { timeout: 10_000 }).toBe(false);
+    await eventually(async () => expect(await roomOf()).toBe(false));
 
     const conditions = (lastTransitionTime: string): unknown[] => [
       { type: "Ready", status: "False" },
