@@ -1,3 +1,3 @@
 /** The types of `tools.mjs`, for the tests that use it. */
-export function clusterScript(): string | null;
+export const CLUSTER_SCRIPT: string;
 export function findTool(name: string): string | null;

@@ -6,11 +6,8 @@ import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** The script of the test cluster, in a folder next to the repository; null if there is none. */
-export function clusterScript() {
-  const path = join(root, "../shared/cluster/cluster");
-  return existsSync(path) ? path : null;
-}
+/** The script that runs a Kubernetes cluster on this machine. */
+export const CLUSTER_SCRIPT = join(root, "test/cluster/cluster");
 
 /** Finds a program in PATH or among those of the test cluster; null if it is in neither. */
 export function findTool(name) {
@@ -22,8 +19,6 @@ export function findTool(name) {
   if (onPath !== undefined) {
     return onPath;
   }
-  const script = clusterScript();
-  const folder =
-    script === null ? "" : spawnSync(script, ["bin"], { encoding: "utf8" }).stdout?.trim();
+  const folder = spawnSync(CLUSTER_SCRIPT, ["bin"], { encoding: "utf8" }).stdout?.trim();
   return folder && existsSync(join(folder, name)) ? join(folder, name) : null;
 }

@@ -6,15 +6,19 @@ import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
+import { findTool } from "../../scripts/tools.mjs";
 import { freePort } from "./free-port.ts";
-import { WAIT_MAX_MS } from "./patience.ts";
+import { poll } from "./poll.ts";
 import { createTempFolder } from "./temp-folder.ts";
 
 /** Everybody may do everything in this API server; it only shows that its store works. */
 const TOKEN = "admin";
 const LOG_PIECES_MAX = 50;
-const POLL_MS = 200;
+
+/** Returns the program that KUBE_APISERVER_BIN names, or else the test cluster's, if it is built. */
+export function findKubeApiServer(): string | null {
+  return process.env["KUBE_APISERVER_BIN"] ?? findTool("kube-apiserver");
+}
 
 export interface ApiAnswer {
   readonly status: number;
@@ -154,14 +158,15 @@ export class KubeApiServer implements AsyncDisposable {
   }
 
   async #untilReady(): Promise<void> {
-    const endMs = performance.now() + WAIT_MAX_MS;
     const answers = async (path: string): Promise<boolean> =>
       (await this.call("GET", path).catch(() => null))?.status === 200;
-    while (!(await answers("/readyz")) || !(await answers("/api/v1/namespaces/default"))) {
-      if (!this.#isRunning || performance.now() > endMs) {
-        throw new Error(`kube-apiserver is not ready; its log:\n${this.#log.join("")}`);
+    const explain = (): string => `; its log:\n${this.#log.join("")}`;
+    const isReady = async (): Promise<boolean> => {
+      if (!this.#isRunning) {
+        throw new Error(`kube-apiserver has exited${explain()}`);
       }
-      await sleep(POLL_MS);
-    }
+      return (await answers("/readyz")) && (await answers("/api/v1/namespaces/default"));
+    };
+    await poll("kube-apiserver is ready", isReady, { explain });
   }
 }

@@ -1,7 +1,7 @@
 /** Measures what a user of Kubernetes sees: a real kube-apiserver on each store. */
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
-import { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
 import { poll } from "../../support/poll.ts";
 import { formatFigures } from "./figures.ts";
 import { cpuSeconds } from "./process-usage.ts";
@@ -31,9 +31,11 @@ export async function measureControlPlane(
   subject: Subject,
   objects: number,
 ): Promise<ControlPlaneFigures> {
-  const program = process.env["KUBE_APISERVER_BIN"];
-  if (program === undefined) {
-    throw new Error("set KUBE_APISERVER_BIN to the path of a kube-apiserver");
+  const program = findKubeApiServer();
+  if (program === null) {
+    throw new Error(
+      "run `test/cluster/cluster build`, or set KUBE_APISERVER_BIN to a kube-apiserver",
+    );
   }
   const servers = subject
     .members()

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { Informer, namesIn } from "../../support/informer.ts";
-import { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
-const PROGRAM = process.env["KUBE_APISERVER_BIN"] ?? "";
+const PROGRAM = findKubeApiServer() ?? "";
 const SPEC = `  replicas: 2
   resources: { limits: { memory: 256Mi } }
   tls: { client: { mode: Require } }

@@ -31,11 +31,11 @@ import { toRaftCluster } from "../../../src/operator/kubernetes-host/raft-cluste
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { listAt, textAt } from "../../../src/utils/json.ts";
 import { eventually } from "../../support/eventually.ts";
-import { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 
-const PROGRAM = process.env["KUBE_APISERVER_BIN"] ?? "";
+const PROGRAM = findKubeApiServer() ?? "";
 const SIGNAL = new AbortController().signal;
 const NAMESPACE = "/api/v1/namespaces/data";
 const CLAIMS = `${NAMESPACE}/persistentvolumeclaims`;

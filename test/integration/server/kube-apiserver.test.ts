@@ -9,14 +9,14 @@ import { toRaftBackup } from "../../../src/operator/backup/raft-backup.ts";
 import { toRaftCluster } from "../../../src/operator/kubernetes-host/raft-cluster.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 
 const { ClientMode, ClientCertificates, PeerMode } = raft.v1.TlsPolicy;
 
-const apiServer = process.env["KUBE_APISERVER_BIN"] ?? "";
+const apiServer = findKubeApiServer() ?? "";
 const hasApiServer = existsSync(apiServer);
 
 /** A node whose clients must use TLS. */

@@ -7,12 +7,12 @@ import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { UserClient } from "../../support/user-client.ts";
 import { SharedNode } from "./shared-node.ts";
 
-const API_SERVER = process.env["KUBE_APISERVER_BIN"] ?? "";
+const API_SERVER = findKubeApiServer() ?? "";
 
 async function setup() {
   const shared = await SharedNode.start({ hasUsers: true });

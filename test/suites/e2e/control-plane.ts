@@ -1,8 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
-import type { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { findKubeApiServer, type KubeApiServer } from "../../support/kube-apiserver.ts";
 import { killedOnDispose } from "./command.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 
@@ -12,14 +10,15 @@ export function clusterProgram({ testCluster }: ScenarioContext, name: string): 
   return testCluster.program(name);
 }
 
-export function apiServerProgram({ kubernetes }: ScenarioContext): string {
-  const besideKubectl = join(dirname(kubernetes.command.program), "kube-apiserver");
-  return process.env["KUBE_APISERVER_BIN"] ?? besideKubectl;
+export function apiServerProgram(): string {
+  const program = findKubeApiServer();
+  check(program !== null, "the test cluster has no kube-apiserver");
+  return program;
 }
 
-export function whyNoApiServer(context: ScenarioContext): string | null {
-  return context.testCluster === null || !existsSync(apiServerProgram(context))
-    ? "it needs a kube-apiserver, and a machine that reaches the pods"
+export function whyNoApiServer({ testCluster }: ScenarioContext): string | null {
+  return testCluster === null
+    ? "its kube-apiserver must run on a machine that reaches the pods"
     : null;
 }
 

@@ -30,8 +30,6 @@ export interface ScenarioContext {
 
 export interface Scenario {
   readonly name: string;
-  /** Part of the short run. */
-  readonly smoke: boolean;
   /** Null if it can run, else the reason why not. */
   readonly unable?: (context: ScenarioContext) => string | null | Promise<string | null>;
   readonly run: (context: ScenarioContext) => Promise<void>;

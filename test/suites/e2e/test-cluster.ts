@@ -1,36 +1,37 @@
 import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { CLUSTER_SCRIPT } from "../../../scripts/tools.mjs";
 import { mustRun, runCommand } from "./command.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** At which pods reach a program of this machine: its own end of the cluster's network. */
 export const MACHINE_ADDRESS = "172.30.0.1";
 
+const EXIT_ALREADY_UP = 75;
+
 /** The script that starts a real Kubernetes cluster on this machine. */
 export class TestCluster {
-  readonly #script: string;
-
-  constructor(script: string) {
-    this.#script = script;
-  }
-
   /**
-   * Starts three machines and returns the path of the kubeconfig. `storeCommand` is run in place of
-   * etcd.
+   * Starts three machines, which run until the result is disposed. `storeCommand` is run in place
+   * of etcd. A cluster that is up already belongs to somebody else, and is left alone.
    */
-  async up(options: { readonly storeCommand?: string } = {}): Promise<string> {
-    const { storeCommand } = options;
-    const environment = storeCommand === undefined ? {} : { CLUSTER_STORE: storeCommand };
-    const output = await this.#call(["up", "3"], 60 * 60_000, environment);
-    const path = output.trim().split("\n").at(-1);
-    if (path === undefined || path === "") {
-      throw new Error(`${this.#script} up printed no kubeconfig`);
+  async up(
+    storeCommand: string | null,
+  ): Promise<AsyncDisposable & { readonly kubeconfig: string }> {
+    const { code, stdout, stderr } = await runCommand({
+      program: CLUSTER_SCRIPT,
+      args: ["up", "3"],
+      timeoutMs: 60 * 60_000,
+      environment: storeCommand === null ? {} : { CLUSTER_STORE: storeCommand },
+    });
+    const down = async (): Promise<void> => void (await this.#call(["down"], 300_000));
+    if (code !== 0) {
+      if (code !== EXIT_ALREADY_UP) {
+        await down();
+      }
+      throw new Error(`the test cluster did not start:\n${stderr.trim()}`);
     }
-    return path;
-  }
-
-  async down(): Promise<void> {
-    await this.#call(["down"], 120_000);
+    return { kubeconfig: stdout.trim().split("\n").at(-1) ?? "", [Symbol.asyncDispose]: down };
   }
 
   /** True if the kubeconfig belongs to this script's cluster. */
@@ -132,11 +133,7 @@ export class TestCluster {
     }
   }
 
-  #call(
-    args: readonly string[],
-    timeoutMs: number,
-    environment: Readonly<Record<string, string>> = {},
-  ): Promise<string> {
-    return mustRun({ program: this.#script, args, timeoutMs, environment });
+  #call(args: readonly string[], timeoutMs: number): Promise<string> {
+    return mustRun({ program: CLUSTER_SCRIPT, args, timeoutMs });
   }
 }

@@ -1,7 +1,11 @@
 import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import assert from "node:assert/strict";
-import { type ApiServerStore, KubeApiServer } from "../../support/kube-apiserver.ts";
+import {
+  findKubeApiServer,
+  type ApiServerStore,
+  KubeApiServer,
+} from "../../support/kube-apiserver.ts";
 import { poll } from "../../support/poll.ts";
 import { type Scene, Skipped } from "./scene.ts";
 import { WriteLoop } from "./write-loop.ts";
@@ -26,9 +30,9 @@ export interface Listing {
 
 /** Returns the path of kube-apiserver, or skips the scenario if there is none. */
 export function apiServerProgram(): string {
-  const program = process.env["KUBE_APISERVER_BIN"] ?? "";
+  const program = findKubeApiServer() ?? "";
   if (!existsSync(program)) {
-    throw new Skipped("KUBE_APISERVER_BIN names no kube-apiserver");
+    throw new Skipped("there is no kube-apiserver: run `test/cluster/cluster build`");
   }
   return program;
 }

@@ -26,7 +26,7 @@ import { makeFreshClone } from "../package/fresh-clone.ts";
 import { LocalRegistry } from "./local-registry.ts";
 import { provideNodeImage } from "./node-image.ts";
 import { tryInKubernetes } from "./try-in-kubernetes.ts";
-import { clusterScript, findTool } from "../../../scripts/tools.mjs";
+import { findTool } from "../../../scripts/tools.mjs";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const PROGRAMS = ["docker-registry", "buildah", "skopeo", "helm", "syft", "python3"] as const;
@@ -39,8 +39,6 @@ esac
 `;
 /** By the authors of the format; it also checks what the format demands. */
 const SBOM_READER = "spdx-tools==0.8.3";
-
-const script: string | null = clusterScript();
 
 /** Runs a program and returns what it prints; on a failure, all of it is shown. */
 function read(program: string, args: readonly string[], cwd: string): string {
@@ -73,7 +71,7 @@ async function main(withKubernetes: boolean): Promise<void> {
     await using registry = await LocalRegistry.start(scratch);
     const host = `127.0.0.1:${registry.port}`;
     const place = `${host}/team/raft`;
-    const own = script === null ? [] : provideNodeImage(script, host, scratch);
+    const own = provideNodeImage(host, scratch);
     cloneTo(clone);
     const { version } = JSON.parse(readFileSync(join(clone, "package.json"), "utf8")) as {
       readonly version: string;
@@ -140,9 +138,15 @@ async function main(withKubernetes: boolean): Promise<void> {
       assert.equal(output.trim(), version);
     });
 
-    if (withKubernetes && script !== null) {
+    if (withKubernetes) {
       nameRegistry(clone, place);
-      await tryInKubernetes({ script, clone, plugin, place, version, port: registry.port });
+      await tryInKubernetes({
+        clone,
+        plugin,
+        place,
+        version,
+        port: registry.port,
+      });
       console.log("ok  Kubernetes runs what was published");
     }
   } finally {
@@ -164,8 +168,8 @@ process.env["PATH"] = [process.env["PATH"], helm === null ? "" : join(helm, ".."
 // Otherwise it asks its makers for a newer version.
 process.env["SYFT_CHECK_FOR_APP_UPDATE"] = "false";
 const missing = PROGRAMS.filter((name) => findTool(name) === null);
-if (values.kubernetes && (script === null || process.getuid?.() !== 0)) {
-  console.log("SKIPPED: --kubernetes needs root, and the script of the test cluster");
+if (values.kubernetes && process.getuid?.() !== 0) {
+  console.log("SKIPPED: --kubernetes needs root");
   process.exitCode = 77;
 } else if (missing.length > 0) {
   console.log(`SKIPPED: not on the PATH: ${missing.join(", ")}`);

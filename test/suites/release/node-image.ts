@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { CLUSTER_SCRIPT } from "../../../scripts/tools.mjs";
 
 /** Certificates that this machine trusts; the build sees them, the image does not. */
 const TRUSTED = "/etc/ssl/certs/ca-certificates.crt";
@@ -14,12 +15,8 @@ const read = (program: string, ...args: readonly string[]): string =>
  * and returns the options with which `buildah build` uses it. The one for arm64 has only files,
  * since no step of our Dockerfile runs there.
  */
-export function provideNodeImage(
-  clusterScript: string,
-  registry: string,
-  folder: string,
-): readonly string[] {
-  const own = read(clusterScript, "base-image");
+export function provideNodeImage(registry: string, folder: string): readonly string[] {
+  const own = read(CLUSTER_SCRIPT, "base-image");
   const version = own.split(":").at(-1) ?? "";
   const foreign = `localhost/node-base-arm64:${version}`;
   if (read("buildah", "images", "--filter", `reference=${foreign}`, "--quiet") === "") {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { CLUSTER_SCRIPT } from "../../../scripts/tools.mjs";
 import { mustRun } from "../e2e/command.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
 import { readCommands } from "../../support/manual.ts";
@@ -10,8 +11,6 @@ const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const MACHINES = 3;
 
 export interface Published {
-  /** Of the test cluster. */
-  readonly script: string;
   /** Its README says how to install from `place`. */
   readonly clone: string;
   /** The folder with kubectl-raft. */
@@ -24,14 +23,13 @@ export interface Published {
 
 /** Follows the README in a new cluster, whose machines pull from the registry. */
 export async function tryInKubernetes(published: Published): Promise<void> {
-  const { script, clone, plugin, place, version, port } = published;
-  const cluster = new TestCluster(script);
-  const bin = (await mustRun({ program: script, args: ["bin"] })).trim();
-  const kubeconfig = await cluster.up();
+  const { clone, plugin, place, version, port } = published;
+  const bin = (await mustRun({ program: CLUSTER_SCRIPT, args: ["bin"] })).trim();
+  await using cluster = await new TestCluster().up(null);
   const relays = relayToMachines(port, join(clone, "registry.sock"));
   try {
     const environment = {
-      KUBECONFIG: kubeconfig,
+      KUBECONFIG: cluster.kubeconfig,
       PATH: [plugin, bin, process.env["PATH"]].join(":"),
     };
     const shell = (text: string): Promise<string> =>
@@ -54,7 +52,6 @@ export async function tryInKubernetes(published: Published): Promise<void> {
     assert.ok(image?.startsWith(`${place}/raftcluster:${version}@sha256:`), images);
     assert.deepEqual(others, []);
   } finally {
-    await cluster.down();
     for (const relay of relays) {
       relay.kill();
     }

@@ -12,7 +12,7 @@ import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { etcdserverpb as pb } from "../../../../src/gen/proto.js";
-import { KubeApiServer } from "../../../support/kube-apiserver.ts";
+import { findKubeApiServer, KubeApiServer } from "../../../support/kube-apiserver.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { connect } from "../endpoint.ts";
 import { OurCluster } from "../ours.ts";
@@ -20,7 +20,7 @@ import { sum } from "../statistics.ts";
 import { describeModel, type Model, RECORDING } from "./model.ts";
 import { RecordingProxy } from "./recording-proxy.ts";
 
-const API_SERVER: string = process.env["KUBE_APISERVER_BIN"] ?? "";
+const API_SERVER: string = findKubeApiServer() ?? "";
 const CONTROLLERS = ["kube-controller-manager", "kube-scheduler"].map((name) =>
   join(dirname(API_SERVER), name),
 );

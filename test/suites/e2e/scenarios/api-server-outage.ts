@@ -7,7 +7,6 @@ const PAIR = { key: "outage", value: "survived" };
 /** The API server is stopped and started while a cluster bootstraps. */
 export const API_SERVER_OUTAGE: Scenario = {
   name: "the API server stopped and started during bootstrap",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "only the test cluster's API server may be stopped" : null,
   run: async (context) => {

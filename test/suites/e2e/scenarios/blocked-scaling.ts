@@ -11,7 +11,6 @@ import { Writer } from "../writer.ts";
  */
 export const BLOCKED_SCALING: Scenario = {
   name: "scaling that is refused, blocked, timed out or made behind the operator's back",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("blocked"), name: "blocked" };

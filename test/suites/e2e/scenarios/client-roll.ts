@@ -8,7 +8,6 @@ const MEMBERS = [0, 1, 2];
 /** etcd's Go client repeats no write that may have been done, so each refused one is an error. */
 export const CLIENT_ROLL: Scenario = {
   name: "a roll under etcd's own client, with all members as endpoints: no request fails",
-  smoke: false,
   run: async (context) => {
     const { step } = context;
     const cluster = { namespace: await context.createNamespace("client"), name: "rolled" };

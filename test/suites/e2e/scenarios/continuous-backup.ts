@@ -29,21 +29,18 @@ interface Scene {
 
 export const CONTINUOUS_BACKUP: Scenario = {
   name: "continuous backup: a trial restore, then all volumes are lost under 500 writes a second",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) => withArchive(context, { suffix: "lost", replicas: 3 }, loseEverything),
 };
 
 export const ARCHIVE_OUTAGE: Scenario = {
   name: "continuous backup: the bucket is away while the history is compacted",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) => withArchive(context, { suffix: "away", replicas: 1 }, loseBucket),
 };
 
 export const ARCHIVE_SUSPENSION: Scenario = {
   name: "continuous backup: a suspension waits for the last changes, but not for ever",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) => withArchive(context, { suffix: "asleep", replicas: 1 }, suspend),
 };

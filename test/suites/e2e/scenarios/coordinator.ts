@@ -84,7 +84,6 @@ class Consumers {
 
 export const COORDINATOR: Scenario = {
   name: "the sample's coordinator: one owner for each partition, through its whole life",
-  smoke: false,
   unable: unableToBuild,
   run: async (context) => {
     const cluster = await followSample(context, "coordinator");
@@ -199,7 +198,6 @@ async function buildVersion2(context: ScenarioContext, folder: string): Promise<
 
 export const TUTORIAL_PAGE: Scenario = {
   name: "the tutorial's state machine, deployed as its page says",
-  smoke: false,
   unable: unableToBuild,
   run: async (context) => {
     const { kubernetes, images, root, step } = context;

@@ -27,7 +27,6 @@ interface Scene {
 
 export const CREDENTIAL_ROTATION: Scenario = {
   name: "rotation: the page's commands under writes, with an API server and a continuous backup",
-  smoke: false,
   unable: (context) => whyNoApiServer(context) ?? unableToReachS3(context),
   run: (context) =>
     withS3Server(async (server) => {
@@ -101,7 +100,7 @@ async function rotateUnderWrites(scene: Scene): Promise<void> {
   const [first = "", second = "", third = ""] = scene.addresses;
   const user = (name: string): Promise<SecretTexts> => secretOf(context, name, cluster.namespace);
   const startPlane = async (files: SecretTexts): Promise<KubeApiServer> =>
-    KubeApiServer.start(apiServerProgram(context), { address: third, files });
+    KubeApiServer.start(apiServerProgram(), { address: third, files });
   const oldPlane = await user("plane");
   await using before = await startPlane(oldPlane);
   await using other = new UnretriedWriter(first, await user("other"));

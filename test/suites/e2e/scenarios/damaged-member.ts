@@ -26,7 +26,6 @@ console.log(names.join(" "));
 
 export const DAMAGED_MEMBER: Scenario = {
   name: "members whose RocksDB files are damaged are replaced",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no pod can be reached: this is not the test cluster" : null,
   run: async (context) => {

@@ -14,7 +14,6 @@ const DEAD = 2;
  */
 export const DEAD_MACHINE: Scenario = {
   name: "a member scaled in whose machine is dead: told what to do, and done after it",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no machine is cut: this is not the test cluster" : null,
   run: async (context) => {

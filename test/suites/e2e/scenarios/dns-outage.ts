@@ -9,7 +9,6 @@ const PAUSE_MAX_MS = 3000;
 
 export const DNS_OUTAGE: Scenario = {
   name: "cluster DNS is down while a cluster runs and scales",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "only the test cluster's DNS may be stopped" : null,
   run: async (context) => {

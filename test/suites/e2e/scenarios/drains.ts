@@ -11,7 +11,6 @@ import { Writer } from "../writer.ts";
  */
 export const DRAINS: Scenario = {
   name: "members that vote though their pods are not ready: no drain takes the quorum",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no kubelet is stopped: this is not the test cluster" : null,
   run: async (context) => {

@@ -19,7 +19,6 @@ const MEMBERS = 3;
  */
 export const EVICTIONS: Scenario = {
   name: "rolls and drains at the same time: never more than one member is away",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no controller is stopped: this is not the test cluster" : null,
   run: async (context) => {

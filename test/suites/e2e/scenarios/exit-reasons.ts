@@ -19,7 +19,6 @@ kubectl wait --for=condition=Ready raftcluster/demo --timeout=5m`;
 
 export const EXIT_REASONS: Scenario = {
   name: "conditions: why a node exited, and restarts that can be waited for",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null
       ? "only the test cluster's script can build an image whose node exits"

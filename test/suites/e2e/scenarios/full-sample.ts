@@ -10,7 +10,6 @@ const PAIR = { key: "full", value: "every field" };
 /** Every field of the resource has an effect, and the smallest memory limit is enough. */
 export const FULL_SAMPLE: Scenario = {
   name: "the full sample, and a member of 256Mi",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step, root } = context;
     const namespace = await context.createNamespace("full");

@@ -21,7 +21,6 @@ git -c user.name=test -c user.email=test@example.com commit --quiet --message=ch
 
 export const GITOPS_PAGE: Scenario = {
   name: "Argo CD deploys the operator and a cluster with the page's Applications",
-  smoke: false,
   unable: (context) => unableToUninstall(context) ?? whyNoArgoCd(),
   run: (context) =>
     withoutOperator(context, () =>

@@ -17,7 +17,6 @@ const PAIR = { key: "identity", value: "one cluster" };
 /** Whatever happens to the resource, the data stays and the members remain one cluster. */
 export const IDENTITY: Scenario = {
   name: "three members: applied again at another size, status wiped in mid-change, two operators",
-  smoke: false,
   run: async (context) => {
     const cluster = { namespace: await context.createNamespace("identity"), name: "identity" };
     await appliedAgain(context, cluster);

@@ -3,7 +3,6 @@ import { check, type Scenario } from "../scenario.ts";
 /** Installs the operator that the later scenarios use. */
 export const INSTALL_BY_HELM: Scenario = {
   name: "helm install",
-  smoke: true,
   run: async ({ kubernetes, operator, step }) => {
     await step("helm upgrade --install --wait", () => operator.helm());
 

@@ -13,7 +13,6 @@ const PAIR = { key: "between", value: "two operators" };
  */
 export const INSTALL_BY_MANIFEST: Scenario = {
   name: "helm uninstall keeps clusters; kubectl apply -f manifests/install.yaml",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const namespace = await context.createNamespace("manifest");

@@ -35,7 +35,6 @@ const BLOCKS = {
 
 export const INSTALL_PAGES: Scenario = {
   name: "the manual's commands to install, upgrade and remove the operator",
-  smoke: false,
   unable: unableToUninstall,
   run: (context) =>
     withoutOperator(context, () =>

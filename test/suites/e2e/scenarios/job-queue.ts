@@ -18,7 +18,6 @@ worker.stdout.once("data", (line) => {
 
 export const JOB_QUEUE: Scenario = {
   name: "the sample's job queue: each job ends once, although a worker and a member die",
-  smoke: false,
   unable: unableToBuild,
   run: async (context) => {
     const { kubernetes, step } = context;

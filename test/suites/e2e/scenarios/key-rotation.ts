@@ -27,7 +27,6 @@ interface Scene {
 
 export const KEY_ROTATION: Scenario = {
   name: "continuous backup: the S3 keys and the encryption key are rotated under writes",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) => withS3Server((server) => rotateKeys(context, server)),
 };

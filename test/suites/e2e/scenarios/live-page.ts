@@ -13,7 +13,6 @@ const PAIR = { key: "greeting", value: "by certificate" };
 /** The page reads members through the API server, and keys with the certificate of the Secret. */
 export const LIVE_PAGE: Scenario = {
   name: "the live page of a cluster that requires certificates of clients",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const namespace = await context.createNamespace("page");

@@ -13,7 +13,6 @@ import { longestPauseMs, type WriterResult, Writer } from "../writer.ts";
  */
 export const LOSSES: Scenario = {
   name: "under writes: a changed spec rolled out, all pods deleted at once, a volume lost, a machine cut",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("losses"), name: "losses" };

@@ -8,7 +8,6 @@ const PAIR = { key: "kept", value: "by the survivor" };
 /** Two of three volumes are destroyed, and a person begins a new cluster with the third. */
 export const LOST_QUORUM: Scenario = {
   name: "a cluster that lost its quorum for good goes on with one survivor",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const namespace = await context.createNamespace("quorum");

@@ -8,7 +8,6 @@ import { Writer } from "../writer.ts";
 /** After maintenance two of three members share a machine, whose loss would stop all writes. */
 export const MAINTENANCE: Scenario = {
   name: "two members left on one machine: told, and one moves once another machine is open",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no machine is closed: this is not the test cluster" : null,
   run: async (context) => {

@@ -11,7 +11,6 @@ type Reading = Readonly<Record<"labels" | "annotations" | "spec", unknown>> | nu
 /** `raftctl local up` takes a file exactly if `kubectl apply` does, and reads the same in it. */
 export const MANIFEST_FILES: Scenario = {
   name: "manifests mean the same to kubectl and raftctl local",
-  smoke: false,
   run: async ({ kubernetes, step, createNamespace }) => {
     const namespace = await createNamespace("manifests");
     await step(`${MANIFEST_TEXTS.length} files`, () => compareReadings(kubernetes, namespace));

@@ -11,7 +11,6 @@ import { check, type Scenario } from "../scenario.ts";
 /** Three readers at once, because they mostly wait. Each has a cluster `demo`. */
 export const MANUAL: Scenario = {
   name: "the manual's commands for a running cluster, as they stand there",
-  smoke: false,
   unable: unableToFollow,
   run: (context) =>
     inManualFolder(context, async (folder) => {

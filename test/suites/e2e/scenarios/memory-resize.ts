@@ -42,7 +42,6 @@ async function resize(
 /** All members are resized at the same moment, and still restart one after another. */
 export const MEMORY_RESIZE: Scenario = {
   name: "memory of running pods is resized in place",
-  smoke: false,
   run: async (context) => {
     const { step } = context;
     const cluster = { namespace: await context.createNamespace("resize"), name: "resized" };

@@ -12,7 +12,6 @@ const LINK_DELAY_MS = 300;
 
 export const MIRROR_CRASHES: Scenario = {
   name: "mirrors: the pod and the operator are killed in each phase and in a cancellation",
-  smoke: false,
   unable: whyNoApiServer,
   run: (context) => MirrorBench.within(context, "crashes", crashEverywhere),
 };

@@ -14,7 +14,6 @@ const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
 export const MIRROR_MIGRATION: Scenario = {
   name: "mirrors: a control plane moves in from etcd under load",
-  smoke: false,
   unable: whyNoApiServer,
   run: (context) => MirrorBench.within(context, "migration", migrate),
 };
@@ -34,7 +33,7 @@ async function migrate(bench: MirrorBench): Promise<void> {
   const balancer = await TcpProxy.start(() => store);
   await using _closing = { [Symbol.asyncDispose]: () => balancer.close() };
   await using server = await step("an API server on etcd", () =>
-    KubeApiServer.start(apiServerProgram(context), { address: balancer.address, files }),
+    KubeApiServer.start(apiServerProgram(), { address: balancer.address, files }),
   );
   await using _controllers = await startControllers(context, server);
   await step("its controllers work", () => checkControllers(server, "before"));

@@ -9,7 +9,6 @@ import { MACHINE_ADDRESS } from "../test-cluster.ts";
 
 export const MIRROR_MISTAKES: Scenario = {
   name: "mirrors: each mistake has its condition, and leaves the source untouched",
-  smoke: false,
   unable: whyNoApiServer,
   run: (context) =>
     MirrorBench.within(context, "mistakes", async (bench) => {

@@ -28,7 +28,6 @@ interface Sites {
 
 export const MIRROR_STANDBY: Scenario = {
   name: "mirrors: a standby with a user and backups is switched over, back, and failed over",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) =>
     MirrorBench.within(context, "east", (east) =>

@@ -7,7 +7,6 @@ const ROLLBACK_PAGE = "docs/operating/promotion.md";
 
 export const MIRROR_TENANT: Scenario = {
   name: "mirrors: a tenant moves to another cluster",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "it needs a machine that reaches the pods" : null,
   run: (context) => MirrorBench.within(context, "moving", moveTenant),

@@ -20,7 +20,6 @@ interface EndpointSlice {
  */
 export const MUTE_FOLLOWER: Scenario = {
   name: "a follower cannot dial its peers: no healthy member may be evicted",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "only the test cluster's firewall may be changed" : null,
   run: async (context) => {

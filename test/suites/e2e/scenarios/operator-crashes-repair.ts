@@ -36,7 +36,6 @@ const around = (steps: readonly string[]): readonly string[] =>
  */
 export const OPERATOR_CRASHES_REPAIR: Scenario = {
   name: "the operator killed at every step of a replacement and of an undone addition",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const cluster = { namespace: await context.createNamespace("repair"), name: "repair" };

@@ -31,7 +31,6 @@ const SCALE_IN_STEPS = [
  */
 export const OPERATOR_CRASHES_SCALING: Scenario = {
   name: "the operator killed at every step of a scale out and of a scale in",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const cluster = { namespace: await context.createNamespace("crashes"), name: "crashes" };

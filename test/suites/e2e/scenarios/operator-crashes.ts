@@ -25,7 +25,6 @@ const BOOTSTRAP_CRASH_POINTS = BOOTSTRAP_STEPS.flatMap((step) => [
  */
 export const OPERATOR_CRASHES: Scenario = {
   name: "the operator killed at every step of bootstrap",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const namespace = await context.createNamespace("crash");

@@ -8,7 +8,6 @@ const PAIR = { key: "upgrade", value: "untouched" };
 /** An operator with another default image restarts no pod; a changed spec does. */
 export const OPERATOR_UPGRADE: Scenario = {
   name: "an upgraded operator rolls no pod",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, images, step } = context;
     const namespace = await context.createNamespace("upgrade");

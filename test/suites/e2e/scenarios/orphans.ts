@@ -17,7 +17,6 @@ const SPEC = {
  */
 export const ORPHANS: Scenario = {
   name: "deleted with --cascade=orphan: pods and volumes stay, and are adopted",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const cluster = { namespace: await context.createNamespace("orphans"), name: "orphan" };

@@ -12,7 +12,6 @@ const HEARTBEAT_MS = 10_000;
 /** The tests' image is for amd64. Members are spread over all machines that can run it. */
 export const OTHER_ARCHITECTURE: Scenario = {
   name: "a machine of another architecture: members are put there only if the image runs on it",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const namespace = await context.createNamespace("architecture");

@@ -42,7 +42,6 @@ export async function followSample(context: ScenarioContext, name: string): Prom
 
 export const OWN_STATE_MACHINE: Scenario = {
   name: "a state machine of one's own: the counters, as their page describes them",
-  smoke: false,
   unable: unableToBuild,
   run: async (context) => {
     const cluster = await followSample(context, "counter");

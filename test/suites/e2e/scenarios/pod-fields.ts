@@ -13,7 +13,6 @@ const EFFECTIVE_MS = 60_000;
 /** The definition and the StatefulSet accept and refuse the same pod fields. */
 export const POD_FIELDS: Scenario = {
   name: "what pods carry is refused where the StatefulSet would refuse it",
-  smoke: false,
   run: async ({ kubernetes, step, createNamespace }) => {
     const namespace = await createNamespace("pod-fields");
     await step(`${POD_FIELD_FORMS.length} forms, one verdict for each`, () =>

@@ -21,7 +21,6 @@ const WAIT_MAX_MS = 180_000;
 
 export const PRODUCTION: Scenario = {
   name: "going to production: the page's commands and its manifest",
-  smoke: false,
   unable: (context) =>
     spawnSync("age-keygen", ["--version"]).status === 0
       ? unableToReachS3(context)

@@ -29,7 +29,6 @@ const AUXILIARY_PODS = {
 
 export const QUOTA: Scenario = {
   name: "backups and a restore under a quota on limits.cpu, with labels of the owner",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) => withS3Server((server) => runUnderQuota(context, server)),
 };

@@ -9,7 +9,6 @@ import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
  */
 export const README: Scenario = {
   name: "the README's commands as they stand there",
-  smoke: false,
   unable: unableToFollow,
   run: async (context) => {
     const output = await followReadme(context);

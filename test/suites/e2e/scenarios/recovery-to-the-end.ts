@@ -24,7 +24,6 @@ const PATIENCE_MS = 600_000;
 
 export const RECOVERY_TO_THE_END: Scenario = {
   name: "the manual's recovery ends with three pods on three machines",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no machine is cut: this is not the test cluster" : null,
   run: (context) => inManualFolder(context, (folder) => followRecovery(context, folder)),

@@ -7,7 +7,6 @@ import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 /** What a cluster lives through where others have a say: webhooks, quotas, and hands. */
 export const REFUSALS: Scenario = {
   name: "a webhook that cannot be reached, a limit range, a quota, a restart by hand: told, and got over",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("refusals"), name: "refused" };

@@ -7,7 +7,6 @@ const DRY_RUN = ["--dry-run=server", "--validate=strict"];
 /** Each field of the resource is given a wrong value, and each is refused with a sentence. */
 export const REFUSED_FIELDS: Scenario = {
   name: "wrong fields are refused with a sentence",
-  smoke: false,
   run: async (context) => {
     const namespace = await context.createNamespace("fields");
 

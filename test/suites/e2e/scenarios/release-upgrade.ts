@@ -30,7 +30,6 @@ const RECONCILES = 1;
  */
 export const RELEASE_UPGRADES: readonly Scenario[] = RELEASES.map((release) => ({
   name: `helm upgrade from release ${shortOf(release)} rolls no pod, until the owner asks for TLS`,
-  smoke: false,
   unable: async ({ testCluster }) =>
     testCluster === null
       ? "only the test cluster's script can build the released version's image and load it"

@@ -15,8 +15,10 @@ const DEAD = 2;
 /** Reading the unmapped start of a process's own memory fails with a real EIO. */
 const BREAK_DISK = `ln -sf /proc/self/mem ${DATA_PATH}/CURRENT`;
 
-export const REPLACEMENTS: readonly Scenario[] = [
-  underWrites("on request, and for a failing disk", "request", async (context, cluster) => {
+export const REQUESTED_REPLACEMENT: Scenario = underWrites(
+  "on request, and for a failing disk",
+  "request",
+  async (context, cluster) => {
     const { kubernetes, step } = context;
     const { namespace, name } = cluster;
     await step("kubectl raft member replace", () =>
@@ -37,8 +39,10 @@ export const REPLACEMENTS: readonly Scenario[] = [
     );
     const { status } = await waitReady(context, cluster);
     check(status?.replacements?.failedDisk !== undefined, "the cause was not the failing disk");
-  }),
+  },
+);
 
+export const OTHER_REPLACEMENTS: readonly Scenario[] = [
   underWrites("for a new StorageClass", "class", async (context, cluster) => {
     const { kubernetes, step } = context;
     const { namespace, name } = cluster;
@@ -108,7 +112,6 @@ function underWrites(
 ): Scenario {
   return {
     name: `guarded replacement ${why}`,
-    smoke: false,
     unable: ({ testCluster }) => (testCluster === null ? "this is not the test cluster" : null),
     run: async (context) => {
       const { kubernetes, step } = context;

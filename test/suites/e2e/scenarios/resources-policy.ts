@@ -12,7 +12,6 @@ const SENTENCE = "spec.resources.requests must have no such resource";
 /** The policy beside the definition, and what the operator does on clusters that have none. */
 export const RESOURCES_POLICY: Scenario = {
   name: "half a CPU without quotes; wrong resources, with the policy and without it",
-  smoke: false,
   run: async (context) => {
     const namespace = await context.createNamespace("resources");
     const half = { namespace, name: "half" };

@@ -29,7 +29,6 @@ interface Scene {
 
 export const RESTORE_IN_PLACE: Scenario = {
   name: "restore in place: under writes, and back again from the old cluster's archive",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) =>
     withS3Server(async (server) => {

@@ -7,7 +7,6 @@ const PAIR = { key: "restored", value: "by hand" };
 /** Claims restored by hand have the right names, but not always the labels. */
 export const RESTORED_CLAIMS: Scenario = {
   name: "claims restored without their label: adopted, nothing made beside them",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("restored"), name: "restored" };

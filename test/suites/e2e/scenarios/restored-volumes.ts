@@ -28,7 +28,6 @@ const RESCUE = /Read its data: (.+?) \. Then replace the member, which deletes i
 /** A member with another history does not serve, and its condition says how to get on. */
 export const VOLUMES_SET_BACK: Scenario = {
   name: "volumes set back: copies of different moments put back, the odd one read out and replaced",
-  smoke: false,
   run: async (context) => {
     const { step } = context;
     const cluster = { namespace: await context.createNamespace("set-back"), name: "set-back" };
@@ -257,7 +256,6 @@ function runAsPrinted({ kubernetes }: ScenarioContext, command: string): Promise
 /** The copies must not speak to the original's members as their doubles. */
 export const COPIED_UNDER_ANOTHER_NAME: Scenario = {
   name: "volumes copied under another name: not started, while the original serves",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const namespace = await context.createNamespace("copied");

@@ -8,7 +8,6 @@ const PAIR = { key: "kept", value: "over deletion" };
 /** A cluster of the same name adopts retained volumes; volumes with the policy Delete are gone. */
 export const RETENTION: Scenario = {
   name: "volumes: retained and adopted, or deleted",
-  smoke: false,
   run: async (context) => {
     const namespace = await context.createNamespace("volumes");
     await retainAndAdopt(context, namespace);

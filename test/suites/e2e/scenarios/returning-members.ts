@@ -45,7 +45,6 @@ async function servedBy(
 
 export const RETURNING_MEMBERS: Scenario = {
   name: "two machines that return after their cluster was replaced serve nobody",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no machine is cut: this is not the test cluster" : null,
   run: async (context) => {

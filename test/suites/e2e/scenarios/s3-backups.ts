@@ -41,7 +41,6 @@ interface KubernetesEvent extends KubernetesObject {
 
 export const S3_BACKUPS: Scenario = {
   name: "backup to S3, by hand and by a schedule, and restore from there, under writes",
-  smoke: false,
   unable: unableToReachS3,
   run: (context) => withS3Server((server) => saveAndRestore(context, server)),
 };

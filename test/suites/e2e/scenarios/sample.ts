@@ -11,7 +11,6 @@ const PAIR = { key: "greeting", value: "hello from a pod" };
  */
 export const SAMPLE: Scenario = {
   name: "the sample: Ready, put, delete the pod, get",
-  smoke: true,
   run: async (context) => {
     const namespace = await context.createNamespace("sample");
     await applySample(context, namespace);

@@ -10,7 +10,6 @@ const PATIENCE_MS = 900_000;
 
 export const SCALING_AFTER_DELETION: Scenario = {
   name: "3 -> 5 -> 3 under writes after 500,000 keys were deleted",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "no pod can be reached: this is not the test cluster" : null,
   run: async (context) => {

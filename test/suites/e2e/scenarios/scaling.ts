@@ -13,7 +13,6 @@ import { longestPauseMs, Writer } from "../writer.ts";
 /** For the short run: one scale-out, one scale-in and the loss of the leader, all under writes. */
 export const SCALE_AND_BACK: Scenario = {
   name: "3 -> 5 -> 3 under writes, and the leader's pod deleted",
-  smoke: true,
   run: async (context) => {
     const cluster = { namespace: await context.createNamespace("back"), name: "back" };
     await underWrites(context, cluster, {
@@ -26,7 +25,6 @@ export const SCALE_AND_BACK: Scenario = {
 
 export const SCALE_ALL_THE_WAY: Scenario = {
   name: "3 -> 5 -> 3 -> 1 -> 3 under writes",
-  smoke: false,
   run: async (context) => {
     const cluster = { namespace: await context.createNamespace("scaling"), name: "scaling" };
     await underWrites(context, cluster, { sizes: [5, 3, 1, 3], budgets: null });

@@ -38,7 +38,6 @@ const PAIR = { key: "saved", value: "before the backup" };
 /** Service meshes and agents for secrets add containers that never end by themselves. */
 export const SIDECARS: Scenario = {
   name: "a sidecar that is injected before the container of backups and restores",
-  smoke: false,
   unable: async (context) => unableToReachS3(context) ?? (await unableToCertify()),
   run: (context) => withS3Server((server) => backUpBesideSidecars(context, server)),
 };

@@ -10,7 +10,6 @@ const DELAY_MS = 9000;
 /** Kubernetes allows each webhook 30 seconds, and asks those that change objects in turn. */
 export const SLOW_WEBHOOKS: Scenario = {
   name: "two slow webhooks before every StatefulSet: waited for, and asked once",
-  smoke: false,
   unable: unableToCertify,
   run: async (context) => {
     const { kubernetes, step } = context;

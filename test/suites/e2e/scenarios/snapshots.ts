@@ -8,7 +8,6 @@ import { check, type Scenario } from "../scenario.ts";
 /** Runs the manual's commands for a backup, a snapshot and its restore in Kubernetes. */
 export const SNAPSHOTS: Scenario = {
   name: "a snapshot saved, and a new cluster made of it, by the manual's commands",
-  smoke: false,
   unable: unableToFollow,
   run: (context) =>
     inManualFolder(context, (folder) =>

@@ -7,7 +7,6 @@ import type { Scenario } from "../scenario.ts";
 export function storeMemberKilled(store: RaftStore): Scenario {
   return {
     name: "the leader of Kubernetes' own store killed: everything goes on",
-    smoke: false,
     run: async (context) => {
       const { kubernetes, step } = context;
       const cluster = { namespace: await context.createNamespace("store"), name: "kept" };

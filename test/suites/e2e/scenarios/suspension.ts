@@ -7,7 +7,6 @@ const PAIR = { key: "kept", value: "while suspended" };
 
 export const SUSPENSION: Scenario = {
   name: "a suspended cluster has no pods, and continues with its data, identity and size",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("suspended"), name: "asleep" };

@@ -26,7 +26,6 @@ interface Setting {
 
 export const TENANT_BACKUPS: Scenario = {
   name: "tenant backups with the released plugin, and a user that a restore brings back",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "it needs a machine that reaches the pods" : null,
   run: (context) =>

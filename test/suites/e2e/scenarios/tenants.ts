@@ -24,7 +24,6 @@ const READY_MAX_MS = 300_000;
 
 export const TENANTS: Scenario = {
   name: "tenants: the page's commands, two API servers and a flood",
-  smoke: false,
   unable: whyNoApiServer,
   run: async (context) => {
     try {
@@ -41,7 +40,6 @@ export const TENANTS: Scenario = {
 
 export const TENANT_REVOCATION: Scenario = {
   name: "tenants: an API server recovers from a revocation without a restart",
-  smoke: false,
   unable: whyNoApiServer,
   run: async (context) => {
     const { kubernetes, step } = context;
@@ -61,7 +59,7 @@ export const TENANT_REVOCATION: Scenario = {
     const proxy = await TcpProxy.start(() => ({ host, port: CLIENT_PORT }));
     try {
       await using server = await step("an API server as that tenant", () =>
-        KubeApiServer.start(apiServerProgram(context), { address: proxy.address, files }),
+        KubeApiServer.start(apiServerProgram(), { address: proxy.address, files }),
       );
       await revokeAndRecover(context, server, metadata);
       console.log(`             it opened ${proxy.accepted} connections in all`);
@@ -167,7 +165,7 @@ async function shareCluster(context: ScenarioContext): Promise<void> {
   const proxy = await TcpProxy.start(() => ({ host, port: CLIENT_PORT }));
   const { address } = proxy;
   const start = async (name: string): Promise<KubeApiServer> =>
-    KubeApiServer.start(apiServerProgram(context), {
+    KubeApiServer.start(apiServerProgram(), {
       address,
       files: await secretOf(context, name, TEAM),
     });

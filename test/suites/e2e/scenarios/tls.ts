@@ -82,7 +82,6 @@ async function untilCertificates(
 /** A new cluster has TLS, and changes everything about it while it is written to. */
 export const TLS: Scenario = {
   name: "TLS from the beginning, switched off and on, and renewed, under writes",
-  smoke: false,
   run: async (context) => {
     const { step } = context;
     const cluster = { namespace: await context.createNamespace("tls"), name: "secured" };

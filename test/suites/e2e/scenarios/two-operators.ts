@@ -9,7 +9,6 @@ import { Writer } from "../writer.ts";
 /** Of two operators, the one that holds the Lease is killed during bootstrap. */
 export const TWO_OPERATORS: Scenario = {
   name: "two operators, the leader killed during bootstrap",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const namespace = await context.createNamespace("leader");
@@ -51,7 +50,6 @@ export const TWO_OPERATORS: Scenario = {
  */
 export const SLEEPING_OPERATOR: Scenario = {
   name: "two operators with different views: one sleeps through its Lease and wakes in mid-change",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("sleeper"), name: "sleeper" };
@@ -89,7 +87,6 @@ export const SLEEPING_OPERATOR: Scenario = {
 /** Somebody installs another operator in another namespace, which also watches all of them. */
 export const SECOND_OPERATOR: Scenario = {
   name: "a second operator in another namespace leaves the clusters of the first",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const cluster = { namespace: await context.createNamespace("shared"), name: "shared" };

@@ -13,7 +13,6 @@ const READY_MAX_MS = 180_000;
 
 export const USERS_PAGE: Scenario = {
   name: "the manual's application with a password and one prefix",
-  smoke: false,
   run: async (context) => {
     const namespace = await context.createNamespace("password");
     const script = commandsOf(context, PAGE, namespace).join("");
@@ -30,7 +29,6 @@ export const USERS_PAGE: Scenario = {
 
 export const USERS_BY_ETCDCTL: Scenario = {
   name: "the manual's users that etcdctl creates",
-  smoke: false,
   unable: ({ testCluster }) =>
     testCluster === null ? "it needs the test cluster's etcdctl" : null,
   run: async (context) => {

@@ -89,7 +89,6 @@ async function untilCertificate(context: ScenarioContext, cluster: ClusterRef): 
 /** A cluster learns to demand users, and forgets it again, while one of them writes to it. */
 export const USERS: Scenario = {
   name: "users with certificates, in each mode, under writes",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("users"), name: "shared" };

@@ -65,7 +65,6 @@ async function growAsAsked(
 
 export const VOLUME_GROWTH: Scenario = {
   name: "full volumes that are grown with kubectl patch accept writes again",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("growth"), name: "full" };

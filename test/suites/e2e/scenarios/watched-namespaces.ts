@@ -7,7 +7,6 @@ const PAIR = { key: "elsewhere", value: "goes on" };
 /** An operator with Roles in its namespaces, and no right anywhere else. */
 export const WATCHED_NAMESPACES: Scenario = {
   name: "an operator of some namespaces, with Roles only",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, operator, step } = context;
     const inside = { namespace: await context.createNamespace("inside"), name: "inside" };

@@ -30,7 +30,6 @@ async function growVolumes(context: ScenarioContext, cluster: ClusterRef): Promi
 
 export const WHOLE_LIFE: Scenario = {
   name: "backup, growth, new options, suspension and restore by the manifest, under writes",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("life"), name: "whole" };

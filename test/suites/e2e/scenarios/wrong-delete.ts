@@ -29,7 +29,6 @@ const SINGLE = { ...SPEC, replicas: 1, deletionProtection: false };
 
 export const WRONG_DELETE: Scenario = {
   name: "a wrong kubectl delete: refused, or undone for the old clients",
-  smoke: false,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("wrong-delete"), name: "demo" };
