@@ -65,7 +65,15 @@ export async function rollUnderWrites(parts: RollParts): Promise<void> {
   }
   await sendNewerRequests(parts, (format) => format >= FORMAT_VERSION_COMPARES);
   await useCheckpoints(cluster, report);
-  await refuseRelease(parts);
+  if (parts.release.formatVersionMax < (await cluster.formatVersionUsed())) {
+    await refuseRelease(parts);
+  } else {
+    // The release knows every format in use, so it must run beside this version until the end.
+    const nodeId = random.pick(cluster.members);
+    await cluster.restart(nodeId, "released");
+    await cluster.lead(nodeId);
+    report("the released version knows all formats in use, and can still be put back");
+  }
   await untilWritten(parts);
   await writers.stop();
   await checkCopied(cluster);
