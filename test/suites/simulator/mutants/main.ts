@@ -4,11 +4,12 @@ import { parseArgs } from "node:util";
 import { Examiner } from "./examine.ts";
 import { Hints } from "./hints.ts";
 import { type Mutant, MutantError, readMutants } from "./mutant.ts";
+import { type Baseline, baselinesOf, parsePart, shareOf } from "./parts.ts";
 import { PrivateCopy } from "./private-copy.ts";
 import { describeAsMarkdown, describeExamined, describeTotals, type Examined } from "./table.ts";
 import type { Verdict } from "./verdict.ts";
 
-const USAGE = `npm run mutants -- [--quick] [--only NAME]... [--group NAME]... [--seeds N] [--steps N] [--jobs N] [--no-compile] [--no-baseline] [--json] [--markdown FILE] [--write-hints]`;
+const USAGE = `npm run mutants -- [--quick] [--only NAME]... [--group NAME]... [--part I/N] [--seeds N] [--steps N] [--jobs N] [--no-compile] [--no-baseline] [--json] [--markdown FILE] [--write-hints]`;
 /**
  * Most mutants die at one of the first; those that need rare events are what the others are for.
  */
@@ -34,8 +35,8 @@ interface MutantsOptions {
   readonly json: boolean;
   readonly markdown: string | null;
   readonly writeHints: boolean;
-  /** Whether the unbroken program is given the same budget here. */
-  readonly baseline: boolean;
+  /** What the unbroken program must pass in this run. */
+  readonly baselines: readonly Baseline[];
 }
 
 /** @throws MutantError | TypeError for what cannot be done. */
@@ -46,6 +47,7 @@ function readOptions(args: readonly string[]): MutantsOptions {
       quick: { type: "boolean", default: false },
       only: { type: "string", multiple: true, default: [] },
       group: { type: "string", multiple: true, default: [] },
+      part: { type: "string", default: "1/1" },
       seeds: { type: "string" },
       steps: { type: "string", default: String(STEPS_DEFAULT) },
       jobs: { type: "string", default: "2" },
@@ -66,10 +68,12 @@ function readOptions(args: readonly string[]): MutantsOptions {
   }
   const seeds = checkCount("seeds", values.seeds ?? String(SEEDS_DEFAULT));
   const isNamed = only.length > 0 || group.length > 0;
+  const chosen = all.filter(({ name, group: of, quick }) =>
+    isNamed ? only.includes(name) || group.includes(of) : quick || !values.quick,
+  );
+  const part = parsePart(values.part);
   return {
-    mutants: all.filter(({ name, group: of, quick }) =>
-      isNamed ? only.includes(name) || group.includes(of) : quick || !values.quick,
-    ),
+    mutants: shareOf(chosen, part),
     seeds,
     baselineSeeds: values.quick && values.seeds === undefined ? BASELINE_SEEDS_QUICK : seeds,
     steps: checkCount("steps", values.steps),
@@ -78,7 +82,7 @@ function readOptions(args: readonly string[]): MutantsOptions {
     json: values.json,
     markdown: values.markdown ?? null,
     writeHints: values["write-hints"],
-    baseline: !values["no-baseline"],
+    baselines: values["no-baseline"] ? [] : shareOf(baselinesOf(chosen), part),
   };
 }
 
@@ -163,20 +167,13 @@ async function examineBaseline(
   dependencies: RunDependencies,
 ): Promise<readonly Verdict[]> {
   const { hints, tell, signal } = dependencies;
-  const { mutants, jobs, baselineSeeds, steps } = options;
-  const suites = [...new Set(mutants.flatMap((mutant) => mutant.suites))].sort();
-  const simulated = mutants.filter(({ killedBy }) => killedBy === "sim");
-  const profiles = [...new Set(simulated.map(({ profile }) => profile))];
-  const measures = [
-    ...(suites.length > 0 ? [{ suites, profile: null }] : []),
-    ...profiles.map((profile) => ({ suites: [], profile })),
-  ];
+  const { baselines, jobs, baselineSeeds, steps } = options;
   const examiner = createExaminer(options, dependencies);
   const verdicts: Verdict[] = [];
-  await examineEach(measures, { jobs, signal }, async (copy, { suites: measured, profile }) => {
-    const hinted = hints.seedsFor(simulated.filter((mutant) => mutant.profile === profile));
+  await examineEach(baselines, { jobs, signal }, async (copy, { suites, profile, mutants }) => {
+    const hinted = hints.seedsFor(mutants);
     const budget = { first: 1, last: baselineSeeds, steps, profile, hints: hinted };
-    const verdict = await examiner.examine(copy, measured, budget);
+    const verdict = await examiner.examine(copy, suites, budget);
     signal.throwIfAborted();
     verdicts.push(verdict);
     tell(
@@ -214,7 +211,7 @@ async function main(args: readonly string[]): Promise<number> {
     process.once(name, () => ending.abort(new Error(`ended by ${name}`)));
   }
   const { signal } = ending;
-  const baseline = options.baseline ? await examineBaseline(options, { hints, tell, signal }) : [];
+  const baseline = await examineBaseline(options, { hints, tell, signal });
   const examined = await examineMutants(options, { hints, tell, signal });
   if (options.json) {
     console.log(
