@@ -1,12 +1,14 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { type Seeds, seedsFromCommit } from "./commit-seeds.ts";
 import { isProfile, type Profile, PROFILES } from "./profiles.ts";
 import { DEFAULT_STEPS, type RunDescription } from "./run.ts";
 
 /** What the command line asks for. */
 export interface SimArguments {
-  readonly seeds: { readonly first: number; readonly last: number };
+  /** Returns the seeds of a profile, or for null the seeds that draw their own profile. */
+  readonly seedsOf: (profile: Profile | "mirror" | null) => Seeds;
   readonly steps: number;
   /** Of a single seed, as a shrunk failure needs it. */
   readonly skippedFaults: readonly number[];
@@ -24,10 +26,13 @@ export interface SimArguments {
   readonly traceTla: string | null;
   /** Null: as each seed draws it. */
   readonly profile: Profile | null;
+  /** Whether to run all profiles in turn, and then the simulation of mirrors. */
+  readonly isEveryProfile: boolean;
   readonly isVerbose: boolean;
 }
 
 export const USAGE: string = `npm run sim -- --seeds A..B [--steps N] [--jobs N] [--resume FILE] [--failures FOLDER] [--failures-max N] [--no-shrink] [--profile ${PROFILES.join("|")}] [--verbose]
+npm run sim -- --every-profile (--seeds A..B | --seeds-from COMMIT --count N) [--jobs N]
 npm run sim -- --seeds A [--steps N] [--profile NAME] [--skip-faults 1,2,5..9] [--skip-clients 2] [--trace FILE] [--html FILE] [--trace-tla FILE]`;
 
 /** @throws RangeError with a sentence that says which argument is wrong. */
@@ -36,7 +41,10 @@ export function parseArguments(args: readonly string[]): SimArguments {
     args: [...args],
     strict: true,
     options: {
-      seeds: { type: "string", default: "1..300" },
+      seeds: { type: "string" },
+      "seeds-from": { type: "string" },
+      count: { type: "string" },
+      "every-profile": { type: "boolean", default: false },
       steps: { type: "string", default: String(DEFAULT_STEPS) },
       "skip-faults": { type: "string", default: "" },
       "skip-clients": { type: "string", default: "" },
@@ -52,9 +60,8 @@ export function parseArguments(args: readonly string[]): SimArguments {
       verbose: { type: "boolean", default: false },
     },
   });
-  const seeds = parseRange("--seeds", values.seeds);
   const parsed: SimArguments = {
-    seeds: { first: seeds[0] ?? 1, last: seeds.at(-1) ?? 1 },
+    seedsOf: parseSeeds(values.seeds, values["seeds-from"], values.count),
     steps: parseInteger("--steps", values.steps),
     skippedFaults: parseList("--skip-faults", values["skip-faults"]),
     skippedClients: parseList("--skip-clients", values["skip-clients"]),
@@ -67,13 +74,43 @@ export function parseArguments(args: readonly string[]): SimArguments {
     html: values.html ?? null,
     traceTla: values["trace-tla"] ?? null,
     profile: values.profile === undefined ? null : parseProfile(values.profile),
+    isEveryProfile: values["every-profile"],
     isVerbose: values.verbose,
   };
   const isForOne = parsed.trace ?? parsed.html ?? parsed.traceTla;
-  if (isForOne !== null && parsed.seeds.first !== parsed.seeds.last) {
+  const { first, last } = parsed.seedsOf(parsed.profile);
+  if (isForOne !== null && first !== last) {
     throw new RangeError("--trace, --html and --trace-tla describe one run: give one seed");
   }
+  if (parsed.isEveryProfile && (isForOne ?? parsed.profile ?? parsed.resume) !== null) {
+    throw new RangeError(
+      "--every-profile cannot be combined with --profile, --resume, --trace, --html or --trace-tla",
+    );
+  }
   return parsed;
+}
+
+function parseSeeds(
+  range: string | undefined,
+  commit: string | undefined,
+  countText: string | undefined,
+): SimArguments["seedsOf"] {
+  if (commit === undefined && countText === undefined) {
+    const seeds = parseRange("--seeds", range ?? "1..300");
+    return () => ({ first: seeds[0] ?? 1, last: seeds.at(-1) ?? 1 });
+  }
+  if (commit === undefined || countText === undefined || range !== undefined) {
+    throw new RangeError("give either --seeds, or both --seeds-from and --count");
+  }
+  // A name such as HEAD would give the same seeds forever.
+  if (!/^[\da-f]{7,64}$/.test(commit)) {
+    throw new RangeError(`--seeds-from must be the hash of a commit, found ${commit}`);
+  }
+  const count = parseInteger("--count", countText);
+  if (count === 0) {
+    throw new RangeError("--count must be at least 1");
+  }
+  return (profile) => seedsFromCommit(commit, profile ?? "drawn", count);
 }
 
 export function describeSeed(args: SimArguments, seed: number): RunDescription {

@@ -2,7 +2,10 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { commandOf, describeSeed, parseArguments, type SimArguments, USAGE } from "./arguments.ts";
 import { clientCount } from "./clients.ts";
+import type { Seeds } from "./commit-seeds.ts";
 import { findAccepted } from "./invalid-histories.ts";
+import { simulateMirrorSeed } from "./mirror/seed.ts";
+import { PROFILES } from "./profiles.ts";
 import { Progress } from "./progress.ts";
 import { ReportWriter } from "./report/report-writer.ts";
 import { shrink } from "./report/shrink.ts";
@@ -23,39 +26,39 @@ function say(line: string): void {
 /** A range of seeds, shared by workers. */
 class SeedRange {
   readonly #args: SimArguments;
+  readonly #seeds: Seeds;
   readonly #progress: Progress;
   #next: number;
   #savedMs = performance.now();
 
   constructor(args: SimArguments) {
     this.#args = args;
-    this.#next = args.seeds.first;
+    this.#seeds = args.seedsOf(args.profile);
+    this.#next = this.#seeds.first;
     this.#progress = new Progress({
       path: args.resume,
-      first: args.seeds.first,
+      first: this.#seeds.first,
       steps: args.steps,
     });
   }
 
   /** True where nothing failed and enough was covered. */
-  async run(): Promise<boolean> {
-    const { seeds, jobs } = this.#args;
+  async run(workers: readonly SeedWorker[]): Promise<boolean> {
+    const seeds = this.#seeds;
     const startMs = performance.now();
-    const workers = createWorkers(jobs);
     try {
       await Promise.all(workers.map((worker) => this.#work(worker)));
     } finally {
-      for (const worker of workers) {
-        worker.close();
-      }
       this.#progress.save();
     }
     const { coverage, doneCount, failures, seconds, simulatedSteps } = this.#progress;
     say(
       `seeds ${seeds.first}..${seeds.last}: ${doneCount} done, ${failures.length} failed; ${simulatedSteps} steps in ${seconds.toFixed(1)} s of processor time (${Math.round(simulatedSteps / seconds)} a second), ${((performance.now() - startMs) / 1000).toFixed(1)} s by the clock`,
     );
-    for (const line of coverage.describe()) {
-      say(line);
+    if (this.#args.isVerbose || !this.#args.isEveryProfile) {
+      for (const line of coverage.describe()) {
+        say(line);
+      }
     }
     const missing =
       doneCount >= COVERED_SEEDS_MIN ? coverage.findMissing(doneCount, this.#args.profile) : [];
@@ -94,7 +97,7 @@ class SeedRange {
     }
     const seed = this.#next;
     this.#next += 1;
-    return seed > this.#args.seeds.last ? null : seed;
+    return seed > this.#seeds.last ? null : seed;
   }
 
   async #look(
@@ -116,6 +119,7 @@ class SeedRange {
       if (again.result.traceHash !== result.traceHash) {
         const sentence = `seed ${description.seed} took another way the second time: hashes ${result.traceHash} and ${again.result.traceHash}`;
         say(`deterministic: ${sentence}`);
+        say(`  again: ${commandOf(description)}`);
         return { check: "deterministic", sentence };
       }
     }
@@ -133,7 +137,7 @@ async function reportFailure(result: RunResult, args: SimArguments): Promise<voi
     say(`  smaller: ${commandOf(smaller)}`);
   }
   mkdirSync(args.failures, { recursive: true });
-  const path = join(args.failures, `seed-${description.seed}`);
+  const path = join(args.failures, `${description.profile ?? "seed"}-${description.seed}`);
   await describeRun(smaller, { trace: `${path}.txt`, html: `${path}.html`, traceTla: null });
   say(`  described in ${path}.txt and ${path}.html`);
 }
@@ -169,6 +173,40 @@ async function describeRun(
   return result;
 }
 
+/** Runs the seeds of each profile, even after a failure. Returns true if all of them passed. */
+async function runEveryProfile(
+  args: SimArguments,
+  workers: readonly SeedWorker[],
+): Promise<boolean> {
+  const results: boolean[] = [];
+  for (const profile of PROFILES) {
+    const { first, last } = args.seedsOf(profile);
+    say(`profile ${profile}: npm run sim -- --profile ${profile} --seeds ${first}..${last}`);
+    results.push(await new SeedRange({ ...args, profile }).run(workers));
+  }
+  results.push(await runMirrors(args.seedsOf("mirror")));
+  return results.every(Boolean);
+}
+
+async function runMirrors({ first, last }: Seeds): Promise<boolean> {
+  say(`profile mirror: seeds ${first}..${last}`);
+  const startMs = performance.now();
+  let failed = 0;
+  for (let seed = first; seed <= last; seed += 1) {
+    const { violation } = await simulateMirrorSeed(seed);
+    if (violation !== null) {
+      failed += 1;
+      say(`seed ${seed}: ${violation.check}: ${violation.sentence}`);
+      say(`  again: MIRROR_SEEDS=${seed} npx vitest run test/simulation/mirror/seeds`);
+    }
+  }
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  say(
+    `seeds ${first}..${last}: ${last - first + 1} done, ${failed} failed; ${seconds} s by the clock`,
+  );
+  return failed === 0;
+}
+
 async function main(): Promise<number> {
   const accepted = findAccepted();
   if (accepted.length > 0) {
@@ -176,8 +214,9 @@ async function main(): Promise<number> {
     return 1;
   }
   const args = parseArguments(process.argv.slice(2));
-  const { trace, html, traceTla, seeds } = args;
+  const { trace, html, traceTla } = args;
   if ((trace ?? html ?? traceTla) !== null) {
+    const seeds = args.seedsOf(args.profile);
     const result = await describeRun(describeSeed(args, seeds.first), { trace, html, traceTla });
     const { violation } = result;
     say(
@@ -187,7 +226,17 @@ async function main(): Promise<number> {
     );
     return violation === null ? 0 : 1;
   }
-  return (await new SeedRange(args).run()) ? 0 : 1;
+  const workers = createWorkers(args.jobs);
+  try {
+    const hasPassed = args.isEveryProfile
+      ? await runEveryProfile(args, workers)
+      : await new SeedRange(args).run(workers);
+    return hasPassed ? 0 : 1;
+  } finally {
+    for (const worker of workers) {
+      worker.close();
+    }
+  }
 }
 
 main().then(

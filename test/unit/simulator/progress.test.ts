@@ -53,7 +53,7 @@ describe("the command line", () => {
       "npm run sim -- --seeds 17 --steps 250 --profile operator --skip-faults 1..3,7 --skip-clients 2",
     );
     const args = parseArguments(command.split(" ").slice(4));
-    expect(describeSeed(args, args.seeds.first)).toEqual(description);
+    expect(describeSeed(args, args.seedsOf(args.profile).first)).toEqual(description);
   });
 
   it.each([["--seeds", "9..3"], ["--steps", "many"], ["--nonsense"], ["--trace", "file"]])(

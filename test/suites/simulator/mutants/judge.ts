@@ -1,7 +1,6 @@
 import { writeSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { simulateMirrors } from "../mirror/run.ts";
-import { simulateSetBack } from "../mirror/set-back.ts";
+import { simulateMirrorSeed } from "../mirror/seed.ts";
 import { isProfile } from "../profiles.ts";
 import { simulate } from "../run.ts";
 import { smoke } from "./smoke.ts";
@@ -37,18 +36,13 @@ async function judge(args: readonly string[]): Promise<JudgeReport> {
     print(`seed ${seed}`);
     const { violation } =
       values.profile === "mirror"
-        ? await simulateBothOfMirrors(seed)
+        ? await simulateMirrorSeed(seed)
         : await simulate({ seed, steps, ...profile });
     if (violation !== null) {
       return { kind: "violated", check: violation.check, sentence: violation.sentence, seed };
     }
   }
   return { kind: "clean", seeds: seeds.size };
-}
-
-async function simulateBothOfMirrors(seed: number): ReturnType<typeof simulateMirrors> {
-  const setBack = await simulateSetBack(seed);
-  return setBack.violation === null ? await simulateMirrors({ seed, hasFaults: true }) : setBack;
 }
 
 /** Writes at once, because a process that dies loses what its streams have buffered. */
