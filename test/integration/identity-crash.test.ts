@@ -1,30 +1,7 @@
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { IDENTITY_CRASH_POINTS } from "../suites/soak/crash-points.ts";
-import { RaftNodeProcess, createNodeFolder, putKey, range } from "../support/raft-node-process.ts";
-
-let folder: string;
-let running: RaftNodeProcess | null = null;
-
-beforeEach(async () => {
-  folder = await createNodeFolder();
-});
-
-afterEach(async () => {
-  running?.kill();
-  await running?.exited;
-  await running?.removeFolder();
-  running = null;
-});
-
-async function start(point: string | null): Promise<RaftNodeProcess> {
-  const node = await RaftNodeProcess.spawn({
-    folder,
-    environment: point === null ? {} : { RAFT_CRASH_AT: point },
-  });
-  running = node;
-  expect(await node.listening(), node.logLines.join("\n")).toBe(true);
-  return node;
-}
+import { putKey, range } from "../support/raft-node-process.ts";
+import { startNode } from "../support/test-members.ts";
 
 describe("a node killed while it gets its identity", () => {
   const points = IDENTITY_CRASH_POINTS.filter((point) => !/join|recover/.test(point));
@@ -34,11 +11,11 @@ describe("a node killed while it gets its identity", () => {
   });
 
   it.each(points)("takes the same bootstrap again after %s, and no other", async (point) => {
-    const doomed = await start(point);
+    const doomed = await startNode({ environment: { RAFT_CRASH_AT: point } });
 
     const answered = await doomed.bootstrap().catch(() => false);
     const exit = await doomed.exited;
-    const again = await start(null);
+    const again = await startNode({ folder: doomed.folder });
     const other = await again.bootstrap({ clusterId: "another" });
     const repeated = await again.bootstrap();
 

@@ -18,8 +18,6 @@ import { SystemClock } from "../../src/utils/clock.ts";
 import { type Logger, SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { fakeAccess } from "./fake-access.ts";
 import { freePort } from "./free-port.ts";
-import { WAIT_MAX_MS } from "./patience.ts";
-import { poll } from "./poll.ts";
 
 export const TEST_TOKEN = "Bearer 0123456789abcdef";
 
@@ -130,12 +128,4 @@ export async function createGrpcPeer(options: GrpcPeerOptions): Promise<GrpcPeer
       front.close();
     },
   };
-}
-
-/** Waits until the condition is true, however long sockets take. */
-export async function untilReal(
-  condition: () => boolean,
-  timeoutMs: number = WAIT_MAX_MS,
-): Promise<void> {
-  await poll(condition.toString(), condition, { waitMs: timeoutMs, everyMs: 2 });
 }

@@ -6,6 +6,7 @@ import {
   RaftNodeProcess,
   range,
   STEADY_TIMERS,
+  TOKEN,
   withDefaults,
 } from "./raft-node-process.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
@@ -15,13 +16,11 @@ import { addLearnerRequest, assignToCluster, promoteRequest } from "./joining.ts
 import { poll } from "./poll.ts";
 
 const CLUSTER_ID = "test";
-const TOKEN = "test-token-0123456789";
 /**
  * An election after one second, a heartbeat each tenth of it, as users have them. With less, a busy
  * machine holds elections all the time, and is busy with heartbeats.
  */
 export const USUAL_ELECTIONS: readonly string[] = ["--election-ticks=50", "--heartbeat-ticks=5"];
-export const STEADY_ELECTIONS: readonly string[] = STEADY_TIMERS;
 
 export interface RaftClusterOptions {
   readonly clusterId?: string;
@@ -63,6 +62,8 @@ export class RaftCluster {
   readonly proxies: Map<number, TcpProxy> = new Map();
   /** As in the options; what is set counts from the node's next start. */
   readonly programs: Map<number, string>;
+  /** A test may set up with steady timers, and change them for the nodes that it starts later. */
+  elections: readonly string[];
   /** Where each one's peer port is found, through a proxy or not. */
   readonly #peerAddresses = new Map<number, string>();
   readonly #clientAddresses = new Map<number, string>();
@@ -71,6 +72,7 @@ export class RaftCluster {
     this.#folder = folder;
     this.#options = options;
     this.programs = new Map(options.programs);
+    this.elections = options.elections ?? STEADY_TIMERS;
   }
 
   /** Starts the voters from node 1, which leads, to node `size`. */
@@ -113,7 +115,7 @@ export class RaftCluster {
         ...(clientAddress === undefined ? {} : { client: clientAddress }),
       },
       tickMs: this.#options.tickMs ?? 20,
-      args: withDefaults(this.#options.elections ?? STEADY_TIMERS, [
+      args: withDefaults(this.elections, [
         ...(this.#options.args ?? []),
         ...(this.#options.argsOf?.get(nodeId) ?? []),
       ]),
@@ -136,6 +138,13 @@ export class RaftCluster {
     const node = this.node(nodeId);
     this.nodes.delete(nodeId);
     await node.stop(signal);
+  }
+
+  /** Stops a member gracefully, so that a leader hands over first, and starts it again. */
+  async restart(nodeId: number, meanwhile?: () => Promise<void>): Promise<RaftNodeProcess> {
+    await this.kill(nodeId, "SIGTERM");
+    await meanwhile?.();
+    return await this.start(nodeId);
   }
 
   node(nodeId: number): RaftNodeProcess {

@@ -19,6 +19,9 @@ const LAST_LINES = 15;
 const NO_PEER_ADDRESS = "127.0.0.1:2380";
 const ENDING_SIGNALS: readonly NodeJS.Signals[] = ["SIGKILL", "SIGTERM", "SIGINT"];
 
+/** The admin token of clusters, and of single nodes whose tests need to know it beforehand. */
+export const TOKEN = "test-token-0123456789";
+
 /**
  * The options of a node that neither a busy machine nor a pause disturbs: it starts no election,
  * does not think itself stuck, and lets no request time out. So only the test moves the leader.
@@ -114,6 +117,7 @@ export class RaftNodeProcess {
   readonly folder: string;
   #lastLines: readonly string[] = [];
   #isExitExpected = false;
+  #hasExited = false;
   #exitReport: Disposable | null = null;
   readonly #token: string;
   readonly #peerAddress: string;
@@ -140,6 +144,7 @@ export class RaftNodeProcess {
     this.exited = new Promise((resolve, reject) => {
       child.once("error", reject);
       child.once("close", (code, signal) => {
+        this.#hasExited = true;
         const hasCrashed = options.hasCrashPoint && signal === "SIGKILL";
         // An exit before the node listens is what `listening` reports.
         if (!this.#isExitExpected && !hasCrashed && this.#addresses !== null) {
@@ -201,7 +206,7 @@ export class RaftNodeProcess {
       env: programEnvironment(options.environment),
     });
     const hasCrashPoint = options.environment?.["RAFT_CRASH_AT"] !== undefined;
-    return new RaftNodeProcess(child, { folder, token, peerAddress, hasCrashPoint });
+    return new RaftNodeProcess(child, { folder, token: token.trim(), peerAddress, hasCrashPoint });
   }
 
   /** @throws Error with the node's log if it exits before it listens. */
@@ -232,10 +237,13 @@ export class RaftNodeProcess {
 
   /** Waits for the first line of the log with this message. */
   async line(message: string): Promise<LogLine> {
-    return await this.until(
-      `the node logs "${message}"`,
-      () => this.log.find(({ msg }) => msg === message) ?? null,
-    );
+    return await this.until(`the node logs "${message}"`, () => {
+      const found = this.log.find(({ msg }) => msg === message) ?? null;
+      if (found === null && this.#hasExited) {
+        throw new Error(`raft-node exited without logging "${message}":\n${this.logTail}`);
+      }
+      return found;
+    });
   }
 
   /** Like `poll`, but a wait in vain shows the end of the node's log. */

@@ -1,21 +1,13 @@
-import { rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { shareMemory } from "../../../src/storage/rocksdb/memory-budget.ts";
 import { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
-import { eventually } from "../../support/eventually.ts";
-import {
-  RaftNodeProcess,
-  type RaftNodeProcessOptions,
-  createNodeFolder,
-} from "../../support/raft-node-process.ts";
+import type { RaftNodeProcess, RaftNodeProcessOptions } from "../../support/raft-node-process.ts";
+import { dataFolder, spawnNode, startNode } from "../../support/test-members.ts";
 import { GrpcProbe, type ProbeAnswer } from "./grpc-probe.ts";
-import { PATIENT_NODE } from "../../support/patience.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
 const READS_AT_ONCE = 200;
-export const TOKEN = "bad-input-test-token-0123456789";
 export const CODE = {
   ok: 0,
   unknown: 2,
@@ -30,68 +22,42 @@ export const CODE = {
   unauthenticated: 16,
 } as const;
 
-/** A folder of its own for one node, removed when the test is over. */
-export async function newFolder(): Promise<string> {
-  const folder = await createNodeFolder();
-  await writeFile(join(folder, "token"), TOKEN, { mode: 0o600 });
-  onTestFinished(async () => {
-    await rm(folder, { recursive: true, force: true });
-  });
-  return folder;
-}
-
-export function dataFolder(folder: string): string {
-  return join(folder, "data");
-}
-
-/** Starts the program and kills it when the test is over. */
-export async function spawnNode(
-  folder: string,
-  options: Omit<RaftNodeProcessOptions, "folder"> = {},
-): Promise<RaftNodeProcess> {
-  const args = options.args ?? [];
-  const isPatient = !args.some((argument) => argument.startsWith("--request-timeout-ms="));
-  const node = await RaftNodeProcess.spawn({
-    folder,
-    ...options,
-    args: isPatient ? [PATIENT_NODE, ...args] : args,
-  });
-  onTestFinished(async () => {
-    node.kill();
-    await node.exited;
-  });
-  return node;
-}
-
 /** How a node ended that did not want to go on: its exit code and its one sentence. */
 export async function failureOf(
   node: RaftNodeProcess,
 ): Promise<{ readonly code: number | null; readonly sentence: string }> {
   const { code } = await node.exited;
-  const sentence = await eventually(() => {
-    const line = node.logLines.find((text) => text.includes('"msg":"node failed"'));
-    if (line === undefined) {
-      throw new Error(`no sentence in its log:\n${node.logLines.join("\n")}`);
-    }
-    return (JSON.parse(line) as { readonly sentence: string }).sentence;
-  });
-  return { code, sentence };
+  const { sentence } = await node.line("node failed");
+  return { code, sentence: String(sentence) };
 }
 
 /** How a start ends that must not succeed. */
 export async function startFailureOf(folder: string): ReturnType<typeof failureOf> {
-  const node = await spawnNode(folder);
+  const node = await spawnNode({ folder });
   expect(await node.listening()).toBe(false);
   return await failureOf(node);
 }
 
-/** A node that listens, with a connection to its client port and one to its admin port. */
-export class ServingNode {
+/** Starts the only member of a cluster, on a new volume or on one that has its identity. */
+export async function startProbed(
+  folder: string,
+  {
+    clusterId = "alpha",
+    ...options
+  }: RaftNodeProcessOptions & { readonly clusterId?: string } = {},
+): Promise<NodeProbe> {
+  const node = await startNode({ ...options, folder });
+  await node.lead({ clusterId });
+  return new NodeProbe(node);
+}
+
+/** Calls a node that listens, and returns the code and the sentence of each failure. */
+export class NodeProbe {
   readonly process: RaftNodeProcess;
   #client: GrpcProbe | null = null;
   readonly admin: GrpcProbe;
 
-  private constructor(process: RaftNodeProcess) {
+  constructor(process: RaftNodeProcess) {
     this.process = process;
     this.admin = this.connect("admin");
   }
@@ -102,56 +68,9 @@ export class ServingNode {
     return this.#client;
   }
 
-  static async start(
-    folder: string,
-    options: Omit<RaftNodeProcessOptions, "folder"> = {},
-  ): Promise<ServingNode> {
-    const process = await spawnNode(folder, options);
-    const node = await ServingNode.attach(process);
-    if (node === null) {
-      throw new Error(`raft-node ended before it listened:\n${process.logLines.join("\n")}`);
-    }
-    return node;
-  }
-
-  /** Null where the process ends before it listens. */
-  static async attach(process: RaftNodeProcess): Promise<ServingNode | null> {
-    return (await process.listening()) ? new ServingNode(process) : null;
-  }
-
-  /**
-   * A new volume, bootstrapped as member 1 of the cluster, or one that has its identity; leading.
-   */
-  static async startLeading(
-    folder: string,
-    options: Omit<RaftNodeProcessOptions, "folder"> & { readonly clusterId?: string } = {},
-  ): Promise<ServingNode> {
-    const { clusterId = "alpha", ...rest } = options;
-    const node = await ServingNode.start(folder, rest);
-    if ((await node.status()).clusterId === "") {
-      const { code, sentence } = await node.bootstrap({ clusterId });
-      if (code !== CODE.ok) {
-        throw new Error(
-          `bootstrap failed with ${code}: ${sentence}\n${node.process.logLines.join("\n")}`,
-        );
-      }
-    }
-    await node.leading();
-    return node;
-  }
-
-  async leading(): Promise<void> {
-    await eventually(async () => {
-      const { ready, notReadyReason } = await this.status();
-      if (!ready) {
-        throw new Error(`not ready: ${notReadyReason}`);
-      }
-    });
-  }
-
   connect(port: "client" | "admin"): GrpcProbe {
     const address = this.process.addresses[port];
-    const probe = GrpcProbe.open(address, port === "admin" ? { bearer: TOKEN } : {});
+    const probe = GrpcProbe.open(address, port === "admin" ? { bearer: this.process.token } : {});
     onTestFinished(() => probe.close());
     return probe;
   }
@@ -242,8 +161,7 @@ export class ServingNode {
   async end(signal: NodeJS.Signals): Promise<number | null> {
     this.client.close();
     this.admin.close();
-    this.process.kill(signal);
-    return (await this.process.exited).code;
+    return (await this.process.stop(signal)).code;
   }
 }
 
@@ -274,7 +192,7 @@ export class AcknowledgedPuts {
 
   /** Puts `count` new keys, several at a time; the answers that were no acknowledgement. */
   async write(
-    node: ServingNode,
+    node: NodeProbe,
     options: { readonly prefix: string; readonly count: number; readonly valueBytes?: number },
   ): Promise<readonly ProbeAnswer[]> {
     const { prefix, count, valueBytes = 100 } = options;
@@ -293,7 +211,7 @@ export class AcknowledgedPuts {
   }
 
   /** Those that are gone, or have another value. Throws where a read fails. */
-  async lostOn(node: ServingNode): Promise<readonly string[]> {
+  async lostOn(node: NodeProbe): Promise<readonly string[]> {
     const { lost, refused } = await this.readOn(node);
     if (refused.length > 0) {
       throw new Error(`${refused.length} reads failed, the first with: ${refused[0]?.sentence}`);
@@ -305,7 +223,7 @@ export class AcknowledgedPuts {
    * Reads each key on its own: `lost` were answered with another value or with none, `refused` with
    * a failure.
    */
-  async readOn(node: ServingNode): Promise<{
+  async readOn(node: NodeProbe): Promise<{
     readonly lost: readonly string[];
     readonly refused: readonly (ProbeAnswer & { readonly key: string })[];
   }> {

@@ -9,7 +9,8 @@ import { eventually } from "../../support/eventually.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { commandOf } from "../../support/programs.ts";
-import { AcknowledgedPuts, ServingNode, newFolder } from "./bad-input-node.ts";
+import { newFolder } from "../../support/test-members.ts";
+import { AcknowledgedPuts, startProbed } from "./bad-input-node.ts";
 
 const NOTICE = "log lines were dropped";
 
@@ -102,7 +103,7 @@ describe.skipIf(process.platform !== "linux")("a log that nobody reads (needs Li
     "does not keep raftctl %s from running or ending",
     async (name) => {
       const folder = await newFolder();
-      const { client } = (await ServingNode.startLeading(folder)).process.addresses;
+      const { client } = (await startProbed(folder)).process.addresses;
       const address = `127.0.0.1:${await freePort()}`;
       const words = name === "archive" ? [`${folder}/archive/`] : [`--from=${client}`];
       const [program, ...args] = commandOf("raftctl");
@@ -125,7 +126,7 @@ describe.skipIf(process.platform !== "linux")("a log that nobody reads (needs Li
   );
 
   it("does not stop a member, which counts the audit lines that it drops", async () => {
-    const node = await ServingNode.startLeading(await newFolder(), {
+    const node = await startProbed(await newFolder(), {
       args: ["--audit-write-prefixes=*"],
     });
     const { child, addresses, logLines } = node.process;

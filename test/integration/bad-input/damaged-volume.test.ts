@@ -9,17 +9,17 @@ import type { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { ENTRY_VERSION } from "../../../src/storage/log/entry-codec.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
 import { eventually } from "../../support/eventually.ts";
+import { observe } from "../../support/gate.ts";
 import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { dataFolder, newFolder, spawnNode } from "../../support/test-members.ts";
 import {
   AcknowledgedPuts,
   CODE,
-  ServingNode,
+  NodeProbe,
   changeVolume,
-  dataFolder,
   failureOf,
-  newFolder,
-  spawnNode,
   startFailureOf,
+  startProbed,
 } from "./bad-input-node.ts";
 
 /** EX_IOERR and EX_CONFIG of cli/exit-codes.ts. */
@@ -60,7 +60,7 @@ async function writeVolume(): Promise<{
   readonly puts: AcknowledgedPuts;
 }> {
   const folder = await newFolder();
-  const node = await ServingNode.startLeading(folder);
+  const node = await startProbed(folder);
   const puts = new AcknowledgedPuts();
   for (const prefix of ["a-", "b-", "c-"]) {
     expect(await puts.write(node, { prefix, count: 50, valueBytes: 1000 })).toEqual([]);
@@ -71,7 +71,7 @@ async function writeVolume(): Promise<{
 
 /** A start moves what the write-ahead log holds into table files. */
 async function flushVolume(folder: string): Promise<void> {
-  const node = await ServingNode.startLeading(folder);
+  const node = await startProbed(folder);
   await node.end("SIGKILL");
 }
 
@@ -89,7 +89,7 @@ describe("bytes flipped on disk", () => {
       new RegExp(`^the write-ahead log ${wal} is damaged at offset \\d+: .*${ADVICE}$`),
     );
     await copyFile(join(folder, "sound"), wal);
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     expect(await puts.lostOn(node)).toEqual([]);
   });
 
@@ -103,18 +103,23 @@ describe("bytes flipped on disk", () => {
     for (const table of tables) {
       const sound = await readFile(table);
       await flip(table, Math.floor(sound.byteLength * 0.1));
-      const spawned = await spawnNode(folder);
-      const node = await ServingNode.attach(spawned);
+      const spawned = await spawnNode({ folder });
       // What reads its tables beside the start may find it first.
-      const isLeading =
-        node !== null &&
-        (await Promise.race([node.leading().then(() => true), spawned.exited.then(() => false)]));
-      const sentence = isLeading ? await readDamaged({ node, puts }) : await stopOf(spawned);
+      spawned.expectExit();
+      const exit = observe(spawned.exited);
+      await spawned.until("the node is ready or has exited", async () => {
+        const status = await spawned.status().catch(() => null);
+        return status?.ready === true || exit.state !== "pending";
+      });
+      const sentence =
+        exit.state === "pending"
+          ? await readDamaged({ node: new NodeProbe(spawned), puts })
+          : await stopOf(spawned);
       expect(sentence).toContain(`${table} is damaged; ${ADVICE}`);
       await writeFile(table, sound);
     }
 
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     expect(await puts.lostOn(node)).toEqual([]);
     expect((await node.put("after", "1")).code).toBe(CODE.ok);
   });
@@ -130,7 +135,7 @@ describe("bytes flipped on disk", () => {
    * reads that meet the damage and keeps running. Returns how its status describes the damage.
    */
   async function readDamaged(volume: {
-    readonly node: ServingNode;
+    readonly node: NodeProbe;
     readonly puts: AcknowledgedPuts;
   }): Promise<string> {
     const { node, puts } = volume;
@@ -230,7 +235,7 @@ describe("a volume that a newer version wrote", () => {
       });
     }
 
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     expect(await puts.lostOn(node)).toEqual([]);
     expect((await node.put("after", "1")).code).toBe(CODE.ok);
   });

@@ -8,9 +8,9 @@ import { listen } from "../../../src/utils/listen.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { OpenFilesWatch } from "../../../src/utils/open-files.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
-import { CODE, ServingNode, failureOf, newFolder } from "./bad-input-node.ts";
+import { newFolder, startCluster } from "../../support/test-members.ts";
+import { CODE, failureOf, startProbed } from "./bad-input-node.ts";
 
 /** The preface and the settings of an HTTP/2 client, and its acknowledgement of the server's. */
 const GREETING = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0\0\0\0\x04\x01\0\0\0\0";
@@ -47,7 +47,7 @@ describe.skipIf(process.platform !== "linux")(
     ])(
       "serves with $files files while idle connections flood every port",
       async ({ files, args }) => {
-        const node = await ServingNode.startLeading(await newFolder(), {
+        const node = await startProbed(await newFolder(), {
           ...withFiles(files),
           args,
         });
@@ -68,8 +68,7 @@ describe.skipIf(process.platform !== "linux")(
     );
 
     it("lets a new peer in although idle connections flood its peer port", async () => {
-      const cluster = await RaftCluster.bootstrap({ args: ["--connections-max=16"] });
-      onTestFinished(() => cluster.close());
+      const cluster = await startCluster({ args: ["--connections-max=16"] });
       await openIdle(cluster.node(1).addresses.peer, 50, GREETING);
 
       await cluster.add(2);
@@ -80,18 +79,19 @@ describe.skipIf(process.platform !== "linux")(
 
     it("exits with code 71 and names the descriptors if they run out all the same", async () => {
       const folder = await newFolder();
-      const node = await ServingNode.startLeading(folder);
+      const node = await startProbed(folder);
       expect((await node.put("small", "value")).code).toBe(CODE.ok);
       const { pid } = node.process;
       expect((await readdir(`/proc/${pid}/fd`)).length).toBeGreaterThan(10);
 
+      node.process.expectExit();
       expect(spawnSync("prlimit", [`--pid=${pid}`, "--nofile=10"]).status).toBe(0);
       await node.put("large", randomBytes(50_000));
 
       const { code, sentence } = await failureOf(node.process);
       expect(sentence).toContain("the process has run out of file descriptors");
       expect(code).toBe(71);
-      expect(await (await ServingNode.startLeading(folder)).get("small")).toBe("value");
+      expect(await (await startProbed(folder)).get("small")).toBe("value");
     });
 
     it("takes descriptors back from clients as its database grows", async () => {

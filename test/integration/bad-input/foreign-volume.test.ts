@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { rename } from "node:fs/promises";
 import { describe, expect, it } from "vitest";
-import { AcknowledgedPuts, CODE, ServingNode, dataFolder, newFolder } from "./bad-input-node.ts";
+import { dataFolder, newFolder } from "../../support/test-members.ts";
+import { AcknowledgedPuts, CODE, startProbed } from "./bad-input-node.ts";
 
 /** A volume with data of cluster `clusterId`, its node gone by SIGKILL. */
 async function writeVolume(clusterId: string): Promise<{
@@ -10,7 +11,7 @@ async function writeVolume(clusterId: string): Promise<{
   readonly puts: AcknowledgedPuts;
 }> {
   const folder = await newFolder();
-  const node = await ServingNode.startLeading(folder, { clusterId });
+  const node = await startProbed(folder, { clusterId });
   const puts = new AcknowledgedPuts();
   expect(await puts.write(node, { prefix: `${clusterId}-`, count: 20 })).toEqual([]);
   const { storeId } = await node.status();
@@ -24,7 +25,7 @@ describe("a node on another cluster's volume", () => {
     await rename(dataFolder(alpha.folder), `${dataFolder(alpha.folder)}.lost`);
     await rename(dataFolder(beta.folder), dataFolder(alpha.folder));
 
-    const node = await ServingNode.startLeading(alpha.folder);
+    const node = await startProbed(alpha.folder);
 
     // As the operator asks that recorded the volume that belongs here.
     const recorded = await node.bootstrap({ clusterId: "alpha", storeId: alpha.storeId });
@@ -55,7 +56,7 @@ describe("a node on another cluster's volume", () => {
 describe("a second bootstrap", () => {
   it("changes nothing, before a restart and after it, whatever it asks for", async () => {
     const { folder, puts } = await writeVolume("alpha");
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     const { storeId, term, configurationIndex } = await node.status();
 
     const codes = async (): Promise<readonly (number | null)[]> => [

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { AcknowledgedPuts, CODE, ServingNode, dataFolder, newFolder } from "./bad-input-node.ts";
+import { dataFolder, newFolder } from "../../support/test-members.ts";
+import { AcknowledgedPuts, CODE, type NodeProbe, startProbed } from "./bad-input-node.ts";
 import type { ProbeAnswer } from "./grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
@@ -52,7 +53,7 @@ describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => 
   }
 
   /** The space for the next start is held once the node has looked around. */
-  async function reserved(node: ServingNode): Promise<void> {
+  async function reserved(node: NodeProbe): Promise<void> {
     await eventually(async () => {
       await node.status();
       await access(join(dataFolder(folder), "reserve"));
@@ -61,7 +62,7 @@ describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => 
 
   /** Values that no compression makes smaller, until one is refused. */
   async function putUntilRefused(
-    node: ServingNode,
+    node: NodeProbe,
   ): Promise<{ readonly count: number; readonly refusal: ProbeAnswer }> {
     for (let count = 0; ; count += 1) {
       const answer = await node.put(`large-${count}`, randomBytes(VALUE_BYTES));
@@ -72,7 +73,7 @@ describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => 
   }
 
   it("refuses writes as etcd does before it is full, mostly of values; reads, deletions and restarts go on", async () => {
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     expect((await node.put("greeting", "hello")).code).toBe(CODE.ok);
 
     const { count, refusal } = await putUntilRefused(node);
@@ -85,7 +86,7 @@ describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => 
     expect(await node.get("greeting")).toBe("hello");
     expect((await node.delete("large-0")).code).toBe(CODE.ok);
     expect(await node.end("SIGKILL")).toBe(null);
-    const again = await ServingNode.startLeading(folder);
+    const again = await startProbed(folder);
     expect(await again.get("greeting")).toBe("hello");
     expect(await again.get("large-0")).toBe(null);
     expect((await again.range({ key: Buffer.from(`large-${count - 1}`) })).code).toBe(CODE.ok);
@@ -93,13 +94,13 @@ describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => 
 
   it("starts and reads where others have taken the last byte, and takes writes again when they give it back", async () => {
     const puts = new AcknowledgedPuts();
-    const first = await ServingNode.startLeading(folder);
+    const first = await startProbed(folder);
     expect(await puts.write(first, { prefix: "a-", count: 20, valueBytes: 1000 })).toEqual([]);
     await reserved(first);
     await first.end("SIGKILL");
     await fill();
 
-    const full = await ServingNode.startLeading(folder);
+    const full = await startProbed(folder);
 
     expect(await puts.lostOn(full)).toEqual([]);
     expect((await full.put("more", "1")).code).toBe(CODE.resourceExhausted);
@@ -110,7 +111,7 @@ describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => 
   });
 
   it("loses nothing acknowledged where others fill it at once, whether it sees that in time or ends with a failed write", async () => {
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     const puts = new AcknowledgedPuts();
     const failed: ProbeAnswer[] = [];
     expect(await puts.write(node, { prefix: "a-", count: 20, valueBytes: 20_000 })).toEqual([]);
@@ -126,7 +127,7 @@ describe.skipIf(!canMount)("a node on a full disk (needs root on Linux)", () => 
       expect([CODE.resourceExhausted, CODE.unknown, CODE.unavailable, null]).toContain(code);
     }
     await node.end("SIGKILL");
-    const again = await ServingNode.startLeading(folder);
+    const again = await startProbed(folder);
     expect(await puts.lostOn(again)).toEqual([]);
   });
 });

@@ -1,7 +1,14 @@
 import { once } from "node:events";
 import { type Socket, connect } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { AcknowledgedPuts, CODE, ServingNode, newFolder, putRequest } from "./bad-input-node.ts";
+import { newFolder } from "../../support/test-members.ts";
+import {
+  AcknowledgedPuts,
+  CODE,
+  type NodeProbe,
+  putRequest,
+  startProbed,
+} from "./bad-input-node.ts";
 import { framed } from "./grpc-probe.ts";
 
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
@@ -62,7 +69,7 @@ const BROKEN_HTTP2: Readonly<Record<string, Buffer>> = {
   "ten thousand settings": Buffer.concat(Array.from({ length: 10_000 }, () => SETTINGS)),
 };
 
-async function expectServing(node: ServingNode, puts: AcknowledgedPuts): Promise<void> {
+async function expectServing(node: NodeProbe, puts: AcknowledgedPuts): Promise<void> {
   const prefix = `serving-${puts.count}-`;
   expect(await puts.write(node, { prefix, count: 20 })).toEqual([]);
   expect((await node.status()).ready).toBe(true);
@@ -74,7 +81,7 @@ async function expectServing(node: ServingNode, puts: AcknowledgedPuts): Promise
 describe("garbage on the gRPC ports", () => {
   it("below gRPC is dropped, connection by connection, while others are served", async () => {
     const folder = await newFolder();
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     const puts = new AcknowledgedPuts();
 
     for (const port of ["client", "admin"] as const) {
@@ -91,11 +98,11 @@ describe("garbage on the gRPC ports", () => {
     }
 
     await node.end("SIGKILL");
-    expect(await puts.lostOn(await ServingNode.startLeading(folder))).toEqual([]);
+    expect(await puts.lostOn(await startProbed(folder))).toEqual([]);
   });
 
   it("in a call gets a status and a sentence, and the connection goes on", async () => {
-    const node = await ServingNode.startLeading(await newFolder());
+    const node = await startProbed(await newFolder());
     const puts = new AcknowledgedPuts();
     const put = "/etcdserverpb.KV/Put";
     const garbage = Buffer.alloc(64, 0xff);
@@ -126,7 +133,7 @@ describe("garbage on the gRPC ports", () => {
   });
 
   it("in a call's framing fails that call, and the connection goes on", async () => {
-    const node = await ServingNode.startLeading(await newFolder());
+    const node = await startProbed(await newFolder());
     const puts = new AcknowledgedPuts();
     const put = "/etcdserverpb.KV/Put";
     const whole = framed(putRequest("half", "1"));
@@ -163,7 +170,7 @@ describe("garbage on the gRPC ports", () => {
 
   it("half a request, then nothing or a reset, holds nobody else up", async () => {
     const folder = await newFolder();
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     const puts = new AcknowledgedPuts();
     const whole = framed(putRequest("half", "1"));
 
@@ -181,13 +188,13 @@ describe("garbage on the gRPC ports", () => {
 
     expect(await node.get("half")).toBeNull();
     await node.end("SIGKILL");
-    expect(await puts.lostOn(await ServingNode.startLeading(folder))).toEqual([]);
+    expect(await puts.lostOn(await startProbed(folder))).toEqual([]);
   });
 });
 
 describe("garbage on the HTTP port", () => {
   it("gets a status line, and the node serves on", async () => {
-    const node = await ServingNode.startLeading(await newFolder());
+    const node = await startProbed(await newFolder());
     const { http } = node.process.addresses;
     const close = "host: n\r\nconnection: close\r\n";
 

@@ -7,7 +7,8 @@ import { describe, expect, it } from "vitest";
 import { etcdserverpb, v3electionpb } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { commandOf } from "../../support/programs.ts";
-import { CODE, ServingNode, newFolder } from "./bad-input-node.ts";
+import { newFolder } from "../../support/test-members.ts";
+import { CODE, type NodeProbe, startProbed } from "./bad-input-node.ts";
 import { type ProbeAnswer, answerOf, framed } from "./grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { note } from "../../support/note.ts";
@@ -24,14 +25,14 @@ const CONNECTIONS = 20;
  * The most memory that the process ever had, without its program files, which the system can drop;
  * 0 where the system does not say it.
  */
-async function peakMib(node: ServingNode): Promise<number> {
+async function peakMib(node: NodeProbe): Promise<number> {
   const text = await readFile(`/proc/${node.process.pid}/status`, "utf8").catch(() => "");
   const mib = (name: string): number =>
     Number(new RegExp(`${name}:\\s+(\\d+) kB`).exec(text)?.[1] ?? 0) / 1024;
   return mib("VmHWM") - mib("RssFile");
 }
 
-async function expectServing(node: ServingNode): Promise<void> {
+async function expectServing(node: NodeProbe): Promise<void> {
   const peak = await peakMib(node);
   note(`at most ${Math.round(peak)} of ${MEMORY_LIMIT_MIB} MiB`);
   expect(peak).toBeLessThan(MEMORY_LIMIT_MIB);
@@ -41,7 +42,7 @@ async function expectServing(node: ServingNode): Promise<void> {
 
 describe("a client that wants all memory of a small node", () => {
   it("gets none for halves of requests, of whatever kind", async () => {
-    const node = await ServingNode.startLeading(await newFolder(), LIMITED);
+    const node = await startProbed(await newFolder(), LIMITED);
     const methods = [
       "/etcdserverpb.KV/Put",
       "/etcdserverpb.Watch/Watch",
@@ -67,7 +68,7 @@ describe("a client that wants all memory of a small node", () => {
   });
 
   it("gets a share for what its messages decompress to, for as long as they wait", async () => {
-    const node = await ServingNode.startLeading(await newFolder(), LIMITED);
+    const node = await startProbed(await newFolder(), LIMITED);
     const campaign = (lease: number, value: Uint8Array): Uint8Array =>
       v3electionpb.CampaignRequest.encode({ name: Buffer.from("e"), lease, value }).finish();
     for (const ID of [7, 8]) {
@@ -96,7 +97,7 @@ describe("a client that wants all memory of a small node", () => {
   });
 
   it("gets none for a long list in JSON", async () => {
-    const node = await ServingNode.startLeading(await newFolder(), LIMITED);
+    const node = await startProbed(await newFolder(), LIMITED);
     const body = `{"success": [${"{},".repeat(900_000)}{}]}`;
 
     const answers = await Promise.all(
@@ -119,7 +120,7 @@ describe("a client that wants all memory of a small node", () => {
 describe("clients that read their snapshot slowly", () => {
   it("do not keep a backup out that has the token", async () => {
     const folder = await newFolder();
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     for (let count = 0; count < 10; count += 1) {
       await node.put(`large-${count}`, new Uint8Array(MIB));
     }

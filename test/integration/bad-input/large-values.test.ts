@@ -2,7 +2,8 @@ import { gzipSync } from "node:zlib";
 import { beforeEach, describe, expect, it } from "vitest";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
-import { CODE, ServingNode, newFolder, putRequest } from "./bad-input-node.ts";
+import { newFolder } from "../../support/test-members.ts";
+import { CODE, type NodeProbe, putRequest, startProbed } from "./bad-input-node.ts";
 import { framed } from "./grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
@@ -26,11 +27,11 @@ const VALUE_BYTES_MAX = REQUEST_BYTES_MAX - OVERHEAD;
 
 describe("a large value", () => {
   let folder: string;
-  let node: ServingNode;
+  let node: NodeProbe;
 
   beforeEach(async () => {
     folder = await newFolder();
-    node = await ServingNode.startLeading(folder);
+    node = await startProbed(folder);
   });
 
   async function storedBytes(key: string): Promise<number | null> {
@@ -44,7 +45,7 @@ describe("a large value", () => {
     expect((await node.put("m", new Uint8Array(VALUE_BYTES_MAX))).code).toBe(CODE.ok);
 
     await node.end("SIGKILL");
-    node = await ServingNode.startLeading(folder);
+    node = await startProbed(folder);
 
     expect(await storedBytes("k")).toBe(VALUE_BYTES_MAX - 1);
     expect(await storedBytes("m")).toBe(VALUE_BYTES_MAX);

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { commandOf } from "../../support/programs.ts";
-import { ServingNode, dataFolder, failureOf, newFolder, startFailureOf } from "./bad-input-node.ts";
+import { dataFolder, newFolder } from "../../support/test-members.ts";
+import { failureOf, startFailureOf, startProbed } from "./bad-input-node.ts";
 
 const canMount = process.platform === "linux" && process.getuid?.() === 0;
 
@@ -36,7 +37,7 @@ describe.skipIf(!canMount)("a volume without inodes (needs root on Linux)", () =
   it("is named by a member that writes or starts, which works again once some are free", async () => {
     const folder = await newFolder();
     await mountVolume(dataFolder(folder));
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     await node.put("small", "value");
     // The member has to finish its own files first, or they would take inodes in between.
     await eventually(async () => {
@@ -49,19 +50,20 @@ describe.skipIf(!canMount)("a volume without inodes (needs root on Linux)", () =
       await node.status();
       expect(node.process.logLines.join("\n")).toContain("few free inodes");
     });
+    node.process.expectExit();
     await node.put("large", randomBytes(5000));
 
     expectInodesNamed(await failureOf(node.process));
     expectInodesNamed(await startFailureOf(folder));
     await rm(others, { recursive: true });
-    expect(await (await ServingNode.startLeading(folder)).get("small")).toBe("value");
+    expect(await (await startProbed(folder)).get("small")).toBe("value");
   });
 
   it("is named by raftctl when it saves a snapshot or starts a local cluster", async () => {
     const folder = await newFolder();
     const volume = join(folder, "backups");
     await mountVolume(volume);
-    const node = await ServingNode.startLeading(folder);
+    const node = await startProbed(folder);
     await takeInodes(volume);
     const raftctl = (...words: readonly string[]) => {
       const [program, ...args] = commandOf("raftctl");

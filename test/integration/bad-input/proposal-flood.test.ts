@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { note } from "../../support/note.ts";
-import { CODE, ServingNode, newFolder } from "./bad-input-node.ts";
+import { newFolder } from "../../support/test-members.ts";
+import { CODE, startProbed } from "./bad-input-node.ts";
 import { answerOf, framed } from "./grpc-probe.ts";
 
 const CONNECTIONS = 5;
@@ -53,7 +54,7 @@ async function memoryOf(
 describe("100,000 proposals at once", () => {
   it("are each answered or refused, in bounded memory; what was acknowledged outlives SIGKILL", async () => {
     const folder = await newFolder();
-    const node = await ServingNode.startLeading(folder, {
+    const node = await startProbed(folder, {
       // A slow machine may take longer than the default for the last of them; here only the bounds
       // may refuse.
       args: [`--memory-limit-mb=${MEMORY_LIMIT_MIB}`, "--request-timeout-ms=120000"],
@@ -102,7 +103,7 @@ describe("100,000 proposals at once", () => {
     expect((await node.put("after", "1")).code).toBe(CODE.ok);
     expect((await node.status()).ready).toBe(true);
     await node.end("SIGKILL");
-    const again = await ServingNode.startLeading(folder);
+    const again = await startProbed(folder);
     const keys = await again.keysOf("flood-");
     const lost = acknowledged.filter(({ sequence }) => !keys.has(keyOf(sequence)));
     expect(lost).toEqual([]);

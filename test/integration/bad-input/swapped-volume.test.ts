@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { RaftctlProcess, type Running } from "../../support/raftctl-process.ts";
-import { AcknowledgedPuts, CODE, ServingNode, dataFolder, newFolder } from "./bad-input-node.ts";
+import { dataFolder, newFolder } from "../../support/test-members.ts";
+import { AcknowledgedPuts, CODE, startProbed } from "./bad-input-node.ts";
 
 async function stop(up: Running): Promise<void> {
   up.child.kill("SIGINT");
@@ -25,7 +26,7 @@ async function degradedBy(raftctl: RaftctlProcess, sentence: string): Promise<st
 describe("a volume that was swapped under the store id that the operator recorded", () => {
   it("is named in the resource's conditions, never bootstrapped or written; the right one brings all back", async () => {
     const foreignFolder = await newFolder();
-    const foreign = await ServingNode.startLeading(foreignFolder, { clusterId: "foreign" });
+    const foreign = await startProbed(foreignFolder, { clusterId: "foreign" });
     const puts = new AcknowledgedPuts();
     expect(await puts.write(foreign, { prefix: "f-", count: 20 })).toEqual([]);
     await foreign.end("SIGKILL");
@@ -67,7 +68,7 @@ describe("a volume that was swapped under the store id that the operator recorde
     await raftctl.ready();
     expect(await raftctl.run("kv", "get", "kept")).toMatchObject({ code: 0, stdout: "yes\n" });
 
-    const foreignAgain = await ServingNode.startLeading(foreignFolder);
+    const foreignAgain = await startProbed(foreignFolder);
     expect(await foreignAgain.status()).toMatchObject({ clusterId: "foreign", nodeId: 1 });
     expect(await puts.lostOn(foreignAgain)).toEqual([]);
     expect((await foreignAgain.put("after", "1")).code).toBe(CODE.ok);

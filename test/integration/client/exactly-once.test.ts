@@ -1,33 +1,28 @@
 import { fileURLToPath } from "node:url";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/connect.ts";
 import type { RaftClient } from "../../../src/client/types.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { startCluster } from "../../support/test-members.ts";
 
 const MODULE = fileURLToPath(
   new URL("../../suites/package/programs/released/counter.js", import.meta.url),
 );
 const PROPOSERS = 4;
 
-const cleanups: (() => void | Promise<void>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
-
 /** Members that count; the client knows only the address of the first one. */
 async function startCounting(): Promise<{ cluster: RaftCluster; client: RaftClient }> {
-  const cluster = await RaftCluster.bootstrap({ args: [`--state-machine=${MODULE}`] });
-  cleanups.push(() => cluster.close());
-  await cluster.add(2);
-  await cluster.add(3);
+  const cluster = await startCluster({
+    size: 3,
+    elections: USUAL_ELECTIONS,
+    args: [`--state-machine=${MODULE}`],
+  });
   // Elections on a busy machine take as long as they take.
   const client = connect([cluster.node(1).addresses.client], { timeoutMs: Infinity });
-  cleanups.push(() => client.close());
+  onTestFinished(() => client.close());
   return { cluster, client };
 }
 

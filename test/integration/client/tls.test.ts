@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/connect.ts";
 import { errorText } from "../../../src/utils/thrown.ts";
 import { poll } from "../../support/poll.ts";
+import { USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { startTlsCluster } from "../../support/tls-cluster.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 
@@ -15,6 +16,7 @@ it("a client with the cluster's certificates is served, and others learn why the
   const folder = await createTestFolder("client-tls-");
   const { cluster, environment } = await startTlsCluster({
     folder,
+    elections: USUAL_ELECTIONS,
     clientCertificates: "Require",
     args: [`--state-machine=${MODULE}`],
   });

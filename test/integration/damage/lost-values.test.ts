@@ -27,7 +27,7 @@ import type { StateStore } from "../../../src/state-machine/types.ts";
 import { isValueDamaged } from "../../../src/storage/values/damage-reports.ts";
 import { hex, KvDriver, put, remove } from "../../support/kv-driver.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
-import { valueOf } from "./damaged-cluster.ts";
+import { valueOf } from "./damage-probe.ts";
 
 const { signal } = new AbortController();
 const LEASE = 7;

@@ -1,8 +1,10 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
-import { DamagedCluster } from "./damaged-cluster.ts";
+import { startCluster } from "../../support/test-members.ts";
+import { DamageProbe } from "./damage-probe.ts";
 
 interface Tools {
   readonly root: string;
@@ -11,7 +13,7 @@ interface Tools {
   readonly save: (path: string) => Promise<Finished>;
 }
 
-async function toolsFor({ members }: DamagedCluster): Promise<Tools> {
+async function toolsFor(members: RaftCluster): Promise<Tools> {
   const raftctl = await RaftctlProcess.create("");
   const { root } = raftctl;
   const token = join(root, "token");
@@ -29,19 +31,20 @@ async function toolsFor({ members }: DamagedCluster): Promise<Tools> {
 
 describe("raftctl with real members", () => {
   it("saves a backup despite damage, and check has the remaining damage repaired", async () => {
-    const cluster = await DamagedCluster.start(3);
-    await cluster.write(["a", "b", "c"]);
-    await cluster.restart(1, () => cluster.damage(1, "b"));
-    await cluster.untilReady(1);
+    const cluster = await startCluster({ size: 3 });
+    const probe = new DamageProbe(cluster);
+    await probe.write(["a", "b", "c"]);
+    await cluster.restart(1, () => probe.damage(1, "b"));
+    await cluster.node(1).ready();
     const { root, admin, save } = await toolsFor(cluster);
 
     const saved = await save(join(root, "backups/"));
     expect(saved.code, saved.stderr).toBe(0);
     expect(await readdir(join(root, "backups"))).toHaveLength(2);
-    await cluster.untilDamage(1, null);
+    await probe.untilDamage(1, null);
 
-    await cluster.damage(2, "a");
-    await cluster.damage(3, "c");
+    await probe.damage(2, "a");
+    await probe.damage(3, "c");
     const checked = await admin("check", "--json");
     expect(checked.code, checked.stderr).toBe(0);
     expect(JSON.parse(checked.stdout)).toMatchObject({
@@ -56,10 +59,11 @@ describe("raftctl with real members", () => {
   });
 
   it("names the damaged key of an only member, whose backup fails without a trace", async () => {
-    const cluster = await DamagedCluster.start(1);
-    await cluster.write(["good", "bad\n"]);
-    await cluster.restart(1, () => cluster.damage(1, "bad\n"));
-    await cluster.untilReady(1);
+    const cluster = await startCluster();
+    const probe = new DamageProbe(cluster);
+    await probe.write(["good", "bad\n"]);
+    await cluster.restart(1, () => probe.damage(1, "bad\n"));
+    await cluster.node(1).ready();
     const { root, admin, save } = await toolsFor(cluster);
 
     for (const command of ["check", "status"]) {

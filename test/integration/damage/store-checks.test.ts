@@ -17,7 +17,7 @@ import {
   VALUE_BYTES,
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
-import { flipBit } from "./damaged-cluster.ts";
+import { flipBit } from "./damage-probe.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 const FIRST_FILE = "000001.values";

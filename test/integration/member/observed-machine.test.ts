@@ -1,14 +1,15 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { CHECKS, CLIENT, ROWS } from "../../../src/gen/methods.ts";
 import { connect } from "../../../src/index.ts";
 import { AdminClient, type AdminTarget, call } from "../../../src/operator/facts/admin-client.ts";
 import { eventually } from "../../support/eventually.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { type RaftctlEnd, startRaftctl } from "../../support/raftctl-child.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
+import { startCluster } from "../../support/test-members.ts";
 
 const YEAR_MS = 365 * 86_400_000;
 const LIMITS = { deadlineMs: WAIT_MAX_MS, signal: new AbortController().signal };
@@ -43,13 +44,11 @@ class Scene {
     await writeFile(join(folder, "version.mjs"), "export const version = 1;");
     await writeFile(join(folder, "ahead.cjs"), YEAR_AHEAD);
     const odd = ["env", "ODD=odd", `NODE_OPTIONS=--require=${join(folder, "ahead.cjs")}`];
-    const cluster = await RaftCluster.bootstrap({
+    const cluster = await startCluster({
+      size: 3,
       args: [`--state-machine=${join(folder, "machine.mjs")}`],
       wrapperOf: (nodeId) => (nodeId === 3 ? odd : []),
     });
-    onTestFinished(() => cluster.close());
-    await cluster.add(2);
-    await cluster.add(3);
     await writeFile(join(folder, "token"), cluster.node(1).token);
     return new Scene(cluster, folder);
   }
@@ -60,11 +59,11 @@ class Scene {
   }
 
   async restart(nodeId: number, versionFile?: string): Promise<void> {
-    await this.cluster.kill(nodeId, "SIGTERM");
-    if (versionFile !== undefined) {
-      await writeFile(join(this.#folder, "version.mjs"), versionFile);
-    }
-    await this.cluster.start(nodeId);
+    await this.cluster.restart(nodeId, async () => {
+      if (versionFile !== undefined) {
+        await writeFile(join(this.#folder, "version.mjs"), versionFile);
+      }
+    });
   }
 
   async propose(nodeId: number, command: object): Promise<{ index: number; now: number }> {
@@ -149,6 +148,7 @@ describe("a custom state machine", () => {
     // A member that cannot learn the time sends its clients elsewhere, instead of stamping.
     await scene.cluster.kill(1);
     await scene.cluster.kill(2);
+    scene.cluster.elections = USUAL_ELECTIONS;
     await scene.restart(3);
     await eventually(async () => {
       const target = { ...scene.admin(3), address: scene.cluster.node(3).addresses.client };

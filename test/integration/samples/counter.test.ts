@@ -4,26 +4,21 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { ADMIN, CLIENT } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { bytes, leading, TestClient, text } from "../server/grpc-client.ts";
 import { eventually } from "../../support/eventually.ts";
 import { commandOf } from "../../support/programs.ts";
-import { NodeChild, NodeFolder, TOKEN } from "../server/node-child.ts";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
+import { type RaftNodeProcess, TOKEN } from "../../support/raft-node-process.ts";
+import { startCluster } from "../../support/test-members.ts";
 
 const { v1 } = raft;
 const MODULE = fileURLToPath(new URL("../../../samples/counter/counter.js", import.meta.url));
 /** The command that adds to a counter. */
 const add = (counter: string, add: number): string => JSON.stringify({ counter, add });
 const PROGRAM = fileURLToPath(new URL("../../../samples/counter/client.js", import.meta.url));
-
-const cleanups: (() => void | Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
 
 interface Finished {
   readonly code: number | null;
@@ -33,33 +28,15 @@ interface Finished {
 
 /** A member that counts, driven as any program would: by raft.v1.Client. */
 class CountingNode {
-  readonly child: NodeChild;
+  readonly child: RaftNodeProcess;
   readonly admin: TestClient;
   readonly client: TestClient;
-  readonly folder: string;
 
-  private constructor(child: NodeChild, { path }: NodeFolder) {
+  constructor(child: RaftNodeProcess) {
     this.child = child;
-    this.folder = path;
-    this.admin = new TestClient(child.address("admin"));
-    this.client = new TestClient(child.address("client"));
-  }
-
-  static async start(folder: NodeFolder): Promise<CountingNode> {
-    const child = await NodeChild.start(folder, { args: [`--state-machine=${MODULE}`] });
-    const node = new CountingNode(child, folder);
-    cleanups.push(async () => {
-      node.admin.close();
-      node.client.close();
-      await child.kill("SIGKILL");
-    });
-    return node;
-  }
-
-  /** As its membership names it. */
-  async peer(nodeId: number): Promise<{ nodeId: number; storeId: string; peerAddress: string }> {
-    const { storeId } = await this.admin.status();
-    return { nodeId, storeId, peerAddress: String((await this.child.line("listening"))["peer"]) };
+    this.admin = new TestClient(child.addresses.admin);
+    this.client = new TestClient(child.addresses.client);
+    onTestFinished(() => [this.admin, this.client].forEach((one) => one.close()));
   }
 
   async propose(data: string, session: raft.v1.ProposeRequest.$Shape = {}): Promise<string> {
@@ -102,7 +79,7 @@ class CountingNode {
   /** `raftctl` with this member as its endpoint. */
   async raftctl(...args: readonly string[]): Promise<Finished> {
     const [program, ...first] = commandOf("raftctl");
-    const endpoint = ["--endpoint", this.child.address("client")];
+    const endpoint = ["--endpoint", this.child.addresses.client];
     return await new Promise((resolve) => {
       const child = execFile(program, [...first, ...args, ...endpoint], (_error, stdout, stderr) =>
         resolve({ code: child.exitCode, stdout, stderr }),
@@ -115,20 +92,17 @@ class CountingNode {
   async run(...args: readonly string[]): Promise<string> {
     const { stdout } = await promisify(execFile)(process.execPath, [
       PROGRAM,
-      this.child.address("client"),
+      this.child.addresses.client,
       ...args,
     ]);
     return stdout.trim();
   }
 }
 
-async function startFirst(): Promise<{ node: CountingNode; folder: NodeFolder }> {
-  const folder = new NodeFolder();
-  cleanups.push(() => folder.remove());
-  const node = await CountingNode.start(folder);
-  await node.admin.bootstrap({ clusterId: "test", ...(await node.peer(1)) });
-  await leading(node.admin);
-  return { node, folder };
+async function startFirst(): Promise<{ node: CountingNode; cluster: RaftCluster }> {
+  const cluster = await startCluster({ args: [`--state-machine=${MODULE}`] });
+  await cluster.node(1).ready();
+  return { node: new CountingNode(cluster.node(1)), cluster };
 }
 
 describe("the counter sample in a real raft-node", () => {
@@ -148,13 +122,13 @@ describe("the counter sample in a real raft-node", () => {
   });
 
   it("keeps its counts over SIGKILL, and counts a repeated proposal once", async () => {
-    const { node, folder } = await startFirst();
+    const { node, cluster } = await startFirst();
     const session = { clientId: await node.openSession(), sequence: 1 };
     await node.propose(add("hits", 40), session);
     await node.propose(add("hits", 2));
-    await node.child.kill("SIGKILL");
+    await cluster.kill(1);
 
-    const again = await CountingNode.start(folder);
+    const again = new CountingNode(await cluster.start(1));
     await leading(again.admin);
 
     expect(await again.read("hits")).toBe("42");
@@ -172,7 +146,7 @@ describe("the counter sample in a real raft-node", () => {
 
   it("is used by raftctl propose and query, and its commands for keys name them", async () => {
     const { node } = await startFirst();
-    const file = join(node.folder, "command");
+    const file = join(node.child.folder, "command");
     await writeFile(file, add("filed", 2));
 
     expect(await node.raftctl("propose", add("hits", 3))).toEqual({
@@ -199,24 +173,14 @@ describe("the counter sample in a real raft-node", () => {
         stderr: expect.stringContaining("write to it with propose, and read with query"),
       });
     }
-    expect((await node.raftctl("snapshot", "save", join(node.folder, "saved"))).code).toBe(0);
+    expect((await node.raftctl("snapshot", "save", join(node.child.folder, "saved"))).code).toBe(0);
   });
 
   it("comes to a new member as a snapshot, once the log is cut", async () => {
-    const { node } = await startFirst();
+    const { node, cluster } = await startFirst();
     await node.proposeAll(Array.from({ length: 500 }, (_, number) => add(`c${number % 50}`, 1)));
     await node.admin.unary(ADMIN.Snapshot, {}, { token: TOKEN });
-    const folder = new NodeFolder();
-    cleanups.push(() => folder.remove());
-    const second = await CountingNode.start(folder);
-    const { peerAddress, ...identity } = await second.peer(2);
-    await second.admin.join({ clusterId: "test", ...identity });
-    const { configurationIndex } = await node.admin.status();
-    await node.admin.unary(
-      ADMIN.AddLearnerNode,
-      { configurationIndex, ...identity, peerAddress },
-      { token: TOKEN },
-    );
+    const second = new CountingNode(await cluster.joinAsLearner(2));
 
     // Clients can connect once it has the state.
     await eventually(async () => {

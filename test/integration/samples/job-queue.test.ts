@@ -4,16 +4,15 @@ import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/connect.ts";
 import { CLIENT } from "../../../src/gen/methods.ts";
-import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
-import { bytes, leading, TestClient, text } from "../server/grpc-client.ts";
-import { NodeChild, NodeFolder } from "../server/node-child.ts";
+import { USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { bytes, TestClient, text } from "../server/grpc-client.ts";
+import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { newFolder, spawnNode, startCluster, startNode } from "../../support/test-members.ts";
 
-const { v1 } = raft;
 const MODULE = fileURLToPath(new URL("../../../samples/job-queue/queue.js", import.meta.url));
 const WORKER = fileURLToPath(new URL("../../../samples/job-queue/worker.js", import.meta.url));
 const TAKE = { take: { worker: "ann", now: 1, until: 2 } };
@@ -32,39 +31,15 @@ const holdingModule = (file: string): string => `
     }
   };`;
 
-const cleanups: (() => void | Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
-
-function createFolder(): NodeFolder {
-  const folder = new NodeFolder();
-  cleanups.push(() => folder.remove());
-  return folder;
-}
-
 /** The only member of a cluster, with the client that drives it. */
 async function start(
-  folder: NodeFolder,
+  folder: string,
   module: string,
-): Promise<{ child: NodeChild; client: TestClient }> {
-  const child = await NodeChild.start(folder, { args: [`--state-machine=${module}`] });
-  const [admin, client] = [child.address("admin"), child.address("client")].map(
-    (address) => new TestClient(address),
-  ) as [TestClient, TestClient];
-  cleanups.push(async () => {
-    admin.close();
-    client.close();
-    await child.kill("SIGKILL");
-  });
-  const { storeId, state } = await admin.status();
-  if (state === v1.NodeState.UNASSIGNED) {
-    const peerAddress = String((await child.line("listening"))["peer"]);
-    await admin.bootstrap({ clusterId: "test", nodeId: 1, storeId, peerAddress });
-  }
-  await leading(admin);
+): Promise<{ child: RaftNodeProcess; client: TestClient }> {
+  const child = await startNode({ folder, args: [`--state-machine=${module}`] });
+  const client = new TestClient(child.addresses.client);
+  onTestFinished(() => client.close());
+  await child.lead();
   return { child, client };
 }
 
@@ -80,7 +55,7 @@ async function query(client: TestClient, request: unknown): Promise<unknown> {
 
 describe("the job queue sample in a real raft-node", () => {
   it("hands out jobs, reports refusals, and keeps its rows over SIGKILL", async () => {
-    const folder = createFolder();
+    const folder = await newFolder();
     const { child, client } = await start(folder, MODULE);
     const id = await propose(client, { add: "sweep" });
     await propose(client, { add: "wash" });
@@ -95,7 +70,7 @@ describe("the job queue sample in a real raft-node", () => {
       details: expect.stringContaining("failed with a TypeError"),
     });
     await child.line("the state machine failed");
-    await child.kill("SIGKILL");
+    await child.stop("SIGKILL");
 
     const again = await start(folder, MODULE);
 
@@ -106,8 +81,8 @@ describe("the job queue sample in a real raft-node", () => {
   });
 
   it("runs as TypeScript, or says what to do where Node.js cannot", async () => {
-    const folder = createFolder();
-    const module = join(folder.path, "queue.mts");
+    const folder = await newFolder();
+    const module = join(folder, "queue.mts");
     copyFileSync(MODULE, module);
     if (runsTypeScript()) {
       const { client } = await start(folder, module);
@@ -115,16 +90,12 @@ describe("the job queue sample in a real raft-node", () => {
       expect(await propose(client, TAKE)).toBeNull();
       return;
     }
-    const child = NodeChild.spawn([
-      `--data-dir=${folder.dataDir}`,
-      `--admin-token-file=${folder.tokenFile}`,
-      ...["client", "peer", "http", "admin"].map((port) => `--listen-${port}=127.0.0.1:0`),
-      `--state-machine=${module}`,
-    ]);
-    cleanups.push(() => child.kill("SIGKILL"));
+    const child = await spawnNode({ folder, args: [`--state-machine=${module}`] });
 
     expect(await child.exited).toMatchObject({ code: 78 });
-    expect(child.stderr.join("\n")).toContain("use 22.18 or newer, or compile the module with tsc");
+    expect(child.logLines.join("\n")).toContain(
+      "use 22.18 or newer, or compile the module with tsc",
+    );
   });
 });
 
@@ -141,7 +112,7 @@ class Worker {
     });
     this.#ended = once(this.#child, "close");
     this.#child.stdout?.on("data", (chunk: Buffer) => (this.printed += chunk.toString()));
-    cleanups.push(() => this.end("SIGKILL"));
+    onTestFinished(() => this.end("SIGKILL"));
   }
 
   async begins(): Promise<void> {
@@ -156,20 +127,21 @@ class Worker {
 
 describe("the workers of the job queue", () => {
   it("end each job once, although one dies in the middle of a job, and then the leader", async () => {
-    const cluster = await RaftCluster.bootstrap({ args: [`--state-machine=${MODULE}`] });
-    cleanups.push(() => cluster.close());
-    await cluster.add(2);
-    await cluster.add(3);
+    const cluster = await startCluster({
+      size: 3,
+      elections: USUAL_ELECTIONS,
+      args: [`--state-machine=${MODULE}`],
+    });
     const endpoints = [1, 2, 3].map((nodeId) => cluster.node(nodeId).addresses.client);
     const client = connect(endpoints, { timeoutMs: Infinity });
-    cleanups.push(() => client.close());
+    onTestFinished(() => client.close());
     const ids: string[] = [];
     for (let job = 0; job < 10; job += 1) {
       const answer = await client.session().propose(JSON.stringify({ add: job }));
       ids.push(JSON.parse(answer.toString()));
     }
 
-    const resumeFile = join(createFolder().path, "resume");
+    const resumeFile = join(await newFolder(), "resume");
     const startWorker = (): Worker => new Worker(endpoints.join(), resumeFile);
     const unlucky = startWorker();
     await unlucky.begins();

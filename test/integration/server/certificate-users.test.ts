@@ -21,17 +21,13 @@ beforeAll(async () => {
   const files = { pair: await members.issue(), trusted: [members], clientAuthorities: [clients] };
   await writeCertificates(tls, files);
   const args = [`--tls-dir=${tls}`];
-  node = await RaftNodeProcess.spawn({ folder, peerAddress: "127.0.0.1:2380", args });
-  expect(await node.listening()).toBe(true);
-  await node.bootstrap();
-  await eventually(async () => expect((await node.status()).ready).toBe(true));
+  node = await RaftNodeProcess.start({ folder, peerAddress: "127.0.0.1:2380", args });
+  await node.lead();
   await addUsers();
 });
 
 afterAll(async () => {
-  node.kill();
-  await node.exited;
-  await node.removeFolder();
+  await node.close();
 });
 
 /** `app` may write its own keys, and both roots everything: one has a password. */

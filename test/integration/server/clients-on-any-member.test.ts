@@ -4,7 +4,7 @@ import { CLIENT, KV } from "../../../src/gen/methods.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { put } from "../../support/kv-driver.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
 
@@ -15,9 +15,11 @@ describe("three processes", () => {
   let cluster: RaftCluster;
 
   beforeAll(async () => {
-    cluster = await RaftCluster.bootstrap({ tickMs: 20, args: ["--request-timeout-ms=5000"] });
-    await cluster.add(2);
-    await cluster.add(3);
+    cluster = await RaftCluster.bootstrap({
+      size: 3,
+      elections: USUAL_ELECTIONS,
+      args: ["--request-timeout-ms=5000"],
+    });
   });
 
   afterAll(async () => {

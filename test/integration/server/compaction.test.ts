@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { afterEach, describe, expect, it } from "vitest";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
+import { poll } from "../../support/poll.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
@@ -15,9 +16,7 @@ describe("compaction of a real node", () => {
 
   afterEach(async () => {
     channel?.close();
-    node?.kill();
-    await node?.exited;
-    await node?.removeFolder();
+    await node?.close();
   });
 
   async function call(method: string, request: Uint8Array): Promise<Buffer> {
@@ -40,33 +39,25 @@ describe("compaction of a real node", () => {
 
   /** The compacted revision, once there is one above `above`. */
   async function compactedAbove(above: number): Promise<number> {
-    for (;;) {
-      const request = { key: Buffer.from("key"), revision: above, serializable: true };
-      const encoded = etcdserverpb.RangeRequest.encode(request).finish();
-      const answer = await channel!.unary("/etcdserverpb.KV/Range", encoded, {
-        timeoutMs: WAIT_MAX_MS,
-      });
-      if (answer.kind !== "answered") {
-        expect(JSON.stringify(answer)).toContain("required revision has been compacted");
-        const hash = etcdserverpb.HashKVRequest.encode({}).finish();
-        const state = await channel!.unary("/etcdserverpb.Maintenance/HashKV", hash, {
-          timeoutMs: WAIT_MAX_MS,
-        });
-        if (state.kind !== "answered") {
-          throw new Error(`HashKV was not answered: ${JSON.stringify(state)}`);
-        }
-        return etcdserverpb.HashKVResponse.decode(state.message).compactRevision;
-      }
-      await new Promise((resolve) => {
-        setTimeout(resolve, 50);
-      });
+    const request = { key: Buffer.from("key"), revision: above, serializable: true };
+    const encoded = etcdserverpb.RangeRequest.encode(request).finish();
+    const limit = { timeoutMs: WAIT_MAX_MS };
+    const refusal = await poll(`revision ${above} is compacted`, async () => {
+      const answer = await channel!.unary("/etcdserverpb.KV/Range", encoded, limit);
+      return answer.kind !== "answered" && answer;
+    });
+    expect(JSON.stringify(refusal)).toContain("required revision has been compacted");
+    const hash = etcdserverpb.HashKVRequest.encode({}).finish();
+    const state = await channel!.unary("/etcdserverpb.Maintenance/HashKV", hash, limit);
+    if (state.kind !== "answered") {
+      throw new Error(`HashKV was not answered: ${JSON.stringify(state)}`);
     }
+    return etcdserverpb.HashKVResponse.decode(state.message).compactRevision;
   }
 
   it("happens by itself, as the operator tells it or an option says", async () => {
     const folder = await createNodeFolder();
-    node = await RaftNodeProcess.spawn({ folder });
-    await node.listening();
+    node = await RaftNodeProcess.start({ folder });
     await node.bootstrap();
     channel = GrpcChannel.open(node.addresses.client);
     const request = { key: Buffer.from("key"), value: Buffer.from("value") };
@@ -85,22 +76,19 @@ describe("compaction of a real node", () => {
     expect(await compactedAbove(2)).toBe(600);
 
     channel.close();
-    node.kill("SIGTERM");
-    await node.exited;
-    node = await RaftNodeProcess.spawn({ folder, args: ["--compaction-max-revisions=1000"] });
-    await node.listening();
+    await node.stop("SIGTERM");
+    node = await RaftNodeProcess.start({ folder, args: ["--compaction-max-revisions=1000"] });
     channel = GrpcChannel.open(node.addresses.client);
     expect(await compactedAbove(601)).toBe(1600);
   });
 
   it("gives the disk of overwritten values back", async () => {
-    node = await RaftNodeProcess.spawn({
+    node = await RaftNodeProcess.start({
       folder: await createNodeFolder(),
       // The log keeps no copies of the values, and as on any small volume few of them wait in
       // memory and its logs.
       args: ["--log-retain-entries=1", "--log-retain-bytes=65536", "--disk-limit-mb=1024"],
     });
-    await node.listening();
     await node.bootstrap();
     channel = GrpcChannel.open(node.addresses.client);
     let revision = 0;

@@ -1,11 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { readdir, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { startCluster } from "../../support/test-members.ts";
 
 /** The one whose volume has no room for a second copy of the state. */
 const CRAMPED = 3;
@@ -48,14 +49,12 @@ async function compact(cluster: RaftCluster, revision: number): Promise<void> {
 
 it("a member without room for two copies gives up its old state, dies at every step of that, and catches up", async () => {
   const environment: Record<string, string> = {};
-  const cluster = await RaftCluster.bootstrap({
+  const cluster = await startCluster({
+    size: 3,
     args: ["--log-retain-entries=1", "--log-retain-bytes=65536"],
     argsOf: new Map([[CRAMPED, [`--disk-limit-mb=${VOLUME_MIB}`]]]),
     environment,
   });
-  onTestFinished(async () => await cluster.close());
-  await cluster.add(2);
-  await cluster.add(CRAMPED);
   const write = async (): Promise<void> => {
     const channel = GrpcChannel.open(cluster.node(1).addresses.client);
     for (let count = 0; count < LARGE_VALUES; count += 1) {
@@ -73,9 +72,7 @@ it("a member without room for two copies gives up its old state, dies at every s
     await write();
   }
   await cluster.put(1, "greeting", "old");
-  await cluster.until("the member has it", async () => {
-    return (await cluster.get(CRAMPED, "greeting")) === "old";
-  });
+  await cluster.allApplied();
   await cluster.kill(CRAMPED);
   await write();
   await cluster.put(1, "greeting", "new");
@@ -93,7 +90,7 @@ it("a member without room for two copies gives up its old state, dies at every s
   await cluster.start(CRAMPED);
 
   await cluster.until("the member has caught up", async () => {
-    const value = await cluster.get(CRAMPED, "greeting").catch(() => null);
+    const value = await cluster.getStale(CRAMPED, "greeting").catch(() => null);
     // It shows the old state or the new one, and nothing in between.
     expect(value === null || value === "old" || value === "new").toBe(true);
     return value === "new";

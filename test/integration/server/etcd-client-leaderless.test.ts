@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findEtcdctl } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 
 const REQUEST_TIMEOUT_MS = 500;
 
@@ -19,16 +19,12 @@ describe.skipIf(etcdctl === null)("etcd's client without a leader (needs etcd)",
 
   beforeAll(async () => {
     cluster = await RaftCluster.bootstrap({
-      tickMs: 20,
+      size: 3,
+      elections: USUAL_ELECTIONS,
       args: [`--request-timeout-ms=${REQUEST_TIMEOUT_MS}`],
     });
-    await cluster.add(2);
-    await cluster.add(3);
     await put("before", 1);
-    await cluster.until("the write is everywhere", async () => {
-      const values = await Promise.all([1, 2, 3].map((nodeId) => cluster.get(nodeId, "k")));
-      return values.every((value) => value === "before");
-    });
+    await cluster.allApplied();
     const leader = await cluster.leader();
     [survivor = 0] = [1, 2, 3].filter((nodeId) => nodeId !== leader);
     stopped = [1, 2, 3].filter((nodeId) => nodeId !== survivor);

@@ -27,8 +27,8 @@ import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { eventually } from "../../support/eventually.ts";
 import { encodeKvRequest, RandomKvRequests } from "../../support/random-kv-requests.ts";
 import { ALL, hex } from "../../support/kv-driver.ts";
+import { newFolder } from "../../support/test-members.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
-import { NodeFolder } from "./node-child.ts";
 
 const etcd = findEtcd();
 const SIGNAL = new AbortController().signal;
@@ -43,10 +43,10 @@ function show(record: etcdserverpb.RangeResponse["kvs"][number]): string {
 describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
   let process: EtcdProcess;
   let client: TestClient;
-  let folder: NodeFolder;
+  let folder: string;
 
   beforeEach(async () => {
-    folder = new NodeFolder();
+    folder = await newFolder();
     process = await EtcdProcess.start(etcd!.path);
     client = new TestClient(process.endpoint);
     await eventually(() => client.get("a"));
@@ -55,7 +55,6 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
   afterEach(async () => {
     client.close();
     await process.stop();
-    folder.remove();
   });
 
   /** Saved, and restored to a state machine. */
@@ -63,7 +62,7 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
     readonly machine: KvStateMachine;
     readonly lost: readonly string[];
   }> {
-    const file = join(folder.path, "etcd.snapshot");
+    const file = join(folder, "etcd.snapshot");
     const options = { endpoints: [process.endpoint], timeoutMs: 150_000, signal: SIGNAL };
     await saveFromAnyMember(
       { options, serializable: false, startingOver: () => undefined },
@@ -136,7 +135,7 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
   it("is refused where a page is damaged, also if the digest says otherwise", async () => {
     await client.put("a", "1");
     await restored();
-    const file = join(folder.path, "etcd.snapshot");
+    const file = join(folder, "etcd.snapshot");
     const content = (await readFile(file)).subarray(0, -32);
     for (const from of [4096, 0]) {
       // First all pages behind the first meta, then that one too.
@@ -162,7 +161,7 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
       await etcdctl("user", "grant-role", "root", "root");
       const { machine, lost } = await restored();
       await etcdctl("auth", "enable");
-      const file = join(folder.path, "with-auth.snapshot");
+      const file = join(folder, "with-auth.snapshot");
       await etcdctl("--user=root:secret", "snapshot", "save", file);
 
       expect(lost).toEqual([expect.stringContaining("need their password to log in: root.")]);

@@ -6,7 +6,7 @@ import { PATIENT_NODE } from "../../support/patience.ts";
 import {
   RaftCluster,
   type RaftClusterOptions,
-  STEADY_ELECTIONS,
+  USUAL_ELECTIONS,
 } from "../../support/raft-cluster.ts";
 import { TestClient } from "./grpc-client.ts";
 
@@ -131,9 +131,7 @@ let cluster: RaftCluster;
 /** Runs three members for the tests of the enclosing group. */
 function useCluster(options: RaftClusterOptions = {}): void {
   beforeAll(async () => {
-    cluster = await RaftCluster.bootstrap({ ...options, args: [PATIENT_NODE] });
-    await cluster.add(2);
-    await cluster.add(3);
+    cluster = await RaftCluster.bootstrap({ size: 3, ...options, args: [PATIENT_NODE] });
   });
 
   afterAll(async () => {
@@ -150,7 +148,7 @@ function otherThan(member: number): number {
 }
 
 describe("etcd's metrics on the client port", () => {
-  useCluster({ elections: STEADY_ELECTIONS });
+  useCluster();
 
   it("stand beside the node's own, which port 2381 shows unchanged", async () => {
     const { addresses } = cluster.node(1);
@@ -229,7 +227,7 @@ describe("etcd's metrics on the client port", () => {
 });
 
 describe("etcd's metrics while members fail", () => {
-  useCluster();
+  useCluster({ elections: USUAL_ELECTIONS });
 
   it("count a new leader, and the messages that a dead member misses", async () => {
     // The pages come first, so that they cannot already count the successor of the killed leader.

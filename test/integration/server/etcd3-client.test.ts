@@ -2,7 +2,7 @@ import { type Campaign, Etcd3, EtcdLockFailedError, type IKeyValue } from "etcd3
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { observe } from "../../support/gate.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 
 const NODES = [1, 2, 3];
@@ -12,9 +12,11 @@ let cluster: RaftCluster;
 const clients: Etcd3[] = [];
 
 beforeAll(async () => {
-  cluster = await RaftCluster.bootstrap({ keepsClientPorts: true });
-  await cluster.add(2);
-  await cluster.add(3);
+  cluster = await RaftCluster.bootstrap({
+    size: 3,
+    elections: USUAL_ELECTIONS,
+    keepsClientPorts: true,
+  });
 });
 
 afterEach(() => {
@@ -156,7 +158,7 @@ describe("the client etcd3 of npm", () => {
     }
     await replaced;
 
-    await expect.poll(() => seen.length).toBeGreaterThanOrEqual(expected.length);
+    await eventually(() => expect(seen.length).toBeGreaterThanOrEqual(expected.length));
     expect(seen).toEqual(expected);
     await watcher.cancel();
   });
@@ -177,7 +179,7 @@ describe("the client etcd3 of npm", () => {
     });
     watcher.on("put", (kv: IKeyValue) => seen.push(kv.key.toString()));
 
-    await expect.poll(() => seen.length).toBeGreaterThanOrEqual(written.length);
+    await eventually(() => expect(seen.length).toBeGreaterThanOrEqual(written.length));
     expect(seen).toEqual(written);
     expect(seenAtBreak).toBeLessThan(written.length);
     await watcher.cancel();
@@ -202,7 +204,7 @@ describe("the client etcd3 of npm", () => {
     const writer = connect();
     await untilAnswered(() => create(writer, "unread/last", ""));
 
-    await expect.poll(() => seen).toContain("unread/last");
+    await eventually(() => expect(seen).toContain("unread/last"));
     expect(seen).toEqual([...written, "unread/last"]);
     await watcher.cancel();
     await proxy.close();
@@ -228,14 +230,14 @@ describe("the client etcd3 of npm", () => {
     const second = elect("second");
     const secondElected = second.wait();
     const observer = await connect().election("job").observe();
-    await expect.poll(() => observer.leader()).toBe("first");
+    await eventually(() => expect(observer.leader()).toBe("first"));
 
     await replaceLeader();
     expect(observer.leader()).toBe("first");
     await untilAnswered(() => first.resign());
 
     await secondElected;
-    await expect.poll(() => observer.leader()).toBe("second");
+    await eventually(() => expect(observer.leader()).toBe("second"));
     await observer.cancel();
     await second.resign();
   });

@@ -17,7 +17,7 @@ describe("two voters and a learner", () => {
 
   beforeAll(async () => {
     folder = await createTempFolder("etcdctl-");
-    cluster = await RaftCluster.bootstrap({ args: ["--request-timeout-ms=150000"] });
+    cluster = await RaftCluster.bootstrap();
     await cluster.add(2);
     await cluster.addLearner(3);
     const client = clientOf(1);

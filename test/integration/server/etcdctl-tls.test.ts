@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess, findEtcd, findEtcdctl } from "../../support/etcd-process.ts";
-import { PATIENT_NODE } from "../../support/patience.ts";
+import { eventually } from "../../support/eventually.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { startTlsCluster } from "../../support/tls-cluster.ts";
 import { compareCall, Person } from "./etcdctl-person.ts";
@@ -37,7 +37,6 @@ describe.skipIf(etcd === null || etcdctl === null).each([
     const { environment, ...started } = await startTlsCluster({
       folder,
       clientCertificates,
-      args: [PATIENT_NODE],
     });
     cluster = started.cluster;
     beside = await EtcdProcess.start(etcd?.path ?? "");
@@ -61,11 +60,12 @@ describe.skipIf(etcd === null || etcdctl === null).each([
 
   it("finds the other members by the addresses that one of them lists", async () => {
     // A follower knows the other one's address only once that has connected.
-    await expect
-      .poll(async () => {
-        const { end, text } = await person.type({ call: "endpoint health --cluster" });
-        return { end, text, healthy: text.match(/^https:\S+ is healthy/gm)?.length };
-      })
-      .toMatchObject({ end: 0, healthy: 3 });
+    await eventually(async () => {
+      const { end, text } = await person.type({ call: "endpoint health --cluster" });
+      expect({ end, text, healthy: text.match(/^https:\S+ is healthy/gm)?.length }).toMatchObject({
+        end: 0,
+        healthy: 3,
+      });
+    });
   });
 });

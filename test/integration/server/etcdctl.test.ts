@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess, findEtcd, findEtcdctl } from "../../support/etcd-process.ts";
 import { interruptOnce, type RunningEtcdctl } from "../../support/etcdctl.ts";
 import { eventually } from "../../support/eventually.ts";
-import { PATIENT_NODE } from "../../support/patience.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { compareCall, Person } from "./etcdctl-person.ts";
 import { ETCDCTL_CALLS, ETCDCTL_CHECKS } from "./etcdctl-table.ts";
@@ -25,12 +24,10 @@ describe.skipIf(etcd === null || etcdctl === null)("etcd's own client (needs etc
 
   beforeAll(async () => {
     folder = await createTempFolder("etcdctl-");
-    alone = await RaftCluster.bootstrap({ args: [PATIENT_NODE] });
+    alone = await RaftCluster.bootstrap();
     checker = new Person([alone.node(1).addresses.client], {});
     checks = new Map(ETCDCTL_CHECKS.map(({ call }) => [call, checker.start(call)]));
-    cluster = await RaftCluster.bootstrap({ args: [PATIENT_NODE] });
-    await cluster.add(2);
-    await cluster.add(3);
+    cluster = await RaftCluster.bootstrap({ size: 3 });
     beside = await EtcdProcess.start(etcd?.path ?? "");
     const addresses = [...cluster.nodes.values()].map((node) => node.addresses.client);
     person = new Person(addresses, { folder });

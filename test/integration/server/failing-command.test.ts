@@ -4,21 +4,17 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { CLIENT } from "../../../src/gen/methods.ts";
 import { ENTRY_MESSAGE } from "../../../src/process/poison/entry-record.ts";
 import { commandsIn, readCommandNote } from "../../../src/utils/failed-command.ts";
+import {
+  type RaftNodeProcess,
+  type RaftNodeProcessOptions,
+} from "../../support/raft-node-process.ts";
+import { dataFolder, newFolder, spawnNode, startNode } from "../../support/test-members.ts";
 import { bootstrap, bytes, TestClient } from "./grpc-client.ts";
-import { NodeChild, NodeFolder } from "./node-child.ts";
 
 /** Starts a member, and sends it a harmless command and then one that runs `poison`. */
-async function poisoned(
-  poison: string,
-  options: NonNullable<Parameters<typeof NodeChild.start>[1]>,
-) {
-  const folder = new NodeFolder();
-  const nodes: NodeChild[] = [];
-  onTestFinished(async () => {
-    await Promise.all(nodes.map((node) => node.kill("SIGKILL")));
-    folder.remove();
-  });
-  const module = join(folder.path, "rules.mjs");
+async function poisoned(poison: string, options: RaftNodeProcessOptions) {
+  const folder = await newFolder();
+  const module = join(folder, "rules.mjs");
   writeFileSync(
     module,
     `export const query = () => null;
@@ -26,14 +22,16 @@ async function poisoned(
      function misbehave() { ${poison} }`,
   );
   const args = [`--state-machine=${module}`, ...(options.args ?? [])];
-  const start = async (): Promise<NodeChild> => {
-    const node = await NodeChild.start(folder, { ...options, args });
-    nodes.push(node);
+  const same = { ...options, folder, args };
+  const first = await startNode(same);
+  first.expectExit();
+  const start = async (): Promise<RaftNodeProcess> => {
+    const node = await spawnNode(same);
+    node.expectExit();
     return node;
   };
-  const first = await start();
-  const admin = new TestClient(first.address("admin"));
-  const client = new TestClient(first.address("client"));
+  const admin = new TestClient(first.addresses.admin);
+  const client = new TestClient(first.addresses.client);
   onTestFinished(() => [admin, client].forEach((one) => one.close()));
   await bootstrap(admin);
   const { index } = await client.unary(CLIENT.Propose, { data: bytes('"good"') });
@@ -62,13 +60,10 @@ describe("a command that stops a member", () => {
     );
     await first.exited;
 
-    // A member that applies the command at once dies before it has logged that it listens.
-    await start().then(
-      ({ exited }) => exited,
-      (error: unknown) => expect(String(error)).toContain("the node ended without"),
-    );
+    const second = await start();
+    await second.exited;
 
-    const note = readCommandNote(folder.dataDir) ?? "";
+    const note = readCommandNote(dataFolder(folder)) ?? "";
     expect(note).toMatch(/^the process died while it applied the command at index/);
     expect(commandsIn(note)?.first).toBeGreaterThan(goodIndex);
   });

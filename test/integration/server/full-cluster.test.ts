@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { KV } from "../../../src/gen/methods.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
 import { NO_SPACE, SpaceCalls } from "./space-calls.ts";
 
@@ -21,11 +21,10 @@ describe("three members whose volumes are full of old values", () => {
 
   beforeEach(async () => {
     cluster = await RaftCluster.bootstrap({
-      elections: STEADY_ELECTIONS,
+      size: 3,
+
       args: [`--disk-limit-mb=${VOLUME_MIB}`],
     });
-    await cluster.add(2);
-    await cluster.add(3);
     calls = new SpaceCalls(cluster);
     for (const nodeId of MEMBERS) {
       // Without bytes in it, the file takes nothing of the disk under the test.

@@ -1,12 +1,13 @@
 import { expect, it } from "vitest";
-import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
+import { CODE, type NodeProbe, startProbed } from "../bad-input/bad-input-node.ts";
+import { newFolder } from "../../support/test-members.ts";
 
 const CLIENTS = 64;
 const PUTS_EACH = 60;
 const VALUE_BYTES = 4096;
 
 /** How often all objects were collected, not only the young ones. */
-async function fullCollections(node: ServingNode): Promise<number> {
+async function fullCollections(node: NodeProbe): Promise<number> {
   const response = await fetch(`http://${node.process.addresses.http}/metrics`);
   const text = await response.text();
   const found = /^nodejs_gc_duration_seconds_count\{kind="major"\} (\d+)$/m.exec(text);
@@ -14,7 +15,7 @@ async function fullCollections(node: ServingNode): Promise<number> {
 }
 
 it("collects the memory of written values with the young objects", async () => {
-  const node = await ServingNode.startLeading(await newFolder(), {
+  const node = await startProbed(await newFolder(), {
     args: ["--memory-limit-mb=1024"],
   });
   const value = new Uint8Array(VALUE_BYTES);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { NO_SPACE, SpaceCalls } from "./space-calls.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
@@ -22,11 +22,11 @@ describe("three members of which one is short of space", () => {
 
   beforeEach(async () => {
     cluster = await RaftCluster.bootstrap({
+      size: 3,
+      elections: USUAL_ELECTIONS,
       args: ["--log-retain-entries=1", "--log-retain-bytes=1048576"],
       argsOf: new Map([[SMALL, [`--disk-limit-mb=${SMALL_MIB}`]]]),
     });
-    await cluster.add(2);
-    await cluster.add(SMALL);
     calls = new SpaceCalls(cluster);
   });
 
@@ -83,11 +83,7 @@ describe("three members of which one is short of space", () => {
     for (const key of ["kept", "gone-1", "gone-2", `gone-${SMALL}`]) {
       await cluster.put(1, key, "value");
     }
-    for (const nodeId of [2, SMALL]) {
-      await cluster.until(`node ${nodeId} has the key that it is to read`, async () => {
-        return (await cluster.get(nodeId, "kept")) === "value";
-      });
-    }
+    await cluster.allApplied();
     await leave(SHORT_MIB);
 
     await calls.expectPuts([1, 2, SMALL], NO_SPACE);
@@ -96,7 +92,7 @@ describe("three members of which one is short of space", () => {
     expect((await cluster.node(SMALL).status()).spaceShortage).toMatch(/^writes are refused: /);
     expect((await cluster.node(1).status()).spaceShortage).toBe("");
     for (const nodeId of [1, 2, SMALL]) {
-      expect(await cluster.get(nodeId, "kept")).toBe("value");
+      expect(await cluster.getStale(nodeId, "kept")).toBe("value");
       for (const call of [
         () => calls.remove(nodeId, `gone-${nodeId}`),
         () => calls.compact(nodeId),

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { differentialSeeds } from "../../support/differential-seeds.ts";
 import { EtcdProcess, findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftNodeProcess, createNodeFolder } from "../../support/raft-node-process.ts";
+import { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { type KvRequest, RandomKvRequests } from "../../support/random-kv-requests.ts";
 
 const REQUESTS = 500;
@@ -160,8 +160,7 @@ describe.skipIf(etcd === null)("answers by HTTP beside a real etcd (needs etcd)"
 
   beforeEach(async () => {
     theirs = await EtcdProcess.start(etcd!.path);
-    ours = await RaftNodeProcess.spawn({ folder: await createNodeFolder() });
-    await ours.listening();
+    ours = await RaftNodeProcess.start();
     await ours.bootstrap();
     for (const address of [theirs.endpoint, ours.addresses.client]) {
       await eventually(async () => {
@@ -172,9 +171,7 @@ describe.skipIf(etcd === null)("answers by HTTP beside a real etcd (needs etcd)"
 
   afterEach(async () => {
     await theirs.stop();
-    ours.kill();
-    await ours.exited;
-    await ours.removeFolder();
+    await ours.close();
   });
 
   it.each(differentialSeeds([3]))("are the same for random requests, seed %i", async (seed) => {

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { Agent, request as httpRequest } from "node:http";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { RaftNodeProcess, createNodeFolder } from "../../support/raft-node-process.ts";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -10,16 +11,13 @@ let node: RaftNodeProcess;
 let url = "";
 
 beforeAll(async () => {
-  node = await RaftNodeProcess.spawn({ folder: await createNodeFolder() });
-  await node.listening();
+  node = await RaftNodeProcess.start();
   expect(await node.bootstrap()).toBe(true);
   url = `http://${node.addresses.client}`;
 });
 
 afterAll(async () => {
-  node.kill();
-  await node.exited;
-  await node.removeFolder();
+  await node.close();
 });
 
 interface Answer {
@@ -131,14 +129,14 @@ describe("the client port, by HTTP", () => {
     watching.on("error", () => undefined);
     // The stream goes both ways for as long as the client wants.
     watching.write(JSON.stringify({ create_request: { ...range, filters: ["NODELETE"] } }));
-    await expect.poll(() => chunks.length).toBe(1);
+    await eventually(() => expect(chunks.length).toBe(1));
     const key = base64("/watched/1");
     await post("/v3/kv/put", { key, value: "MQ==" });
     await post("/v3/kv/deleterange", { key });
     await post("/v3/kv/put", { key, value: "Mg==" });
-    await expect.poll(() => chunks.length).toBe(3);
+    await eventually(() => expect(chunks.length).toBe(3));
     watching.end(JSON.stringify({ cancel_request: { watch_id: 0 } }));
-    await expect.poll(() => chunks.length).toBe(4);
+    await eventually(() => expect(chunks.length).toBe(4));
 
     expect(chunks).toMatchObject([
       { result: { created: true } },
@@ -230,8 +228,7 @@ describe("the client port, by HTTP", () => {
 
 it("a member that is stopped answers the requests by HTTP that it has", async () => {
   const folder = await createNodeFolder();
-  const stopped = await RaftNodeProcess.spawn({ folder });
-  await stopped.listening();
+  const stopped = await RaftNodeProcess.start({ folder });
   await stopped.bootstrap();
   const agent = new Agent({ keepAlive: true, maxSockets: 4 });
   const put = (): Promise<string> =>
@@ -252,7 +249,7 @@ it("a member that is stopped answers the requests by HTTP that it has", async ()
       answers.push(await put());
     }
   });
-  await expect.poll(() => answers.length).toBeGreaterThan(20);
+  await eventually(() => expect(answers.length).toBeGreaterThan(20));
   stopped.kill("SIGTERM");
   const exit = await stopped.exited;
   await Promise.all(clients);

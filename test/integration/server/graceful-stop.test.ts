@@ -1,8 +1,8 @@
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
-import { PATIENT_NODE, WAIT_MAX_MS } from "../../support/patience.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { startCluster } from "../../support/test-members.ts";
 
 const CLIENTS = 4;
 
@@ -18,10 +18,7 @@ async function putUntilClosed(channel: GrpcChannel, key: string): Promise<readon
 }
 
 it("a member that is stopped refuses no write, whether or not it leads", async () => {
-  const cluster = await RaftCluster.bootstrap({ args: [PATIENT_NODE] });
-  onTestFinished(async () => await cluster.close());
-  await cluster.add(2);
-  await cluster.add(3);
+  const cluster = await startCluster({ size: 3 });
 
   for (const nodeId of [1, 2, 3]) {
     // As in a rolling update, the previous member must be back, or the cluster loses its majority.

@@ -9,8 +9,8 @@ import { ADMIN, KV } from "../../../src/gen/methods.ts";
 import type { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import type { ClientMethod } from "../../../src/grpc/unary-client.ts";
 import { eventually } from "../../support/eventually.ts";
-import { TOKEN } from "./node-child.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { TOKEN } from "../../support/raft-node-process.ts";
 
 /** A method of the table. It may be a stream, if one request gets one response. */
 export type TestMethod<Request, Response> = Omit<ClientMethod<Request, Response>, "name" | "shape">;

@@ -16,8 +16,10 @@ import type { RpcContext, RpcMethod } from "../../../src/grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
 import { CallMetrics } from "../../../src/grpc/call-metrics.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { poll } from "../../support/poll.ts";
 
 /** Passes on the fake clock alone, however long a call takes on this machine. */
 const REQUEST_TIMEOUT_MS = WAIT_MAX_MS;
@@ -361,18 +363,17 @@ describe("the gRPC front", () => {
     stream.on("error", () => undefined);
     stream.write(Buffer.from([0, 0, 0, 0, 0]));
 
-    await expect.poll(() => sent).toBeGreaterThan(0);
+    await eventually(() => expect(sent).toBeGreaterThan(0));
     let before = -1;
-    await expect
-      .poll(
-        () => {
-          const isSettled = sent === before;
-          before = sent;
-          return isSettled;
-        },
-        { interval: 100 },
-      )
-      .toBe(true);
+    await poll(
+      "the server stops sending",
+      () => {
+        const isSettled = sent === before;
+        before = sent;
+        return isSettled;
+      },
+      { everyMs: 100 },
+    );
 
     expect(sent).toBeLessThan(200);
   });
@@ -391,10 +392,10 @@ describe("the gRPC front", () => {
     ]);
 
     expect((await call(client, "Large")).byteLength).toBe(3_000_000);
-    await expect.poll(() => ended).toEqual(["answered"]);
+    await eventually(() => expect(ended).toEqual(["answered"]));
     await expect(call(client, "Fails")).rejects.toMatchObject({ code: GRPC_STATUS.ABORTED });
 
-    await expect.poll(() => ended).toEqual(["answered", "failed"]);
+    await eventually(() => expect(ended).toEqual(["answered", "failed"]));
   });
 
   it("tells the end of a call whose client has left only when its method has returned", async () => {
@@ -419,7 +420,7 @@ describe("the gRPC front", () => {
 
     open();
 
-    await expect.poll(() => isEnded).toBe(true);
+    await eventually(() => expect(isEnded).toBe(true));
   });
 
   it("closes the connection of a client that does not take an answer that memory is held for", async () => {
@@ -452,7 +453,7 @@ describe("the gRPC front", () => {
     stream.end(Buffer.from([0, 0, 0, 0, 0]));
     // Headers come, and nobody reads on.
     await new Promise((resolve) => stream.once("response", resolve));
-    await expect.poll(() => isGiven).toBe(true);
+    await eventually(() => expect(isGiven).toBe(true));
 
     clock.advance(29_000);
     await call(client, "Echo");
@@ -460,7 +461,7 @@ describe("the gRPC front", () => {
     clock.advance(1_020);
 
     await closed;
-    await expect.poll(() => isEnded).toBe(true);
+    await eventually(() => expect(isEnded).toBe(true));
     expect((await call(client, "Echo")).toString()).toBe("q");
   });
 

@@ -20,8 +20,7 @@ let admin: GrpcChannel;
 /** A node whose state takes far longer to be hashed than a request may take. */
 beforeAll(async () => {
   const folder = await createNodeFolder();
-  const first = await RaftNodeProcess.spawn({ folder });
-  await first.listening();
+  const first = await RaftNodeProcess.start({ folder });
   await first.bootstrap();
   const client = new LargeValueClient({ address: first.addresses.client });
   for (let number = 0; number < VALUES; number += 1) {
@@ -29,21 +28,17 @@ beforeAll(async () => {
     await eventually(async () => expect(await client.put(`key-${number}`, value)).toBe(true));
   }
   client.close();
-  first.kill();
-  await first.exited;
-  node = await RaftNodeProcess.spawn({
+  await first.stop();
+  node = await RaftNodeProcess.start({
     folder,
     args: [`--request-timeout-ms=${REQUEST_TIMEOUT_MS}`],
   });
-  await node.listening();
   admin = GrpcChannel.open(node.addresses.admin, { bearer: node.token });
 });
 
 afterAll(async () => {
   admin.close();
-  node.kill();
-  await node.exited;
-  await node.removeFolder();
+  await node.close();
 });
 
 async function hash(timeoutMs: number): Promise<GrpcAnswer> {

@@ -2,13 +2,16 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { startRaftctl } from "../../support/raftctl-child.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { UserClient } from "../../support/user-client.ts";
 
 it("keeps the history for a dead archiver through restarts and under a new leader", async () => {
-  const cluster = await RaftCluster.bootstrap({ args: ["--compaction-max-revisions=1000"] });
+  const cluster = await RaftCluster.bootstrap({
+    elections: USUAL_ELECTIONS,
+    args: ["--compaction-max-revisions=1000"],
+  });
   const folder = await createTempFolder("holds-");
   onTestFinished(async () => {
     await cluster.close();

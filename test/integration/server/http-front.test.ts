@@ -4,8 +4,10 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { HttpExchange, HttpService } from "../../../src/grpc/http/http-exchange.ts";
 import type { RpcMethod } from "../../../src/grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
+import { eventually } from "../../support/eventually.ts";
 import { Gate } from "../../support/gate.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
+import { poll } from "../../support/poll.ts";
 import { startTestFront } from "../../support/test-front.ts";
 
 const cleanups: (() => void)[] = [];
@@ -95,10 +97,10 @@ describe("HTTP/1.1 beside gRPC", () => {
     });
 
     const client = dial(port, post("/1", "one") + post("/2", "two") + get("/3"));
-    await expect.poll(() => begun).toEqual(["/1"]);
+    await eventually(() => expect(begun).toEqual(["/1"]));
     gate.open();
 
-    await expect.poll(() => client.text()).toMatch(/<one>.*<two>.*<>$/s);
+    await eventually(() => expect(client.text()).toMatch(/<one>.*<two>.*<>$/s));
     client.socket.write(get("/4", "connection: close\r\n"));
     await client.closed;
     expect(begun).toEqual(["/1", "/2", "/3", "/4"]);
@@ -113,7 +115,7 @@ describe("HTTP/1.1 beside gRPC", () => {
       await new Promise((resolve) => client.socket.write(letter, resolve));
     }
 
-    await expect.poll(() => client.text()).toContain("PROPFIND");
+    await eventually(() => expect(client.text()).toContain("PROPFIND"));
   });
 
   it("asks for a body only when somebody reads it", async () => {
@@ -127,12 +129,12 @@ describe("HTTP/1.1 beside gRPC", () => {
       `POST ${path} HTTP/1.1\r\nhost: a\r\nexpect: 100-continue\r\ncontent-length: 3\r\n\r\n`;
 
     const read = dial(port, expecting("/read"));
-    await expect.poll(() => read.text()).toContain("100 Continue");
+    await eventually(() => expect(read.text()).toContain("100 Continue"));
     read.socket.write("abc");
-    await expect.poll(() => read.text()).toContain("\r\n\r\nabc");
+    await eventually(() => expect(read.text()).toContain("\r\n\r\nabc"));
 
     const refused = dial(port, expecting("/refuse"));
-    await expect.poll(() => refused.text()).toMatch(/^HTTP\/1.1 200 OK.*no$/s);
+    await eventually(() => expect(refused.text()).toMatch(/^HTTP\/1.1 200 OK.*no$/s));
   });
 
   it("closes a connection that is silent or goes on sending after its answer", async () => {
@@ -142,11 +144,11 @@ describe("HTTP/1.1 beside gRPC", () => {
     const { port } = await start(answer, { clock });
     const silent = dial(port, "");
     const half = dial(port, `POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 900\r\n\r\nabc`);
-    await expect.poll(() => half.text()).toContain("early");
+    await eventually(() => expect(half.text()).toContain("early"));
     const endless = dial(port, `POST / HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n`);
     const more = setInterval(() => endless.socket.write("1\r\nx\r\n"), 10);
     cleanups.push(() => clearInterval(more));
-    await expect.poll(() => endless.text()).toContain("early");
+    await eventually(() => expect(endless.text()).toContain("early"));
     expect([silent, half, endless].some(({ socket }) => socket.destroyed)).toBe(false);
     clock.advance(10_020);
 
@@ -190,10 +192,10 @@ describe("HTTP/1.1 beside gRPC", () => {
 
     dial(port, get("/whole")).socket.end();
     dial(port, get("/pieces")).socket.end();
-    await expect.poll(() => answered).toBe(2);
+    await eventually(() => expect(answered).toBe(2));
     const next = dial(port, get("/"));
 
-    await expect.poll(() => next.text()).toContain("fine");
+    await eventually(() => expect(next.text()).toContain("fine"));
   });
 
   it("closes the connection after a bug, and serves the next", async () => {
@@ -207,7 +209,7 @@ describe("HTTP/1.1 beside gRPC", () => {
     await dial(port, get("/bug")).closed;
     const next = dial(port, get("/"));
 
-    await expect.poll(() => next.text()).toContain("fine");
+    await eventually(() => expect(next.text()).toContain("fine"));
   });
 });
 
@@ -227,10 +229,10 @@ describe("a call within the process", () => {
     };
     const { port } = await start(CALL, { methods: [wait] });
     const client = dial(port, post("/test.Service/Wait", ""));
-    await expect.poll(() => client.text()).toBe("");
+    await eventually(() => expect(client.text()).toBe(""));
     client.socket.end();
 
-    await expect.poll(() => reason).toMatchObject({ code: RPC_CODE.CANCELLED });
+    await eventually(() => expect(reason).toMatchObject({ code: RPC_CODE.CANCELLED }));
   });
 
   it("is waited for by a graceful stop, which closes idle connections first", async () => {
@@ -247,9 +249,9 @@ describe("a call within the process", () => {
     };
     const { front, port } = await start(CALL, { methods: [slow] });
     const idle = dial(port, post("/test.Service/None", ""));
-    await expect.poll(() => idle.text()).toContain("does not implement the method");
+    await eventually(() => expect(idle.text()).toContain("does not implement the method"));
     const busy = dial(port, post("/test.Service/Slow", "answer"));
-    await expect.poll(() => isCalled).toBe(true);
+    await eventually(() => expect(isCalled).toBe(true));
 
     let isDrained = false;
     const drained = front.drain().then(() => {
@@ -281,19 +283,21 @@ describe("a call within the process", () => {
     client.socket.pause();
     client.socket.write(post("/test.Service/Flood", ""));
 
-    await expect.poll(() => sent).toBeGreaterThan(0);
+    await eventually(() => expect(sent).toBeGreaterThan(0));
     let before = -1;
-    await expect
-      .poll(() => {
+    await poll(
+      "the server stops sending",
+      () => {
         const isStill = sent === before;
         before = sent;
         return isStill;
-      })
-      .toBe(true);
+      },
+      { everyMs: 20 },
+    );
     expect(sent).toBeLessThan(1000);
     client.socket.resume();
 
-    await expect.poll(() => sent).toBe(2000);
+    await eventually(() => expect(sent).toBe(2000));
   });
 });
 
@@ -335,7 +339,7 @@ describe("HTTP/2 without gRPC", () => {
     cleanups.push(() => session.destroy());
     for (const count of [1, 2]) {
       session.request({ ":path": "/" }).on("error", () => undefined);
-      await expect.poll(() => answered).toBe(count);
+      await eventually(() => expect(answered).toBe(count));
     }
     const third = session.request({ ":path": "/" });
 

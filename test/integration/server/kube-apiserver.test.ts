@@ -10,9 +10,10 @@ import { toRaftCluster } from "../../../src/operator/kubernetes-host/raft-cluste
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
-import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
+import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
+import { newFolder, startNode } from "../../support/test-members.ts";
 
 const { ClientMode, ClientCertificates, PeerMode } = raft.v1.TlsPolicy;
 
@@ -20,29 +21,23 @@ const apiServer = findKubeApiServer() ?? "";
 const hasApiServer = existsSync(apiServer);
 
 /** A node whose clients must use TLS. */
-async function startNode(
+async function startTlsNode(
   authority: TestCa,
   clientCertificates: raft.v1.TlsPolicy.ClientCertificates,
   clients: TestCa = authority,
 ): Promise<RaftNodeProcess> {
-  const folder = await createNodeFolder();
+  const folder = await newFolder();
   const tlsDir = join(folder, "tls");
   await writeCertificates(tlsDir, {
     pair: await authority.issue(),
     trusted: [authority],
     clientAuthorities: [clients],
   });
-  const node = await RaftNodeProcess.spawn({
+  const node = await startNode({
     folder,
     peerAddress: "127.0.0.1:2380",
     args: [`--tls-dir=${tlsDir}`],
   });
-  onTestFinished(async () => {
-    node.kill();
-    await node.exited;
-    await node.removeFolder();
-  });
-  expect(await node.listening()).toBe(true);
   await node.bootstrap();
   const tlsPolicy = {
     client: ClientMode.CLIENT_REQUIRE,
@@ -89,7 +84,7 @@ it.skipIf(!hasApiServer).each([
     const authority = await TestCa.create("cluster");
     const { CERTIFICATES_NONE, CERTIFICATES_REQUIRE } = ClientCertificates;
     const demanded = hasCertificate ? CERTIFICATES_REQUIRE : CERTIFICATES_NONE;
-    const node = await startNode(authority, demanded);
+    const node = await startTlsNode(authority, demanded);
     const pair = hasCertificate ? await authority.issue() : null;
     const call = await startApiServer(apiServer, { node, authority, pair });
     const map = {
@@ -113,7 +108,7 @@ fullOnly?.it.skipIf(!hasApiServer)(
   "a kube-apiserver goes on in each mode, as a user (needs kube-apiserver)",
   async () => {
     const [authority, clients] = [await TestCa.create("cluster"), await TestCa.create("users")];
-    const node = await startNode(authority, ClientCertificates.CERTIFICATES_NONE, clients);
+    const node = await startTlsNode(authority, ClientCertificates.CERTIFICATES_NONE, clients);
     node.tls = tlsOptions(authority, await authority.issue());
     const connection = await node.connectClient();
     const { AuthRoleAddRequest, AuthUserAddRequest, AuthUserGrantRoleRequest } = etcdserverpb;
@@ -151,7 +146,7 @@ it.skipIf(!hasApiServer)(
   "a kube-apiserver accepts the definition of backups, and the Job of one (needs kube-apiserver)",
   async () => {
     const authority = await TestCa.create("cluster");
-    const node = await startNode(authority, ClientCertificates.CERTIFICATES_REQUIRE);
+    const node = await startTlsNode(authority, ClientCertificates.CERTIFICATES_REQUIRE);
     const pair = await authority.issue();
     const call = await startApiServer(apiServer, { node, authority, pair });
     const definition = parse(readFileSync("crds/raftbackups.raft.crabmq.io.yaml", "utf8"));
@@ -201,7 +196,7 @@ it.skipIf(!hasApiServer)(
   "a kube-apiserver refuses a wrong RaftUser with a sentence (needs kube-apiserver)",
   async () => {
     const authority = await TestCa.create("cluster");
-    const node = await startNode(authority, ClientCertificates.CERTIFICATES_NONE);
+    const node = await startTlsNode(authority, ClientCertificates.CERTIFICATES_NONE);
     const call = await startApiServer(apiServer, { node, authority, pair: null });
     for (const plural of ["raftclusters", "raftusers"]) {
       const definition = parse(readFileSync(`crds/${plural}.raft.crabmq.io.yaml`, "utf8"), {

@@ -6,10 +6,11 @@ import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { planMemory } from "../../../src/process/memory/memory-plan.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
+import { CODE, type NodeProbe, startProbed } from "../bad-input/bad-input-node.ts";
 import { type GrpcProbe, answerOf, framed } from "../bad-input/grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { note } from "../../support/note.ts";
+import { newFolder } from "../../support/test-members.ts";
 
 const MEMORY_LIMIT_MIB = 256;
 /** As many as a large Kubernetes has, and as many clients as read all of them after a restart. */
@@ -42,19 +43,19 @@ async function start(
   folder: string,
   args: readonly string[] = [],
   limitMib = MEMORY_LIMIT_MIB,
-): Promise<ServingNode> {
+): Promise<NodeProbe> {
   const planned = planMemory({ limitBytes: limitMib * MIB, heapLimitBytes: 64 * limitMib * MIB });
   if (planned.kind !== "heapTooLarge") {
     throw new Error(`a heap of 64 times the limit fits: ${planned.kind}`);
   }
-  return await ServingNode.startLeading(folder, {
+  return await startProbed(folder, {
     args: [`--memory-limit-mb=${limitMib}`, ...args],
     // What the node advises where Node.js cannot restart itself with a smaller heap.
     environment: { NODE_OPTIONS: heapFlags(planned.oldSpaceMib).join(" ") },
   });
 }
 
-async function putValues(node: ServingNode, count: number): Promise<void> {
+async function putValues(node: NodeProbe, count: number): Promise<void> {
   for (let number = 0; number < count; number += 1) {
     await eventually(async () => {
       const { code } = await node.put(`big-${number}`, new Uint8Array(VALUE_BYTES));
@@ -63,7 +64,7 @@ async function putValues(node: ServingNode, count: number): Promise<void> {
   }
 }
 
-async function startWithValues(args: readonly string[] = []): Promise<ServingNode> {
+async function startWithValues(args: readonly string[] = []): Promise<NodeProbe> {
   const node = await start(await newFolder(), args);
   await putValues(node, VALUES);
   return node;
@@ -75,7 +76,7 @@ function openRange(probe: GrpcProbe): ClientHttp2Stream {
   return stream;
 }
 
-async function bytesInFlight(node: ServingNode): Promise<number> {
+async function bytesInFlight(node: NodeProbe): Promise<number> {
   const response = await fetch(`http://${node.process.addresses.http}/metrics`);
   const found = /^raft_server_range_bytes_in_flight (\d+)$/m.exec(await response.text());
   return Number(found?.[1]);
@@ -152,8 +153,7 @@ fullOnly?.it(
     const writer = await start(folder);
     const all = 200;
     await putValues(writer, all);
-    writer.process.kill();
-    await writer.process.exited;
+    await writer.process.stop();
     const node = await start(folder);
     const before = await peakMib(node.process.pid);
     const probes = Array.from({ length: 3 }, () => node.connect("client"));
@@ -177,7 +177,7 @@ fullOnly?.it(
 );
 
 /** Keys as long as those of Kubernetes; its objects are larger, but no page holds more bytes. */
-async function putMany(node: ServingNode): Promise<void> {
+async function putMany(node: NodeProbe): Promise<void> {
   const perTxn = 5000;
   for (let from = 0; from < LISTED_KEYS; from += perTxn) {
     const success = Array.from({ length: perTxn }, (_, at) => ({

@@ -4,7 +4,7 @@ import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { LEASE_EXISTS } from "../../../src/state-machine/kv/commands/etcd-errors.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { bytes, text, TestClient } from "./grpc-client.ts";
 
 const HOUR = 3600;
@@ -17,9 +17,11 @@ describe("leases of three processes", () => {
   let grantedAtMs = 0;
 
   beforeAll(async () => {
-    cluster = await RaftCluster.bootstrap({ tickMs: 20, args: ["--request-timeout-ms=5000"] });
-    await cluster.add(2);
-    await cluster.add(3);
+    cluster = await RaftCluster.bootstrap({
+      size: 3,
+      elections: USUAL_ELECTIONS,
+      args: ["--request-timeout-ms=5000"],
+    });
   });
 
   afterAll(async () => {

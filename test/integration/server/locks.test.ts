@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { KV, LEASE, LOCK } from "../../../src/gen/methods.ts";
 import { eventually } from "../../support/eventually.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { bytes, text, TestClient } from "./grpc-client.ts";
 
 const MEMBERS = [1, 2, 3];
@@ -12,9 +12,11 @@ describe("a lock of three processes", () => {
   const clients: TestClient[] = [];
 
   beforeAll(async () => {
-    cluster = await RaftCluster.bootstrap({ tickMs: 20, args: [PATIENT_NODE] });
-    await cluster.add(2);
-    await cluster.add(3);
+    cluster = await RaftCluster.bootstrap({
+      size: 3,
+      elections: USUAL_ELECTIONS,
+      args: [PATIENT_NODE],
+    });
   });
 
   afterAll(async () => {

@@ -1,10 +1,12 @@
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { KvClient } from "../../../src/etcd-client/kv-client.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster, STEADY_ELECTIONS, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { STEADY_TIMERS } from "../../support/raft-node-process.ts";
+import { startCluster } from "../../support/test-members.ts";
 import {
   followRestarts,
   giveUpRecovery,
@@ -16,23 +18,12 @@ import {
 
 const NODE_IDS = [1, 2, 3, 4, 5, 6, 7, 8];
 
-let cluster: RaftCluster | null = null;
-
-afterEach(async () => {
-  await cluster?.close();
-  cluster = null;
-});
-
 /** The members in `steady` neither start an election nor step down while the test needs them. */
 async function started(members: number, steady: readonly number[] = []): Promise<RaftCluster> {
   const argsOf = new Map(
-    NODE_IDS.map((id) => [id, steady.includes(id) ? STEADY_ELECTIONS : USUAL_ELECTIONS]),
+    NODE_IDS.map((id) => [id, steady.includes(id) ? STEADY_TIMERS : USUAL_ELECTIONS]),
   );
-  cluster = await RaftCluster.bootstrap({ tickMs: 10, elections: [], argsOf });
-  for (let nodeId = 2; nodeId <= members; nodeId += 1) {
-    await cluster.add(nodeId);
-  }
-  return cluster;
+  return await startCluster({ size: members, tickMs: 10, elections: [], argsOf });
 }
 
 /** Lists the clusters that were replaced, as the operator does in the Secret of the pods. */
@@ -53,7 +44,7 @@ async function applied(
 ): Promise<void> {
   await nodes.until(`node ${nodeId} has applied "${key}"`, async () => {
     // The client port of a member that has just started may still be closed.
-    return (await nodes.get(nodeId, key).catch(() => null)) === value;
+    return (await nodes.getStale(nodeId, key).catch(() => null)) === value;
   });
 }
 
@@ -102,7 +93,7 @@ describe("a cluster that has lost its quorum for good", () => {
     await nodes.add(8);
     await nodes.put(8, "after", "recovery");
     for (let at = 0; at < 20; at += 1) {
-      expect(await nodes.get(8, `key ${at}`)).toBe(`value ${at}`);
+      expect(await nodes.getStale(8, `key ${at}`)).toBe(`value ${at}`);
     }
     await applied(nodes, survivor, "after", "recovery");
     const grown = await nodes.node(survivor).status();
@@ -158,7 +149,7 @@ describe("a cluster that has lost its quorum for good", () => {
       expect(await recover(nodes.node(2))).toBe(true);
       await nodes.until(
         "the key is there",
-        async () => (await nodes.get(2, "key")) === "later value",
+        async () => (await nodes.getStale(2, "key")) === "later value",
       );
 
       // Too late: the new cluster has begun.

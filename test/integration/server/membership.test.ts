@@ -1,29 +1,23 @@
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import { STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
-import { type TestMethod, leading, TestClient } from "./grpc-client.ts";
-import { NodeChild, NodeFolder, TOKEN } from "./node-child.ts";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
+import { type RaftNodeProcess, TOKEN } from "../../support/raft-node-process.ts";
+import { startCluster } from "../../support/test-members.ts";
+import { type TestMethod, TestClient } from "./grpc-client.ts";
 
 const { v1 } = raft;
 
 interface Member {
   readonly nodeId: number;
-  readonly child: NodeChild;
+  readonly child: RaftNodeProcess;
   readonly admin: TestClient;
   readonly client: TestClient;
   readonly peerAddress: string;
   readonly storeId: string;
 }
-
-const cleanups: (() => void | Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
 
 /** Calls a method of a member's admin port. */
 async function call<Request, Response>(
@@ -38,15 +32,6 @@ async function configurationOf(member: Member): Promise<number> {
   return (await member.admin.status()).configurationIndex;
 }
 
-async function addLearner(leader: Member, member: Member): Promise<void> {
-  await call(leader, ADMIN.AddLearnerNode, {
-    configurationIndex: await configurationOf(leader),
-    nodeId: member.nodeId,
-    storeId: member.storeId,
-    peerAddress: member.peerAddress,
-  });
-}
-
 async function addNode(leader: Member, request: { nodeId: number; replacesNodeId?: number }) {
   await call(leader, ADMIN.AddNode, {
     configurationIndex: await configurationOf(leader),
@@ -54,40 +39,18 @@ async function addNode(leader: Member, request: { nodeId: number; replacesNodeId
   });
 }
 
-async function start(nodeId: number): Promise<Member> {
-  const folder = new NodeFolder();
-  const child = await NodeChild.start(folder, { args: STEADY_ELECTIONS });
-  const admin = new TestClient(child.address("admin"));
-  const client = new TestClient(child.address("client"));
-  cleanups.push(async () => {
-    admin.close();
-    client.close();
-    await child.kill("SIGKILL");
-    folder.remove();
-  });
+async function memberOf(cluster: RaftCluster, nodeId: number): Promise<Member> {
+  const child = cluster.node(nodeId);
+  const admin = new TestClient(child.addresses.admin);
+  const client = new TestClient(child.addresses.client);
+  onTestFinished(() => [admin, client].forEach((one) => one.close()));
   const { storeId } = await admin.status();
-  const listening = await child.line("listening");
-  return { nodeId, child, admin, client, storeId, peerAddress: String(listening["peer"]) };
+  return { nodeId, child, admin, client, storeId, peerAddress: child.addresses.peer };
 }
 
 async function startVoters(size: number): Promise<readonly Member[]> {
-  const members = await Promise.all(Array.from({ length: size }, (_, n) => start(n + 1)));
-  const [first, ...others] = members;
-  await first!.admin.bootstrap({
-    clusterId: "test",
-    nodeId: 1,
-    storeId: first!.storeId,
-    peerAddress: first!.peerAddress,
-  });
-  await leading(first!.admin);
-  for (const member of others) {
-    const { nodeId, storeId } = member;
-    await member.admin.join({ clusterId: "test", nodeId, storeId });
-    await addLearner(first!, member);
-    await leading(member.admin);
-    await eventually(async () => await addNode(first!, { nodeId }));
-  }
-  return members;
+  const cluster = await startCluster({ size, isDirect: true });
+  return await Promise.all([...cluster.nodes.keys()].map((nodeId) => memberOf(cluster, nodeId)));
 }
 
 describe("three node processes", () => {
@@ -112,7 +75,7 @@ describe("three node processes", () => {
       );
     });
 
-    const exit = await first!.child.kill("SIGTERM");
+    const exit = await first!.child.stop("SIGTERM");
     const handedOver = first!.child.log.find(({ msg }) => msg === "leadership handed over");
     await second!.client.put("b", "2");
 
@@ -149,18 +112,24 @@ describe("three node processes", () => {
   });
 
   it("have no voter made of a learner too early: FAILED_PRECONDITION, and why", async () => {
-    const [first] = await startVoters(1);
-    const learner = await start(2);
+    const cluster = await startCluster({ isDirect: true });
+    await cluster.start(2);
+    const [first, learner] = [await memberOf(cluster, 1), await memberOf(cluster, 2)];
     await learner.admin.join({ clusterId: "test", nodeId: 2, storeId: learner.storeId });
-    await learner.child.kill("SIGKILL");
-    await addLearner(first!, learner);
+    await learner.child.stop("SIGKILL");
+    await call(first, ADMIN.AddLearnerNode, {
+      configurationIndex: await configurationOf(first),
+      nodeId: 2,
+      storeId: learner.storeId,
+      peerAddress: learner.peerAddress,
+    });
 
-    await expect(addNode(first!, { nodeId: 2 })).rejects.toMatchObject({
+    await expect(addNode(first, { nodeId: 2 })).rejects.toMatchObject({
       code: GRPC_STATUS.FAILED_PRECONDITION,
       details: expect.stringMatching(/learner 2/),
     });
 
-    const { members } = await first!.admin.status();
+    const { members } = await first.admin.status();
     expect(members).toMatchObject([
       { nodeId: 1, voter: true },
       { nodeId: 2, voter: false },

@@ -1,23 +1,17 @@
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import type { RestartHost } from "../../../src/process/memory/heap-restart.ts";
+import { TOKEN } from "../../support/raft-node-process.ts";
+import { startNode } from "../../support/test-members.ts";
 import { TestClient, bootstrap } from "./grpc-client.ts";
-import { NodeChild, NodeFolder, TOKEN } from "./node-child.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
 const V2_ROOT = "/sys/fs/cgroup";
 const V1_ROOT = "/sys/fs/cgroup/memory";
-
-const cleanups: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
 
 /** A control group with a memory limit, as a container has; null where none can be made. */
 function makeControlGroup(): { readonly add: (pid: number, bytes: number) => void } | null {
@@ -26,7 +20,7 @@ function makeControlGroup(): { readonly add: (pid: number, bytes: number) => voi
   const limitFile = join(path, isV2 ? "memory.max" : "memory.limit_in_bytes");
   try {
     mkdirSync(path);
-    cleanups.push(() => rmdirSync(path));
+    onTestFinished(() => rmdirSync(path));
     writeFileSync(limitFile, String(1024 * MIB));
   } catch {
     return null;
@@ -46,12 +40,9 @@ describe("a node whose memory limit changes", () => {
       skip("needs root on Linux");
       return;
     }
-    const folder = new NodeFolder();
-    cleanups.push(() => folder.remove());
-    const node = await NodeChild.start(folder);
-    cleanups.push(() => node.kill("SIGKILL"));
-    const admin = new TestClient(node.address("admin"));
-    cleanups.push(() => admin.close());
+    const node = await startNode();
+    const admin = new TestClient(node.addresses.admin);
+    onTestFinished(() => admin.close());
     await bootstrap(admin);
     const restart = async (): Promise<void> => {
       await admin.unary(ADMIN.Restart, {}, { token: TOKEN });
@@ -63,6 +54,7 @@ describe("a node whose memory limit changes", () => {
     group.add(node.child.pid ?? 0, 512 * MIB);
 
     expect((await admin.status()).restartReason).toContain("its memory limit is 512 MiB now");
+    node.expectExit();
     await restart();
 
     const { execve }: RestartHost = process;

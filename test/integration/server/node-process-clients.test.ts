@@ -1,21 +1,14 @@
 import { once } from "node:events";
 import * as http2 from "node:http2";
 import { connect, createServer } from "node:net";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
 import { errorCode } from "../../../src/utils/thrown.ts";
 import { eventually } from "../../support/eventually.ts";
 import { H2Connection } from "../../support/h2-client.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
-import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
-
-const cleanups: (() => Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
+import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { startCluster, startNode } from "../../support/test-members.ts";
 
 function endpointOf(address: string): { host: string; port: number } {
   const endpoint = parseHostPort(address);
@@ -36,25 +29,6 @@ async function dial(address: string): Promise<string> {
   } finally {
     socket.destroy();
   }
-}
-
-async function startNode(): Promise<RaftNodeProcess> {
-  const node = await RaftNodeProcess.spawn({ folder: await createNodeFolder() });
-  cleanups.push(async () => {
-    node.kill();
-    await node.exited;
-    await node.removeFolder();
-  });
-  expect(await node.listening()).toBe(true);
-  return node;
-}
-
-async function startThree(): Promise<RaftCluster> {
-  const cluster = await RaftCluster.bootstrap();
-  cleanups.push(() => cluster.close());
-  await cluster.add(2);
-  await cluster.add(3);
-  return cluster;
 }
 
 async function remove(cluster: RaftCluster, nodeId: number): Promise<void> {
@@ -93,8 +67,9 @@ describe("the client port", () => {
     const { client } = node.addresses;
     const other = createServer().listen(endpointOf(client));
     await once(other, "listening");
-    cleanups.push(async () => void other.close());
+    onTestFinished(() => void other.close());
 
+    node.expectExit();
     expect(await node.bootstrap()).toBe(false);
 
     expect(await node.exited).toEqual({ code: 69, signal: null });
@@ -104,7 +79,7 @@ describe("the client port", () => {
   });
 
   it("closes, with the connections that it has, when the member is removed", async () => {
-    const cluster = await startThree();
+    const cluster = await startCluster({ size: 3 });
     const removed = cluster.node(3);
     const session = http2.connect(`http://${removed.addresses.client}`);
     const watch = session.request({
@@ -129,7 +104,7 @@ describe("the client port", () => {
   });
 
   it("closes when a member that was away learns from the others that it was removed", async () => {
-    const cluster = await startThree();
+    const cluster = await startCluster({ size: 3, elections: USUAL_ELECTIONS });
     await cluster.kill(3);
     await remove(cluster, 3);
 
@@ -142,7 +117,7 @@ describe("the client port", () => {
   });
 
   it("stays open without a leader", async () => {
-    const cluster = await startThree();
+    const cluster = await startCluster({ size: 3, elections: USUAL_ELECTIONS });
     await cluster.kill(1);
     await cluster.kill(2);
 

@@ -1,5 +1,5 @@
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { AdminToken } from "../../../src/api/admin-token.ts";
 import { initialClusterState } from "../../../src/node.ts";
 import { AbandonedClusters } from "../../../src/process/identity/abandoned-clusters.ts";
@@ -13,23 +13,12 @@ import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { type Storage, StorageError } from "../../../src/storage/types.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { eventually } from "../../support/eventually.ts";
+import { dataFolder, newFolder, startNode } from "../../support/test-members.ts";
+import { join } from "node:path";
 import { TestClient, bootstrap } from "./grpc-client.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
-import { NodeChild, NodeFolder } from "./node-child.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
-
-const cleanups: (() => void | Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
-
-function newFolder(): NodeFolder {
-  const folder = new NodeFolder();
-  cleanups.push(() => folder.remove());
-  return folder;
-}
 
 function optionsOf(args: readonly string[]): NodeProcessOptions {
   const parsed = parseNodeOptions({ args, environment: {} });
@@ -55,12 +44,12 @@ async function startInProcess(
   args: readonly string[] = [PATIENT_NODE],
   prepare: (storage: Storage) => Promise<void> = async () => undefined,
 ) {
-  const folder = newFolder();
+  const folder = await newFolder();
   const clock = new SystemClock();
   const points: string[] = [];
   const options = optionsOf([
-    `--data-dir=${folder.dataDir}`,
-    `--admin-token-file=${folder.tokenFile}`,
+    `--data-dir=${dataFolder(folder)}`,
+    `--admin-token-file=${join(folder, "token")}`,
     "--tick-ms=20",
     ...["client", "peer", "http", "admin"].map((port) => `--listen-${port}=127.0.0.1:0`),
     ...args,
@@ -69,9 +58,9 @@ async function startInProcess(
   await prepare(storage);
   const node = new NodeProcess(options, {
     storage,
-    adminToken: new AdminToken({ path: folder.tokenFile }, { clock, logger: SILENT_LOGGER }),
+    adminToken: new AdminToken({ path: join(folder, "token") }, { clock, logger: SILENT_LOGGER }),
     abandoned: new AbandonedClusters(
-      { adminTokenFile: folder.tokenFile, dataDir: folder.dataDir },
+      { adminTokenFile: join(folder, "token"), dataDir: dataFolder(folder) },
       { clock, logger: SILENT_LOGGER },
     ),
     memory: {
@@ -91,7 +80,7 @@ async function startInProcess(
   const addresses = await node.start();
   const admin = new TestClient(addresses.admin);
   const client = new TestClient(addresses.client);
-  cleanups.push(async () => {
+  onTestFinished(async () => {
     admin.close();
     client.close();
     await node.stop();
@@ -190,9 +179,11 @@ describe("identity requests at the same time", () => {
       admin.bootstrap({ ...request, clusterId: "other" }),
       admin.join({ clusterId: "test", nodeId: 2, storeId }),
     ]);
-    await expect
-      .poll(async () => await (await fetch(`http://${http}/metrics`)).text())
-      .toContain('grpc_server_in_flight{port="admin"} 4');
+    await eventually(async () =>
+      expect(await (await fetch(`http://${http}/metrics`)).text()).toContain(
+        'grpc_server_in_flight{port="admin"} 4',
+      ),
+    );
     open();
     const results = await calls;
 
@@ -250,26 +241,27 @@ describe("stopping", () => {
 
   /** A member of a cluster that it cannot reach: its linearizable reads wait. */
   async function startWaitingRead(args: readonly string[]) {
-    const folder = newFolder();
+    const folder = await newFolder();
     const storage = await RocksDbStorage.open({
-      path: folder.dataDir,
+      path: dataFolder(folder),
       persistIn: "thread",
       memoryBudgetBytes: 16 * MIB,
       windowBytesMax: MIB,
     });
     await assignWithoutQuorum(storage);
     await storage.close();
-    const node = await NodeChild.start(folder, { args });
-    cleanups.push(async () => await node.kill("SIGKILL"));
-    const client = new TestClient(node.address("client"));
-    cleanups.push(() => client.close());
+    const node = await startNode({ folder, args });
+    const client = new TestClient(node.addresses.client);
+    onTestFinished(() => client.close());
     const read = client.get("a").then(
       () => "answered",
       () => "failed",
     );
-    await expect
-      .poll(async () => await (await fetch(`http://${node.address("http")}/metrics`)).text())
-      .toContain('grpc_server_in_flight{port="client"} 1');
+    await eventually(async () =>
+      expect(await (await fetch(`http://${node.addresses.http}/metrics`)).text()).toContain(
+        'grpc_server_in_flight{port="client"} 1',
+      ),
+    );
     return { node, read };
   }
 
@@ -279,9 +271,9 @@ describe("stopping", () => {
       "--request-timeout-ms=60000",
     ]);
 
-    expect(await node.kill("SIGTERM")).toEqual({ code: 75, signal: null });
+    expect(await node.stop("SIGTERM")).toEqual({ code: 75, signal: null });
     expect(await read).toBe("failed");
-    expect(node.stderr.join("\n")).toContain("--shutdown-grace-ms");
+    expect(node.logLines.join("\n")).toContain("--shutdown-grace-ms");
   });
 
   it("ends at once at the second signal", async () => {
@@ -289,10 +281,10 @@ describe("stopping", () => {
       "--shutdown-grace-ms=60000",
       "--request-timeout-ms=60000",
     ]);
-    node.child.kill("SIGTERM");
+    node.kill("SIGTERM");
     await node.line("stopping");
 
-    expect(await node.kill("SIGTERM")).toEqual({ code: 75, signal: null });
+    expect(await node.stop("SIGTERM")).toEqual({ code: 75, signal: null });
   });
 });
 

@@ -1,51 +1,40 @@
 import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { connect } from "node:net";
 import { renameSync, writeFileSync } from "node:fs";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
+import {
+  type RaftNodeProcess,
+  type RaftNodeProcessOptions,
+  TOKEN,
+} from "../../support/raft-node-process.ts";
+import { newFolder, startNode } from "../../support/test-members.ts";
+import { join } from "node:path";
 import { TestClient, bootstrap, bytes, leading } from "./grpc-client.ts";
-import { NodeChild, NodeFolder, TOKEN } from "./node-child.ts";
-
-const cleanups: (() => void | Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
-
-function newFolder(): NodeFolder {
-  const folder = new NodeFolder();
-  cleanups.push(() => folder.remove());
-  return folder;
-}
 
 interface StartedNode {
-  readonly node: NodeChild;
+  readonly node: RaftNodeProcess;
   readonly admin: TestClient;
   readonly client: TestClient;
 }
 
-async function start(
-  folder: NodeFolder,
-  options: Parameters<typeof NodeChild.start>[1] = {},
-): Promise<StartedNode> {
-  const node = await NodeChild.start(folder, options);
-  const admin = new TestClient(node.address("admin"));
-  const client = new TestClient(node.address("client"));
-  cleanups.push(async () => {
+async function start(folder: string, options: RaftNodeProcessOptions = {}): Promise<StartedNode> {
+  const node = await startNode({ ...options, folder });
+  const admin = new TestClient(node.addresses.admin);
+  const client = new TestClient(node.addresses.client);
+  onTestFinished(() => {
     admin.close();
     client.close();
-    await node.kill("SIGKILL");
   });
   return { node, admin, client };
 }
 
 async function startBootstrapped(
-  options: Parameters<typeof NodeChild.start>[1] = {},
-): Promise<StartedNode & { readonly folder: NodeFolder }> {
-  const folder = newFolder();
+  options: RaftNodeProcessOptions = {},
+): Promise<StartedNode & { readonly folder: string }> {
+  const folder = await newFolder();
   const started = await start(folder, options);
   await bootstrap(started.admin);
   return { ...started, folder };
@@ -57,7 +46,7 @@ describe("a node process", () => {
     await client.put("a", "1");
     await client.put("b", "2");
 
-    expect(await node.kill("SIGKILL")).toEqual({ code: null, signal: "SIGKILL" });
+    expect(await node.stop("SIGKILL")).toEqual({ code: null, signal: "SIGKILL" });
     const again = await start(folder);
     const status = await leading(again.admin);
 
@@ -71,7 +60,7 @@ describe("a node process", () => {
   });
 
   it("answers only admin and health before it has an identity", async () => {
-    const { admin, client, node } = await start(newFolder());
+    const { admin, client, node } = await start(await newFolder());
 
     const status = await admin.status();
 
@@ -82,12 +71,12 @@ describe("a node process", () => {
     });
     expect(status.storeId).not.toBe("");
     await expect(client.put("a", "1")).rejects.toMatchObject({ code: GRPC_STATUS.UNAVAILABLE });
-    expect((await fetch(`http://${node.address("http")}/readyz`)).status).toBe(503);
-    expect((await fetch(`http://${node.address("http")}/livez`)).status).toBe(200);
+    expect((await fetch(`http://${node.addresses.http}/readyz`)).status).toBe(503);
+    expect((await fetch(`http://${node.addresses.http}/livez`)).status).toBe(200);
   });
 
   it("takes Bootstrap once, and the same again", async () => {
-    const { admin } = await start(newFolder());
+    const { admin } = await start(await newFolder());
     const request = await bootstrap(admin);
 
     await admin.bootstrap(request);
@@ -108,11 +97,11 @@ describe("a node process", () => {
   });
 
   it("keeps a joined identity over SIGKILL and refuses to bootstrap it", async () => {
-    const folder = newFolder();
+    const folder = await newFolder();
     const first = await start(folder);
     const { storeId } = await first.admin.status();
     await first.admin.join({ clusterId: "test", nodeId: 4, storeId });
-    await first.node.kill("SIGKILL");
+    await first.node.stop("SIGKILL");
 
     const { admin } = await start(folder);
 
@@ -123,19 +112,19 @@ describe("a node process", () => {
   });
 
   it.each(["", "wrong-token-0123456789"])("refuses the admin token %j", async (token) => {
-    const { admin } = await start(newFolder());
+    const { admin } = await start(await newFolder());
 
     await expect(admin.status(token)).rejects.toMatchObject({ code: GRPC_STATUS.UNAUTHENTICATED });
   });
 
   it("takes a new admin token without a restart", async () => {
-    const folder = newFolder();
+    const folder = await newFolder();
     const { admin } = await start(folder);
     const other = "another-token-0123456789";
-    writeFileSync(`${folder.tokenFile}.new`, other);
-    renameSync(`${folder.tokenFile}.new`, folder.tokenFile);
+    writeFileSync(join(folder, "token.new"), other);
+    renameSync(join(folder, "token.new"), join(folder, "token"));
 
-    await expect.poll(async () => (await admin.status(other)).version).not.toBe("");
+    await eventually(async () => expect((await admin.status(other)).version).not.toBe(""));
     await expect(admin.status(TOKEN)).rejects.toMatchObject({ code: GRPC_STATUS.UNAUTHENTICATED });
   });
 
@@ -149,7 +138,7 @@ describe("a node process", () => {
     });
     await puts[0];
 
-    const exit = await node.kill("SIGTERM");
+    const exit = await node.stop("SIGTERM");
     const outcomes = await Promise.allSettled(puts);
     const acknowledged = outcomes.flatMap((outcome) =>
       outcome.status === "fulfilled" ? [outcome.value] : [],
@@ -187,13 +176,13 @@ describe("a node process", () => {
         return socket;
       }),
     );
-    cleanups.push(() => sockets.forEach((socket) => void socket.destroy()));
+    onTestFinished(() => sockets.forEach((socket) => void socket.destroy()));
 
     await client.put("a", "1");
 
     expect(await client.get("a")).toBe("1");
     expect((await admin.status()).ready).toBe(true);
-    expect((await fetch(`http://${node.address("http")}/readyz`)).status).toBe(200);
+    expect((await fetch(`http://${node.addresses.http}/readyz`)).status).toBe(200);
     expect(node.child.exitCode).toBeNull();
   });
 
@@ -217,7 +206,7 @@ describe("a node process", () => {
 
     // A call is counted when its answer has left, which its client may see first.
     const text = await eventually(async () => {
-      const metrics = await (await fetch(`http://${node.address("http")}/metrics`)).text();
+      const metrics = await (await fetch(`http://${node.addresses.http}/metrics`)).text();
       expect(metrics).toContain('grpc_method="Put",grpc_code="OK"} 1');
       return metrics;
     });

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { LEASE_NUMBER_KEY, REVISION_KEY } from "../../../src/state-machine/kv/rows/layout.ts";
 import { encodeLeaseNumber } from "../../../src/state-machine/kv/rows/lease-rows.ts";
 import { encodeRevision } from "../../../src/state-machine/kv/rows/stored-state.ts";
@@ -13,7 +13,7 @@ import {
 } from "../../../src/transport/stream-codec.ts";
 import { NOTHING } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { startCluster } from "../../support/test-members.ts";
 
 /** The numbers just below this limit are also too large for a signed 32-bit integer. */
 const LIMIT: number = 2 ** 32;
@@ -38,8 +38,7 @@ async function age(path: string, count: number): Promise<void> {
 }
 
 it("serves a cluster whose index, term, revision and lease number pass 2^32", async () => {
-  const cluster = await RaftCluster.bootstrap();
-  onTestFinished(() => cluster.close());
+  const cluster = await startCluster();
   const send = (nodeId: number, path: string, request: object): Promise<Response> =>
     fetch(`http://${cluster.node(nodeId).addresses.client}/v3/${path}`, {
       method: "POST",

@@ -7,6 +7,7 @@ import { TestClient } from "./grpc-client.ts";
 
 /** False if it is refused. */
 export async function recover(node: RaftNodeProcess, change: object = {}): Promise<boolean> {
+  node.expectExit();
   return await isAccepted(node, ADMIN.Recover, change);
 }
 
@@ -45,6 +46,9 @@ export async function followRestarts(
   nodes: RaftCluster,
   nodeIds: readonly number[],
 ): Promise<void> {
+  for (const nodeId of nodeIds) {
+    nodes.node(nodeId).expectExit();
+  }
   await nodes.until(`nodes ${nodeIds.join(", ")} have stopped`, async () =>
     nodeIds.every((nodeId) => {
       const { child, logLines } = nodes.node(nodeId);

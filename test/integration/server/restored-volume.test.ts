@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
@@ -10,19 +10,19 @@ import { laterSnapshot } from "../../../src/snapshot-files/later-snapshot.ts";
 import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
 import type { Snapshot } from "../../../src/snapshot-files/snapshot.ts";
 import { KvDriver, put } from "../../support/kv-driver.ts";
+import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { dataFolder, newFolder, spawnNode, startNode } from "../../support/test-members.ts";
 import { bootstrap, TestClient } from "./grpc-client.ts";
-import { NodeChild, NodeFolder } from "./node-child.ts";
 
 const SIGNAL = new AbortController().signal;
 
 describe("a volume with a restored snapshot", () => {
-  let folder: NodeFolder;
+  let folder: string;
   let file: string;
-  const open: (() => unknown)[] = [];
 
   beforeEach(async () => {
-    folder = new NodeFolder();
-    file = join(folder.path, "snapshot");
+    folder = await newFolder();
+    file = join(folder, "snapshot");
     const kv = new KvDriver();
     await kv.apply(put("a", "1"), put("a", "2"), { type: "compact", revision: 2 });
     await kv.apply(...Array.from({ length: 3000 }, (_, at) => put(`many/${at}`, "x")));
@@ -40,30 +40,21 @@ describe("a volume with a restored snapshot", () => {
     await writeFile(file, Buffer.concat(pieces));
   });
 
-  afterEach(async () => {
-    for (const close of open.splice(0)) {
-      await close();
-    }
-    folder.remove();
-  });
-
-  async function startNode(
-    ...args: readonly string[]
-  ): Promise<{ readonly admin: TestClient; readonly kv: TestClient }> {
-    const node = await NodeChild.start(folder, { args });
-    const admin = new TestClient(node.address("admin"));
-    const kv = new TestClient(node.address("client"));
-    open.push(
-      () => admin.close(),
-      () => kv.close(),
-      () => node.kill("SIGKILL"),
-    );
-    return { admin, kv };
+  async function startClients(...args: readonly string[]): Promise<{
+    readonly node: RaftNodeProcess;
+    readonly admin: TestClient;
+    readonly kv: TestClient;
+  }> {
+    const node = await startNode({ folder, args });
+    const admin = new TestClient(node.addresses.admin);
+    const kv = new TestClient(node.addresses.client);
+    onTestFinished(() => [admin, kv].forEach((client) => client.close()));
+    return { node, admin, kv };
   }
 
   it("begins a new cluster, which uses the formats of the old one, and joins none", async () => {
-    await restoreVolume(folder.dataDir, { snapshot: await openSnapshot(file), signal: SIGNAL });
-    const { admin, kv } = await startNode();
+    await restoreVolume(dataFolder(folder), { snapshot: await openSnapshot(file), signal: SIGNAL });
+    const { admin, kv } = await startClients();
     const { storeId } = await admin.status();
 
     await expect(admin.join({ clusterId: "test", nodeId: 2, storeId })).rejects.toMatchObject({
@@ -78,9 +69,9 @@ describe("a volume with a restored snapshot", () => {
   });
 
   it("is not taken by another state machine than the key-value store", async () => {
-    await restoreVolume(folder.dataDir, { snapshot: await openSnapshot(file), signal: SIGNAL });
+    await restoreVolume(dataFolder(folder), { snapshot: await openSnapshot(file), signal: SIGNAL });
     const counter = fileURLToPath(new URL("counter-machine.mjs", import.meta.url));
-    const { admin } = await startNode(`--state-machine=${counter}`);
+    const { admin } = await startClients(`--state-machine=${counter}`);
 
     await expect(bootstrap(admin)).rejects.toMatchObject({
       code: RPC_CODE.FAILED_PRECONDITION,
@@ -91,20 +82,17 @@ describe("a volume with a restored snapshot", () => {
 
   it("is not started before the restore is finished, and the next one begins anew", async () => {
     const snapshot = await openSnapshot(file);
-    await mkdir(folder.dataDir);
-    await writeFile(join(folder.dataDir, "unfinished-restore"), "");
-    await writeFile(join(folder.dataDir, "000004.log"), "half");
+    await mkdir(dataFolder(folder));
+    await writeFile(join(dataFolder(folder), "unfinished-restore"), "");
+    await writeFile(join(dataFolder(folder), "000004.log"), "half");
 
-    const node = NodeChild.spawn([
-      `--data-dir=${folder.dataDir}`,
-      `--admin-token-file=${folder.tokenFile}`,
-    ]);
+    const node = await spawnNode({ folder });
     expect(await node.exited).toMatchObject({ code: 78 });
-    expect(node.stderr.join("\n")).toContain("was not finished: run raftctl snapshot restore");
+    expect(node.logLines.join("\n")).toContain("was not finished: run raftctl snapshot restore");
 
     const later = laterSnapshot(snapshot, { later: 1_000_000 });
-    await restoreVolume(folder.dataDir, { snapshot: later, signal: SIGNAL });
-    const { admin, kv } = await startNode();
+    await restoreVolume(dataFolder(folder), { snapshot: later, signal: SIGNAL });
+    const { admin, kv } = await startClients();
     await bootstrap(admin);
     expect(await kv.get("many/2999")).toBe("x");
     expect((await kv.put("b", "")).header?.revision).toBe(1_003_004);
@@ -121,55 +109,55 @@ describe("a volume with a restored snapshot", () => {
         },
       });
 
-    const restored = restoreVolume(folder.dataDir, {
+    const restored = restoreVolume(dataFolder(folder), {
       snapshot: { ...snapshot, stageTo },
       signal: interrupted.signal,
     });
 
     await expect(restored).rejects.toThrow("stopped by SIGINT");
-    expect(await readdir(folder.dataDir)).toEqual([]);
+    expect(await readdir(dataFolder(folder))).toEqual([]);
   });
 
   it("is left alone by a second restore while the first one runs", async () => {
     const snapshot = await openSnapshot(file);
     const stageTo: Snapshot["stageTo"] = async (stage) => {
       const lost = await snapshot.stageTo(stage);
-      const second = restoreVolume(folder.dataDir, { snapshot, signal: SIGNAL });
+      const second = restoreVolume(dataFolder(folder), { snapshot, signal: SIGNAL });
       await expect(second).rejects.toThrow("another process has it open");
       return lost;
     };
 
-    await restoreVolume(folder.dataDir, { snapshot: { ...snapshot, stageTo }, signal: SIGNAL });
+    await restoreVolume(dataFolder(folder), { snapshot: { ...snapshot, stageTo }, signal: SIGNAL });
 
-    const { admin, kv } = await startNode();
+    const { admin, kv } = await startClients();
     await bootstrap(admin);
     expect(await kv.get("many/2999")).toBe("x");
   });
 
   it("is left as it is by the same restore, until a cluster has begun with it", async () => {
     const request = { snapshot: await openSnapshot(file), signal: SIGNAL };
-    await restoreVolume(folder.dataDir, request);
+    await restoreVolume(dataFolder(folder), request);
 
-    await restoreVolume(folder.dataDir, request);
-    const { admin, kv } = await startNode();
+    await restoreVolume(dataFolder(folder), request);
+    const { node, admin, kv } = await startClients();
     await bootstrap(admin);
     expect(await kv.get("a")).toBe("2");
-    await open.pop()?.();
+    await node.stop();
 
-    await expect(restoreVolume(folder.dataDir, request)).rejects.toThrow("is not empty");
+    await expect(restoreVolume(dataFolder(folder), request)).rejects.toThrow("is not empty");
   });
 
   it("is never written over other data", async () => {
     const request = { snapshot: await openSnapshot(file), signal: SIGNAL };
-    await mkdir(join(folder.dataDir, "lost+found"), { recursive: true });
-    await restoreVolume(folder.dataDir, request);
+    await mkdir(join(dataFolder(folder), "lost+found"), { recursive: true });
+    await restoreVolume(dataFolder(folder), request);
 
     const other = { ...request, snapshot: laterSnapshot(request.snapshot, { later: 1 }) };
-    await expect(restoreVolume(folder.dataDir, other)).rejects.toThrow("is not empty");
-    await rm(folder.dataDir, { recursive: true });
-    await mkdir(folder.dataDir);
-    await writeFile(join(folder.dataDir, "notes"), "");
-    await expect(restoreVolume(folder.dataDir, request)).rejects.toThrow("is not empty");
-    expect(await readdir(folder.dataDir)).toEqual(["notes"]);
+    await expect(restoreVolume(dataFolder(folder), other)).rejects.toThrow("is not empty");
+    await rm(dataFolder(folder), { recursive: true });
+    await mkdir(dataFolder(folder));
+    await writeFile(join(dataFolder(folder), "notes"), "");
+    await expect(restoreVolume(dataFolder(folder), request)).rejects.toThrow("is not empty");
+    expect(await readdir(dataFolder(folder))).toEqual(["notes"]);
   });
 });

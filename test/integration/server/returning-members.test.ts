@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { putKey } from "../../support/raft-node-process.ts";
 import {
   followRestarts,
@@ -27,9 +27,7 @@ afterEach(async () => {
 });
 
 async function startThree(): Promise<RaftCluster> {
-  cluster = await RaftCluster.bootstrap({ tickMs: 10 });
-  await cluster.add(2);
-  await cluster.add(3);
+  cluster = await RaftCluster.bootstrap({ size: 3, elections: USUAL_ELECTIONS, tickMs: 10 });
   await cluster.put(1, "before", "value");
   return cluster;
 }
@@ -160,6 +158,6 @@ describe("members of a cluster that was replaced while they were away", () => {
     await tell([]);
     await followRestarts(nodes, OLD);
     await nodes.put(1, "after", "value");
-    expect(await nodes.get(1, "before")).toBe("value");
+    expect(await nodes.getStale(1, "before")).toBe("value");
   });
 });

@@ -1,47 +1,39 @@
-import { spawnSync } from "node:child_process";
+import { spawnSync, type SpawnSyncReturns, type StdioOptions } from "node:child_process";
 import { closeSync, openSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { HAS_COMPILED_BINDING } from "../../support/compiled-binding.ts";
 import { commandOf } from "../../support/programs.ts";
+import type { RaftNodeProcessOptions } from "../../support/raft-node-process.ts";
+import { dataFolder, newFolder, spawnNode, startNode } from "../../support/test-members.ts";
 import { TestClient, bootstrap, leading } from "./grpc-client.ts";
-import { NodeChild, NodeFolder } from "./node-child.ts";
-
-const cleanups: (() => void | Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
-
-function newFolder(): NodeFolder {
-  const folder = new NodeFolder();
-  cleanups.push(() => folder.remove());
-  return folder;
-}
-
-function argsOf(folder: NodeFolder): string[] {
-  return [
-    `--data-dir=${folder.dataDir}`,
-    `--admin-token-file=${folder.tokenFile}`,
-    ...["client", "peer", "http", "admin"].map((port) => `--listen-${port}=127.0.0.1:0`),
-  ];
-}
 
 async function startFailing(
-  args: readonly string[],
-  environment: Readonly<Record<string, string>> = {},
+  options: RaftNodeProcessOptions,
 ): Promise<{ readonly code: number | null; readonly text: string }> {
-  const node = NodeChild.spawn(args, environment);
-  cleanups.push(async () => await node.kill("SIGKILL"));
+  const node = await spawnNode(options);
   const { code } = await node.exited;
-  return { code, text: node.stderr.join("\n") };
+  return { code, text: node.logLines.join("\n") };
+}
+
+/** Returns the folder of a member that was killed after it had begun a cluster. */
+async function usedFolder(): Promise<string> {
+  const node = await startNode();
+  await node.lead();
+  await node.stop();
+  return node.folder;
+}
+
+/** Runs the program without the options and the pipe for its log that a test's members get. */
+function runBare(args: readonly string[], stdio: StdioOptions = "pipe"): SpawnSyncReturns<string> {
+  const [program, ...first] = commandOf("raft-node");
+  return spawnSync(program, [...first, ...args], { stdio, encoding: "utf8" });
 }
 
 describe("a node process that cannot start", () => {
-  it("names every wrong option and ends with 64", async () => {
-    const { code, text } = await startFailing(["--tick-ms=0", "--bogus"]);
+  it("names every wrong option and ends with 64", () => {
+    const { status: code, stderr: text } = runBare(["--tick-ms=0", "--bogus"]);
 
     expect(code).toBe(64);
     for (const part of [
@@ -54,28 +46,19 @@ describe("a node process that cannot start", () => {
     }
   });
 
-  it.each([
-    [
-      "a missing token file",
-      (folder: NodeFolder) =>
-        [...argsOf(folder).slice(1), `--data-dir=${folder.dataDir}`].map((arg) =>
-          arg.startsWith("--admin") ? "--admin-token-file=/no/such/file" : arg,
-        ),
-      "/no/such/file",
-    ],
-  ])("says so for %s and ends with 78", async (_name, args, part) => {
-    const { code, text } = await startFailing(args(newFolder()));
+  it("says so for a missing token file and ends with 78", async () => {
+    const { code, text } = await startFailing({ args: ["--admin-token-file=/no/such/file"] });
 
     expect(code).toBe(78);
-    expect(text).toContain(part);
+    expect(text).toContain("/no/such/file");
   });
 
   it.skipIf(process.platform !== "linux" || process.arch !== "x64" || HAS_COMPILED_BINDING)(
     "says what the processor lacks, and how to build for it, and ends with 78 (needs the prebuilt RocksDB)",
     async () => {
-      const folder = newFolder();
-      const cpuInfo = join(folder.path, "cpuinfo");
-      const preload = join(folder.path, "old-processor.cjs");
+      const folder = await newFolder();
+      const cpuInfo = join(folder, "cpuinfo");
+      const preload = join(folder, "old-processor.cjs");
       writeFileSync(cpuInfo, "processor\t: 0\nflags\t\t: fpu sse4_2 avx\n");
       writeFileSync(
         preload,
@@ -86,8 +69,10 @@ describe("a node process that cannot start", () => {
         require("node:module").syncBuiltinESMExports();`,
       );
 
-      const { code, text } = await startFailing(argsOf(folder), {
-        NODE_OPTIONS: `--require=${preload}`,
+      const { code, text } = await startFailing({
+        environment: {
+          NODE_OPTIONS: `--require=${preload}`,
+        },
       });
 
       expect(code).toBe(78);
@@ -97,39 +82,33 @@ describe("a node process that cannot start", () => {
   );
 
   it("ends with 69 where a port is taken", async () => {
-    const folder = newFolder();
     const holder = createServer();
     await new Promise<void>((resolve) => holder.listen(0, "127.0.0.1", resolve));
-    cleanups.push(() => void holder.close());
+    onTestFinished(() => void holder.close());
     const address = holder.address();
     const port = typeof address === "object" ? address?.port : 0;
 
-    const { code, text } = await startFailing(
-      argsOf(folder).map((arg) =>
-        arg.startsWith("--listen-client") ? `--listen-client=127.0.0.1:${port}` : arg,
-      ),
-    );
+    const { code, text } = await startFailing({ listen: { client: `127.0.0.1:${port}` } });
 
     expect(code).toBe(69);
     expect(text).toContain("the address is in use");
   });
 
   it("ends with 74 where another process has the database open", async () => {
-    const folder = newFolder();
-    const first = await NodeChild.start(folder);
-    cleanups.push(async () => await first.kill("SIGKILL"));
+    const folder = await newFolder();
+    await startNode({ folder });
 
-    const { code, text } = await startFailing(argsOf(folder));
+    const { code, text } = await startFailing({ folder });
 
     expect(code).toBe(74);
     expect(text).toContain("another process");
   });
 
   it("ends with 74 where the data folder is a file", async () => {
-    const folder = newFolder();
-    writeFileSync(folder.dataDir, "");
+    const folder = await newFolder();
+    writeFileSync(dataFolder(folder), "");
 
-    const { code, text } = await startFailing(argsOf(folder));
+    const { code, text } = await startFailing({ folder });
 
     expect(code).toBe(74);
     expect(text).toContain("must be a folder that this user may read and write");
@@ -137,16 +116,18 @@ describe("a node process that cannot start", () => {
 
   it.skipIf(process.platform !== "linux")(
     "ends with 74 where neither its data nor its log can be written (needs Linux)",
-    () => {
-      const folder = newFolder();
-      writeFileSync(folder.dataDir, "");
-      const [program, ...first] = commandOf("raft-node");
+    async () => {
+      const folder = await newFolder();
+      writeFileSync(dataFolder(folder), "");
       const fullDisk = openSync("/dev/full", "w");
-      cleanups.push(() => closeSync(fullDisk));
+      onTestFinished(() => closeSync(fullDisk));
 
-      const { status } = spawnSync(program, [...first, ...argsOf(folder)], {
-        stdio: ["ignore", fullDisk, fullDisk],
-      });
+      const args = [
+        `--data-dir=${dataFolder(folder)}`,
+        `--admin-token-file=${join(folder, "token")}`,
+        ...["client", "peer", "http", "admin"].map((port) => `--listen-${port}=127.0.0.1:0`),
+      ];
+      const { status } = runBare(args, ["ignore", fullDisk, fullDisk]);
 
       expect(status).toBe(74);
     },
@@ -156,27 +137,22 @@ describe("a node process that cannot start", () => {
     ["throws", "throw new Error('module is broken')", "module is broken"],
     ["exports nothing", "export const x = 1", "createStateMachine"],
   ])("ends with 78 where the state machine's module %s", async (_name, source, part) => {
-    const folder = newFolder();
-    const module = join(folder.path, "machine.mjs");
+    const folder = await newFolder();
+    const module = join(folder, "machine.mjs");
     writeFileSync(module, source);
 
-    const { code, text } = await startFailing([...argsOf(folder), `--state-machine=${module}`]);
+    const { code, text } = await startFailing({ folder, args: [`--state-machine=${module}`] });
 
     expect(code).toBe(78);
     expect(text).toContain(part);
   });
 
   it("ends with 78 where a member's module gives no state machine", async () => {
-    const folder = newFolder();
-    const first = await NodeChild.start(folder);
-    const admin = new TestClient(first.address("admin"));
-    await bootstrap(admin);
-    admin.close();
-    await first.kill("SIGKILL");
-    const module = join(folder.path, "machine.mjs");
+    const folder = await usedFolder();
+    const module = join(folder, "machine.mjs");
     writeFileSync(module, "export const createStateMachine = () => ({})");
 
-    const { code, text } = await startFailing([...argsOf(folder), `--state-machine=${module}`]);
+    const { code, text } = await startFailing({ folder, args: [`--state-machine=${module}`] });
 
     expect(code).toBe(78);
     expect(text).toContain("methods");
@@ -185,19 +161,14 @@ describe("a node process that cannot start", () => {
 
 describe("a node process on damaged data", () => {
   it("ends with 74 and names the file", async () => {
-    const folder = newFolder();
-    const first = await NodeChild.start(folder);
-    const admin = new TestClient(first.address("admin"));
-    await bootstrap(admin);
-    admin.close();
-    await first.kill("SIGKILL");
-    const manifest = readdirSync(folder.dataDir).find((name) => name.startsWith("MANIFEST"));
-    const path = join(folder.dataDir, manifest ?? "");
+    const folder = await usedFolder();
+    const manifest = readdirSync(dataFolder(folder)).find((name) => name.startsWith("MANIFEST"));
+    const path = join(dataFolder(folder), manifest ?? "");
     const bytes = readFileSync(path);
     bytes.fill(0x55, 20, 60);
     writeFileSync(path, bytes);
 
-    const { code, text } = await startFailing(argsOf(folder));
+    const { code, text } = await startFailing({ folder });
 
     expect(code).toBe(74);
     expect(text).toContain("MANIFEST");
@@ -208,9 +179,8 @@ describe("a node process with little memory", () => {
   it.skipIf("execve" in process)(
     "says how to start it where Node.js cannot restart itself (needs a Node.js before 22.15)",
     async () => {
-      const folder = newFolder();
-      const node = await NodeChild.start(folder, { args: ["--memory-limit-mb=256"] });
-      cleanups.push(async () => await node.kill("SIGKILL"));
+      const folder = await newFolder();
+      const node = await startNode({ folder, args: ["--memory-limit-mb=256"] });
 
       const warning = await node.line("the heap may outgrow the memory limit");
 
@@ -221,9 +191,8 @@ describe("a node process with little memory", () => {
   it.runIf("execve" in process)(
     "restarts itself with a heap that fits (needs Node.js 22.15)",
     async () => {
-      const folder = newFolder();
-      const node = await NodeChild.start(folder, { args: ["--memory-limit-mb=256"] });
-      cleanups.push(async () => await node.kill("SIGKILL"));
+      const folder = await newFolder();
+      const node = await startNode({ folder, args: ["--memory-limit-mb=256"] });
 
       const opened = await node.line("opened");
 
@@ -244,21 +213,19 @@ describe("a named crash point", () => {
     ["after-bootstrap-durable", "during"],
     ["before-bootstrap-answer", "during"],
   ])("kills at %s, and bootstrapping again gives one cluster", async (point, when) => {
-    const folder = newFolder();
-    const crashing = NodeChild.spawn(argsOf(folder), { RAFT_CRASH_AT: point });
-    cleanups.push(async () => await crashing.kill("SIGKILL"));
+    const folder = await newFolder();
+    const crashing = await spawnNode({ folder, environment: { RAFT_CRASH_AT: point } });
     if (when === "during") {
       await crashing.line("listening");
-      const admin = new TestClient(crashing.address("admin"));
+      const admin = new TestClient(crashing.addresses.admin);
       await expect(bootstrap(admin)).rejects.toThrow();
       admin.close();
     }
     expect(await crashing.exited).toEqual({ code: null, signal: "SIGKILL" });
 
-    const node = await NodeChild.start(folder);
-    cleanups.push(async () => await node.kill("SIGKILL"));
-    const admin = new TestClient(node.address("admin"));
-    cleanups.push(() => admin.close());
+    const node = await startNode({ folder });
+    const admin = new TestClient(node.addresses.admin);
+    onTestFinished(() => admin.close());
     await bootstrap(admin);
 
     expect(await leading(admin)).toMatchObject({ clusterId: "test", nodeId: 1, highestNodeId: 1 });

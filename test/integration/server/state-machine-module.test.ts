@@ -2,30 +2,22 @@ import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { CLIENT } from "../../../src/gen/methods.ts";
 import type { raft } from "../../../src/gen/proto.js";
+import { newFolder, startNode } from "../../support/test-members.ts";
 import { TestClient, bootstrap, bytes, leading, text } from "./grpc-client.ts";
-import { NodeChild, NodeFolder } from "./node-child.ts";
 
 const MODULE = fileURLToPath(new URL("counter-machine.mjs", import.meta.url));
 const ARGS = [`--state-machine=${MODULE}`, "--state-machine-option=step=5"];
 
-const cleanups: (() => void | Promise<unknown>)[] = [];
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) {
-    await cleanup();
-  }
-});
-
-async function start(folder: NodeFolder, args: readonly string[] = ARGS) {
-  const node = await NodeChild.start(folder, { args });
-  const admin = new TestClient(node.address("admin"));
-  const client = new TestClient(node.address("client"));
-  cleanups.push(async () => {
+async function start(folder: string, args: readonly string[] = ARGS) {
+  const node = await startNode({ folder, args });
+  const admin = new TestClient(node.addresses.admin);
+  const client = new TestClient(node.addresses.client);
+  onTestFinished(() => {
     admin.close();
     client.close();
-    await node.kill("SIGKILL");
   });
   const propose = async (command: string) =>
     await client.unary(CLIENT.Propose, { data: bytes(command) });
@@ -36,14 +28,13 @@ async function start(folder: NodeFolder, args: readonly string[] = ARGS) {
 
 describe("a state machine from a module", () => {
   it("is replicated like the default one, and survives SIGKILL", async () => {
-    const folder = new NodeFolder();
-    cleanups.push(() => folder.remove());
+    const folder = await newFolder();
     const first = await start(folder);
     await bootstrap(first.admin);
 
     const answer = await first.propose("add");
     await first.propose("add");
-    await first.node.kill("SIGKILL");
+    await first.node.stop("SIGKILL");
     const second = await start(folder);
     await leading(second.admin);
 
@@ -54,9 +45,8 @@ describe("a state machine from a module", () => {
   });
 
   it("keeps running if a callback uses the rows after its command", async () => {
-    const folder = new NodeFolder();
-    cleanups.push(() => folder.remove());
-    const module = join(folder.path, "late.mjs");
+    const folder = await newFolder();
+    const module = join(folder, "late.mjs");
     writeFileSync(
       module,
       `export const apply = (_command, rows) => void setTimeout(() => rows.put("late", 1));
@@ -74,8 +64,7 @@ describe("a state machine from a module", () => {
   });
 
   it("rejects in its own words and leaves the etcd API away", async () => {
-    const folder = new NodeFolder();
-    cleanups.push(() => folder.remove());
+    const folder = await newFolder();
     const { admin, client, propose } = await start(folder);
     await bootstrap(admin);
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { putKey, range } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -20,9 +20,7 @@ beforeAll(async () => {
   const pair = await authority.issue();
   const tlsDir = join(folder, "tls");
   await writeCertificates(tlsDir, { pair, trusted: [authority] });
-  cluster = await RaftCluster.bootstrap({ args: [`--tls-dir=${tlsDir}`], isDirect: true });
-  await cluster.add(2);
-  await cluster.add(3);
+  cluster = await RaftCluster.bootstrap({ size: 3, args: [`--tls-dir=${tlsDir}`], isDirect: true });
   for (const id of NODES) {
     // Valid whatever the node demands.
     cluster.node(id).tls = tlsOptions(authority, pair);
@@ -94,6 +92,7 @@ it("changes from plaintext to TLS and back under writes, and loses none", async 
 it("goes on by TLS alone after every member was started again", async () => {
   await tellAll(PeerMode.PEERS_PREFER);
   await tellAll(PeerMode.PEERS_REQUIRE);
+  cluster.elections = USUAL_ELECTIONS;
   for (const id of NODES) {
     const { tls } = cluster.node(id);
     await cluster.kill(id);

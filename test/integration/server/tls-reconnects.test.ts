@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect, createSecureContext, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -22,12 +22,12 @@ beforeAll(async () => {
   await writeCertificates(tlsDir, { pair: await authority.issue(), trusted: [authority] });
   // An election after two seconds, which a thousand handshakes at once would take together.
   cluster = await RaftCluster.bootstrap({
+    size: 3,
+    elections: USUAL_ELECTIONS,
     tickMs: 40,
     args: [`--tls-dir=${tlsDir}`],
     isDirect: true,
   });
-  await cluster.add(2);
-  await cluster.add(3);
   for (let count = 0; count < 2; count += 1) {
     busy.push(spawn(process.execPath, ["--eval", "for (;;);"], { stdio: "ignore" }));
   }

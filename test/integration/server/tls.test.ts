@@ -81,14 +81,11 @@ beforeAll(async () => {
   const pair = await authority.issue();
   await writeCertificates(join(folder, "tls"), { pair, trusted: [authority] });
   node = await start();
-  await node.bootstrap();
-  await eventually(async () => expect((await node.status()).ready).toBe(true));
+  await node.lead();
 });
 
 afterAll(async () => {
-  node.kill();
-  await node.exited;
-  await node.removeFolder();
+  await node.close();
 });
 
 describe("the client port", () => {
@@ -329,8 +326,7 @@ it("demands after a restart what it demanded before, and serves probes in plaint
   const member = await authority.issue();
   node.tls = tlsOptions(authority, member);
   await tell(node, { ...OPEN, client: ClientMode.CLIENT_REQUIRE, peers: PeerMode.PEERS_REQUIRE });
-  node.kill();
-  await node.exited;
+  await node.stop();
 
   node = await start();
 

@@ -1,12 +1,7 @@
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { poll } from "../../support/poll.ts";
-import { RaftNodeProcess, type RaftNodeProcessOptions } from "../../support/raft-node-process.ts";
-
-async function start(options: RaftNodeProcessOptions = {}): Promise<RaftNodeProcess> {
-  const node = await RaftNodeProcess.start(options);
-  onTestFinished(() => node.close());
-  return node;
-}
+import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { startNode } from "../../support/test-members.ts";
 
 async function expectWaitsToGoOn(node: RaftNodeProcess): Promise<void> {
   await node.exited;
@@ -16,7 +11,7 @@ async function expectWaitsToGoOn(node: RaftNodeProcess): Promise<void> {
 
 describe("the exit of a member in a test", () => {
   it("ends a wait with the member's log if nobody asked for it", async () => {
-    const node = await start();
+    const node = await startNode();
     node.kill("SIGCONT");
     const wait = poll("what never happens", () => false);
     process.kill(node.pid, "SIGKILL");
@@ -24,7 +19,7 @@ describe("the exit of a member in a test", () => {
   });
 
   it("does not end the waits of later tests once the member is closed", async () => {
-    const node = await start();
+    const node = await startNode();
     process.kill(node.pid, "SIGKILL");
     await node.exited;
     await node.close();
@@ -32,20 +27,20 @@ describe("the exit of a member in a test", () => {
   });
 
   it("ends no wait after a kill", async () => {
-    const node = await start();
+    const node = await startNode();
     node.kill("SIGTERM");
     await expectWaitsToGoOn(node);
   });
 
   it("ends no wait if it was announced", async () => {
-    const node = await start();
+    const node = await startNode();
     node.expectExit();
     process.kill(node.pid, "SIGKILL");
     await expectWaitsToGoOn(node);
   });
 
   it("ends no wait at a crash point", async () => {
-    const node = await start({ environment: { RAFT_CRASH_AT: "before-close" } });
+    const node = await startNode({ environment: { RAFT_CRASH_AT: "before-close" } });
     process.kill(node.pid, "SIGTERM");
     expect(await node.exited).toEqual({ code: null, signal: "SIGKILL" });
     await expectWaitsToGoOn(node);

@@ -1,14 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { expect, it } from "vitest";
-import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
+import { CODE, startProbed } from "../bad-input/bad-input-node.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { newFolder } from "../../support/test-members.ts";
 
 const VOLUME_MIB = 1024;
 /** One after the other would wait a thousand times for the CPU on a busy machine. */
 const WRITERS = 8;
 
 it("most of a volume of a gibibyte holds values when writes are refused", async () => {
-  const node = await ServingNode.startLeading(await newFolder(), {
+  const node = await startProbed(await newFolder(), {
     args: [`--disk-limit-mb=${VOLUME_MIB}`],
   });
 

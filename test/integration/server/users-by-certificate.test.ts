@@ -8,8 +8,9 @@ import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
 import { eventually } from "../../support/eventually.ts";
-import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
+import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
+import { newFolder, startNode } from "../../support/test-members.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
 import { UserManager } from "../../support/user-client.ts";
 import { WatchClient } from "../../support/watch-client.ts";
@@ -23,7 +24,7 @@ async function start(): Promise<{
   readonly cluster: TestCa;
   readonly clients: TestCa;
 }> {
-  const folder = await createNodeFolder();
+  const folder = await newFolder();
   const cluster = await TestCa.create("cluster");
   const clients = await TestCa.create("clients");
   await writeCertificates(join(folder, "tls"), {
@@ -31,16 +32,10 @@ async function start(): Promise<{
     trusted: [cluster],
     clientAuthorities: [clients],
   });
-  const node = await RaftNodeProcess.spawn({
+  const node = await startNode({
     folder,
     args: [`--tls-dir=${join(folder, "tls")}`],
   });
-  onTestFinished(async () => {
-    node.kill();
-    await node.exited;
-    await node.removeFolder();
-  });
-  expect(await node.listening()).toBe(true);
   await node.bootstrap();
   const policy = { client: "Require", clientCertificates: "Optional", peers: "Off" } as const;
   await eventually(async () => expect(await tellPolicy(node, policy)).toBe(true));

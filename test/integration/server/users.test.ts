@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AUTH, CLUSTER, KV, LOCK, MAINTENANCE } from "../../../src/gen/methods.ts";
 import { authpb, etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { poll } from "../../support/poll.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import { bytes, type TestMethod, TestClient, text } from "./grpc-client.ts";
 
@@ -26,7 +27,7 @@ async function call<Request, Response>(
 ): Promise<Response> {
   const token = user === null ? undefined : tokens.get(user);
   const options = token === undefined ? {} : { token };
-  for (;;) {
+  return await poll(`${method.path} is answered`, async () => {
     try {
       return await clients[at]!.unary(method, request, options);
     } catch (error) {
@@ -38,8 +39,9 @@ async function call<Request, Response>(
       if (code !== UNAVAILABLE && !isUnknown && !isEarly) {
         throw error;
       }
+      return null;
     }
-  }
+  });
 }
 
 async function put(user: string | null, key: string, at = 0): Promise<unknown> {
@@ -67,9 +69,7 @@ async function revoke(role: string, key: string, rangeEnd: string): Promise<void
 }
 
 beforeAll(async () => {
-  cluster = await RaftCluster.bootstrap({ keepsClientPorts: true });
-  await cluster.add(2);
-  await cluster.add(3);
+  cluster = await RaftCluster.bootstrap({ size: 3, keepsClientPorts: true });
   clients = [1, 2, 3].map((id) => new TestClient(cluster.node(id).addresses.client));
   for (const name of ["root", "ann"]) {
     await call(null, AUTH.UserAdd, { name, password: `${name}'s` });
@@ -232,6 +232,7 @@ describe("the users of a cluster", () => {
   });
 
   it("are the same after the leader is killed and all members have restarted", async () => {
+    cluster.elections = USUAL_ELECTIONS;
     await cluster.kill(await cluster.leader());
     for (const id of [1, 2, 3]) {
       if (cluster.nodes.has(id)) {

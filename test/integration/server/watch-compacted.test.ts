@@ -3,18 +3,14 @@ import { etcdserverpb } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { RaftCluster, STEADY_ELECTIONS, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 
 const NODES = [1, 2, 3];
-/** Steady until the restart, because a write that is sent twice would shift the revisions. */
-const elections = [...STEADY_ELECTIONS];
 let cluster: RaftCluster;
 
 beforeAll(async () => {
-  cluster = await RaftCluster.bootstrap({ elections });
-  await cluster.add(2);
-  await cluster.add(3);
+  cluster = await RaftCluster.bootstrap({ size: 3 });
 });
 
 afterAll(async () => {
@@ -46,16 +42,12 @@ it("watches on ranges that have not changed continue after a compaction and a re
   // A member that restarts between the cluster's first compaction and its sweep has no record of
   // earlier deletions yet, so it rightly answers "compacted". All members therefore sweep first.
   await cluster.put(leader, "swept", "1");
-  for (const nodeId of NODES) {
-    await cluster.until(`node ${nodeId} has applied the sweep`, async () => {
-      return (await cluster.get(nodeId, "swept")) === "1";
-    });
-  }
+  await cluster.allApplied();
   for (const nodeId of NODES) {
     await cluster.kill(nodeId);
   }
   // The restarted members need an election.
-  elections.splice(0, elections.length, ...USUAL_ELECTIONS);
+  cluster.elections = USUAL_ELECTIONS;
   await Promise.all(NODES.map(async (nodeId) => await cluster.start(nodeId)));
   // The comparison keeps a repeated attempt from writing a second revision.
   const key = Buffer.from("quiet/a");
@@ -75,7 +67,7 @@ it("watches on ranges that have not changed continue after a compaction and a re
   for (const nodeId of NODES) {
     await cluster.until(`node ${nodeId} has the last put`, async () => {
       // The client port of a member that has just started may still be closed.
-      return (await cluster.get(nodeId, "quiet/a").catch(() => null)) === "2";
+      return (await cluster.getStale(nodeId, "quiet/a").catch(() => null)) === "2";
     });
     const client = WatchClient.connect(cluster.node(nodeId).addresses.client);
     client.create({ key: "quiet/", rangeEnd: "quiet0", startRevision: 4 });

@@ -5,9 +5,10 @@ import { planMemory } from "../../../src/process/memory/memory-plan.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { memoryMib } from "../../bench/cluster/process-usage.ts";
 import { fullOnly } from "../../support/full-only.ts";
+import { newFolder } from "../../support/test-members.ts";
 import { sized } from "../../support/test-size.ts";
 import { WatchClient } from "../../support/watch-client.ts";
-import { CODE, newFolder, ServingNode } from "../bad-input/bad-input-node.ts";
+import { CODE, type NodeProbe, startProbed } from "../bad-input/bad-input-node.ts";
 import { framed } from "../bad-input/grpc-probe.ts";
 
 const { DeleteRangeRequest, DeleteRangeResponse, TxnRequest, WatchRequest, WatchResponse } =
@@ -19,14 +20,14 @@ async function startWithKeys(options: {
   readonly count: number;
   readonly valueBytes: number;
   readonly limitMib: number;
-}): Promise<ServingNode> {
+}): Promise<NodeProbe> {
   const { count, valueBytes, limitMib } = options;
   const limitBytes = limitMib * MIB;
   const planned = planMemory({ limitBytes, heapLimitBytes: 64 * limitBytes });
   if (planned.kind !== "heapTooLarge") {
     throw new Error(`a heap of 64 times the limit fits: ${planned.kind}`);
   }
-  const node = await ServingNode.startLeading(await newFolder(), {
+  const node = await startProbed(await newFolder(), {
     args: [`--memory-limit-mb=${limitMib}`],
     environment: { NODE_OPTIONS: heapFlags(planned.oldSpaceMib).join(" ") },
   });
@@ -45,7 +46,7 @@ async function startWithKeys(options: {
 }
 
 /** Deletes all keys, and returns the revision of the deletion. */
-async function deleteAll({ client }: ServingNode): Promise<number> {
+async function deleteAll({ client }: NodeProbe): Promise<number> {
   const request = DeleteRangeRequest.encode(RANGE).finish();
   const { code, messages } = await client.call("/etcdserverpb.KV/DeleteRange", request);
   expect(code).toBe(CODE.ok);
@@ -54,7 +55,7 @@ async function deleteAll({ client }: ServingNode): Promise<number> {
 
 /** Opens a watch with grpc-js, which refuses messages of more than 4 MiB by default. */
 async function watchWithLimit(
-  node: ServingNode,
+  node: NodeProbe,
   request: Parameters<WatchClient["create"]>[0],
 ): Promise<WatchClient> {
   const client = WatchClient.connect(node.process.addresses.client, { hasOwnConnection: true });
@@ -90,7 +91,7 @@ async function countKeys(
 
 /** Opens a watch without a receive limit, and resolves with its first response that has events. */
 async function firstEvents(
-  node: ServingNode,
+  node: NodeProbe,
   startRevision: number,
   watchId: number,
 ): Promise<{ readonly bytes: number; readonly events: number; readonly fragment: boolean }> {
@@ -116,7 +117,7 @@ async function firstEvents(
   throw new Error("the watch has ended without events");
 }
 
-function peakMib({ process: { pid } }: ServingNode): number {
+function peakMib({ process: { pid } }: NodeProbe): number {
   return memoryMib(pid)?.peak ?? 0;
 }
 

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { observe } from "../../support/gate.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 
 const NODES = [1, 2, 3];
@@ -13,9 +13,11 @@ let cluster: RaftCluster;
 let addresses: ReadonlyMap<number, string>;
 
 beforeAll(async () => {
-  cluster = await RaftCluster.bootstrap({ keepsClientPorts: true });
-  await cluster.add(2);
-  await cluster.add(3);
+  cluster = await RaftCluster.bootstrap({
+    size: 3,
+    elections: USUAL_ELECTIONS,
+    keepsClientPorts: true,
+  });
   addresses = new Map(NODES.map((nodeId) => [nodeId, cluster.node(nodeId).addresses.client]));
 });
 
@@ -84,7 +86,7 @@ async function revisionAt(nodeId: number): Promise<number> {
 
 it("every member tells every event once and in order, while each of them is killed", async () => {
   await put("first", "1");
-  await cluster.until("node 1 has the put", async () => (await cluster.get(1, "first")) === "1");
+  await cluster.allApplied();
   const from = await revisionAt(1);
   const watches = NODES.map((nodeId) => new ResumingWatch(nodeId, from));
   const restarting = (async () => {
@@ -104,7 +106,7 @@ it("every member tells every event once and in order, while each of them is kill
   // Each revision is one put, so none may be missing.
   const expected = Array.from({ length: through - from + 1 }, (_, at) => from + at);
   for (const { revisions } of watches) {
-    await expect.poll(() => revisions.length).toBeGreaterThanOrEqual(expected.length);
+    await eventually(() => expect(revisions.length).toBeGreaterThanOrEqual(expected.length));
     expect(revisions).toEqual(expected);
   }
   await Promise.all(watches.map(async (watch) => await watch.end()));

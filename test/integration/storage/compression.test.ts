@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import { type ColumnMemory, RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { eventually } from "../../support/eventually.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 const MEMORY: ColumnMemory = { memtableBytes: MIB, cacheBytes: MIB };
@@ -29,7 +30,7 @@ it("compresses what neighbouring values of a few kilobytes have in common", asyn
     const key = Buffer.from(String(row).padStart(8, "0"));
     db.write([{ column: "state", key, value: shared }], { sync: false });
   }
-  await vi.waitFor(() => expect(db.isSettling).toBe(false), { timeout: 60_000 });
+  await eventually(() => expect(db.isSettling).toBe(false));
 
   const tables = (await readdir(path)).filter((name) => name.endsWith(".sst"));
   const sizes = await Promise.all(tables.map(async (name) => (await stat(join(path, name))).size));

@@ -13,6 +13,7 @@ import { SpaceWatch } from "../../../src/storage/space/space-watch.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
 import type { KeyValueView, KeyValueWrite } from "../../../src/model/key-value.ts";
 import { NOTHING } from "../../compliance/storage.ts";
+import { poll } from "../../support/poll.ts";
 import {
   entryWith,
   filesIn,
@@ -64,9 +65,17 @@ async function roundsUntil(
   isDone: () => boolean | Promise<boolean>,
   each?: () => void,
 ): Promise<void> {
-  while (!(await isDone())) {
-    await rounds(1, each);
-  }
+  await poll(
+    "the rounds have had their effect",
+    async () => {
+      if (await isDone()) {
+        return true;
+      }
+      await rounds(1, each);
+      return false;
+    },
+    { everyMs: 0 },
+  );
 }
 
 function keysOf(prefix: string, files: number): readonly string[] {
@@ -104,10 +113,14 @@ async function leaveFree(mebibytes: number): Promise<void> {
   const ballast = join(folder, "ballast");
   writeFileSync(ballast, "");
   truncateSync(ballast, VOLUME_BYTES - bytesOf(/./) - mebibytes * MIB);
-  while (!storage.space().isShort) {
-    nowMs += ROUND_MS;
-    await sleep(2);
-  }
+  await poll(
+    "the store is short of space",
+    () => {
+      nowMs += ROUND_MS;
+      return storage.space().isShort;
+    },
+    { everyMs: 2 },
+  );
 }
 
 function isEnded(view: KeyValueView): boolean {
@@ -226,9 +239,10 @@ describe("a reader", () => {
           .map((key) => ({ op: "put", key: Buffer.from(key), value: randomBytes(1500) })),
       );
     }
-    while (bytesOf(/\.sst$/) < 16 * MIB || storage.space().isSettling) {
-      await sleep(10);
-    }
+    await poll(
+      "the tables are written",
+      () => bytesOf(/\.sst$/) >= 16 * MIB && !storage.space().isSettling,
+    );
     const view = storage.stateView();
     await remove(keys);
     // The deletion makes the store flush and merge its tables, but the view keeps the old ones.

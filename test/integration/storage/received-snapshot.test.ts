@@ -7,6 +7,7 @@ import type { SnapshotOptions } from "../../../src/state-machine/types.ts";
 import { RocksDbStateView } from "../../../src/storage/state/rocksdb-state-view.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
 import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
+import { eventually } from "../../support/eventually.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
 import { ALL, put, remove, show } from "../../support/kv-driver.ts";
 
@@ -112,13 +113,10 @@ describe.each(SENDERS)("a member that received a snapshot from $what", ({ isNewe
     await receiver.apply(remove("k0"), ...round("b", 10).slice(1));
     await compact(receiver);
     expect(reads).not.toHaveBeenCalled();
-    await vi.waitFor(
-      async () => {
-        await receiver.reclaim();
-        expect(await receiver.valueFiles()).toEqual(new Map());
-      },
-      { timeout: 60_000 },
-    );
+    await eventually(async () => {
+      await receiver.reclaim();
+      expect(await receiver.valueFiles()).toEqual(new Map());
+    });
   });
 });
 

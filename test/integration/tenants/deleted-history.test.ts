@@ -2,7 +2,6 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
 import { AUTH_ITEMS_MAX } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { eventually } from "../../support/eventually.ts";
-import { PATIENT_NODE } from "../../support/patience.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { isFullRun } from "../../support/test-size.ts";
 import { clusterLogin, latin1, UserClient, UserManager } from "../../support/user-client.ts";
@@ -17,8 +16,7 @@ let root: UserClient;
 let nobody: UserClient;
 
 async function start(): Promise<void> {
-  node = await RaftNodeProcess.spawn({ folder, args: [PATIENT_NODE] });
-  expect(await node.listening()).toBe(true);
+  node = await RaftNodeProcess.start({ folder });
   users = new UserManager(node);
   root = new UserClient(node.addresses.client, { headers: clusterLogin(node) });
   nobody = new UserClient(node.addresses.client);
@@ -28,8 +26,7 @@ async function stop(): Promise<void> {
   for (const client of [users, root, nobody]) {
     client.close();
   }
-  node.kill("SIGTERM");
-  await node.exited;
+  await node.stop("SIGTERM");
 }
 
 async function restart(): Promise<void> {
@@ -55,8 +52,7 @@ async function roles(): Promise<readonly string[]> {
 beforeEach(async () => {
   folder = await createNodeFolder();
   await start();
-  await node.bootstrap();
-  await eventually(async () => expect((await node.status()).ready).toBe(true));
+  await node.lead();
   await users.setMode(raft.v1.AuthMode.AUTH_MODE_ALLOW);
 });
 

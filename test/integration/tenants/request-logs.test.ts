@@ -188,8 +188,7 @@ it("writes the count of repeated failures when the member stops", async () => {
   const client = shared.connect({ headers: { token: SECRET } });
   await Promise.allSettled(Array.from({ length: 20 }, () => client.list()));
 
-  shared.node.kill("SIGTERM");
-  await shared.node.exited;
+  await shared.node.stop("SIGTERM");
 
   await eventually(() => expect(linesWith('"repeats":')).not.toEqual([]));
 });

@@ -10,7 +10,8 @@ import {
 } from "../../suites/roll/released-build.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster, STEADY_ELECTIONS } from "../../support/raft-cluster.ts";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
+import { startCluster } from "../../support/test-members.ts";
 import { clusterLogin, UserClient, UserManager } from "../../support/user-client.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { note } from "../../support/note.ts";
@@ -63,10 +64,7 @@ async function expectRestored(ann: UserClient): Promise<void> {
 }
 
 it("restores a tenant in three members, and finds its clients at any of them", async () => {
-  const cluster = await RaftCluster.bootstrap({ elections: STEADY_ELECTIONS });
-  onTestFinished(() => cluster.close());
-  await cluster.add(2);
-  await cluster.add(3);
+  const cluster = await startCluster({ size: 3 });
   const { ann, run } = await saveAndChange(cluster);
   const watch = ann.watch();
   watch.create({ key: "other" });
@@ -87,8 +85,7 @@ fullOnly?.it.skipIf(!hasHistory)(
   async () => {
     const folder = await releasedBuild(RELEASE, note);
     const programs = new Map([[1, join(folder, "dist/cli/raft-node.js")]]);
-    const cluster = await RaftCluster.bootstrap({ programs });
-    onTestFinished(() => cluster.close());
+    const cluster = await startCluster({ programs });
     const { ann, run } = await saveAndChange(cluster);
 
     expect(await run("restore")).toMatchObject({

@@ -5,7 +5,6 @@ import { expect } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
-import { PATIENT_NODE } from "../../support/patience.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
@@ -13,7 +12,7 @@ import { clusterLogin, type Login, UserClient, UserManager } from "../../support
 
 type Declared = Parameters<UserManager["put"]>[0];
 
-/** A cluster of one member that accepts passwords in plaintext, and certificates. */
+/** The users and clients of a single member, which accepts plaintext passwords and certificates. */
 export class SharedNode {
   readonly node: RaftNodeProcess;
   readonly users: UserManager;
@@ -47,13 +46,11 @@ export class SharedNode {
       trusted: [cas.member],
       clientAuthorities: [cas.client],
     });
-    const args = [`--tls-dir=${join(folder, "tls")}`, PATIENT_NODE, ...nodeArgs];
-    const node = await RaftNodeProcess.spawn({ folder, args });
-    expect(await node.listening()).toBe(true);
-    await node.bootstrap(identity);
+    const args = [`--tls-dir=${join(folder, "tls")}`, ...nodeArgs];
+    const node = await RaftNodeProcess.start({ folder, args });
+    await node.lead(identity);
     const policy = { client: "Allow", clientCertificates: "Optional", peers: "Off" } as const;
     await eventually(async () => expect(await tellPolicy(node, policy)).toBe(true));
-    await eventually(async () => expect((await node.status()).ready).toBe(true));
     const shared = new SharedNode(node, cas);
     if (hasUsers) {
       await shared.users.setMode(raft.v1.AuthMode.AUTH_MODE_REQUIRE);
@@ -113,8 +110,6 @@ export class SharedNode {
     for (const client of [...this.#clients, this.users]) {
       client.close();
     }
-    this.node.kill();
-    await this.node.exited;
-    await this.node.removeFolder();
+    await this.node.close();
   }
 }

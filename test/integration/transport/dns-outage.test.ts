@@ -4,12 +4,8 @@ import { PeerNames } from "../../../src/transport/peer-names.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { heartbeat, RecordingReceiver } from "../../compliance/transport.ts";
 import { freePort } from "../../support/free-port.ts";
-import {
-  createGrpcPeer,
-  type GrpcPeer,
-  TEST_TOKEN,
-  untilReal,
-} from "../../support/grpc-network.ts";
+import { createGrpcPeer, type GrpcPeer, TEST_TOKEN } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 
 class Receiver extends RecordingReceiver {
   readonly refusals: string[] = [];
@@ -81,7 +77,7 @@ async function stop({ grpc }: Member): Promise<void> {
 async function untilBothHear(left: Member, right: Member): Promise<void> {
   const [one, other] = [left.grpc.peer.nodeId, right.grpc.peer.nodeId];
   const before = [left, right].map(({ receiver }) => receiver.received.length);
-  await untilReal(() => {
+  await poll("both have received a heartbeat", () => {
     left.grpc.transport.send(heartbeat(one, other, 1));
     right.grpc.transport.send(heartbeat(other, one, 1));
     return [left, right].every(({ receiver }, n) => receiver.received.length > (before[n] ?? 0));
@@ -122,7 +118,7 @@ describe("members that know each other, while DNS answers nothing", () => {
     const first = await start(dns, { nodeId: 1, port: ports[0] });
     const second = await start(dns, { nodeId: 2, port: ports[1] });
     first.grpc.transport.setPeers([second.grpc.peer]);
-    await untilReal(() => {
+    await poll("the second has received a heartbeat", () => {
       first.grpc.transport.send(heartbeat(1, 2, 1));
       return second.receiver.received.length > 0;
     });
@@ -130,7 +126,7 @@ describe("members that know each other, while DNS answers nothing", () => {
     dns.isUp = false;
     await stop(second);
     const stranger = await start(dns, { nodeId: 2, port: ports[1], clusterId: "another" });
-    await untilReal(() => {
+    await poll("the first is refused", () => {
       first.grpc.transport.send(heartbeat(1, 2, 1));
       return first.receiver.refusals.length > 0;
     });

@@ -9,7 +9,8 @@ import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { NodeMetrics } from "../../../src/core/node-metrics.ts";
 import { EchoStateMachine } from "../../support/echo-state-machine.ts";
 import { eventually } from "../../support/eventually.ts";
-import { createGrpcPeer, type GrpcPeer, untilReal } from "../../support/grpc-network.ts";
+import { createGrpcPeer, type GrpcPeer } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -168,8 +169,7 @@ export class GrpcCluster {
         );
         return node.isLeader() && followers.length * 2 > node.status().confState.voters.length;
       });
-    await untilReal(() => leading() !== undefined);
-    return leading()!;
+    return await poll("a majority follows a leader", () => leading() ?? null);
   }
 
   async close(): Promise<void> {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { RecordingReceiver } from "../../compliance/transport.ts";
-import { createGrpcPeer, untilReal } from "../../support/grpc-network.ts";
+import { createGrpcPeer } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 
 describe("what members tell of themselves for clients", () => {
   it("is known to the others for as long as they are members, from those who tell it", async () => {
@@ -15,7 +16,9 @@ describe("what members tell of themselves for clients", () => {
       await transport.start(receivers[at]!);
       transport.setPeers(peers.map(({ peer }) => peer));
     }
-    await untilReal(() => receivers.every(({ discoveries }) => discoveries.length > 0));
+    await poll("both have discovered a peer", () =>
+      receivers.every(({ discoveries }) => discoveries.length > 0),
+    );
 
     // As from a member of an older release.
     expect([...second.transport.introductions()]).toEqual([[2, introduction]]);

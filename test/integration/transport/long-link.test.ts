@@ -1,7 +1,9 @@
 import { afterEach, describe, expect, it } from "vitest";
 import type { PeerMessage } from "../../../src/transport/types.ts";
 import { RecordingReceiver, snapshotMessage, TestChunks } from "../../compliance/transport.ts";
-import { createGrpcPeer, type GrpcPeer, untilReal } from "../../support/grpc-network.ts";
+import { eventually } from "../../support/eventually.ts";
+import { createGrpcPeer, type GrpcPeer } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
@@ -64,24 +66,26 @@ describe("a link whose answers take long", () => {
     await two.transport.start(atTwo);
     await one.transport.start(atOne);
     one.transport.setPeers([{ ...two.peer, address: proxy.address }]);
-    await untilReal(() => atTwo.discoveries.length > 0);
+    await eventually(() => expect(atTwo.discoveries.length).toBeGreaterThan(0));
     return { one, atOne, atTwo, proxy };
   }
 
   it("carries entries beyond a window of 64 KiB before it is answered", async () => {
     const { one, atTwo, proxy } = await connect();
     one.transport.send(append(1));
-    await untilReal(() => atTwo.received.length === 1);
+    await eventually(() => expect(atTwo.received.length).toBe(1));
     proxy.pause("backward");
     const before = proxy.bytes("forward");
 
     for (let index = 2; index <= ENTRIES; index++) {
       one.transport.send(append(index));
     }
-    await untilReal(() => proxy.bytes("forward") - before > UNANSWERED_BYTES_MIN);
+    await eventually(() =>
+      expect(proxy.bytes("forward") - before).toBeGreaterThan(UNANSWERED_BYTES_MIN),
+    );
 
     proxy.heal();
-    await untilReal(() => atTwo.received.length === ENTRIES);
+    await eventually(() => expect(atTwo.received.length).toBe(ENTRIES));
   });
 
   it("carries a snapshot beyond a window of 64 KiB before it is answered", async () => {
@@ -101,10 +105,13 @@ describe("a link whose answers take long", () => {
       message: snapshotMessage(),
       chunks: new TestChunks(chunks),
     });
-    await untilReal(() => isPaused && proxy.bytes("forward") - before > UNANSWERED_BYTES_MIN);
+    await poll(
+      "enough unanswered bytes are on their way",
+      () => isPaused && proxy.bytes("forward") - before > UNANSWERED_BYTES_MIN,
+    );
 
     proxy.heal();
-    await untilReal(() => atOne.snapshots.length === 1);
+    await eventually(() => expect(atOne.snapshots.length).toBe(1));
     expect(atOne.snapshots).toEqual([[2, "finished"]]);
   });
 
@@ -119,10 +126,10 @@ describe("a link whose answers take long", () => {
     one.transport.send(append(1, MIB));
     const chunks = new TestChunks([new Uint8Array(MIB)]);
     one.transport.sendSnapshot({ message: snapshotMessage(), chunks });
-    await untilReal(() => atOne.snapshots.length === 1);
+    await eventually(() => expect(atOne.snapshots.length).toBe(1));
 
     expect(atOne.snapshots).toEqual([[2, "finished"]]);
     expect(proxy.accepted).toBe(acceptedBefore + 1);
-    await untilReal(() => atTwo.received.length === 1);
+    await eventually(() => expect(atTwo.received.length).toBe(1));
   });
 });

@@ -7,12 +7,9 @@ import {
   snapshotMessage,
   TestChunks,
 } from "../../compliance/transport.ts";
-import {
-  createGrpcPeer,
-  type GrpcPeer,
-  TEST_TOKEN,
-  untilReal,
-} from "../../support/grpc-network.ts";
+import { eventually } from "../../support/eventually.ts";
+import { createGrpcPeer, type GrpcPeer, TEST_TOKEN } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 
 /** No name leads anywhere, as with records of pods that are gone. */
 function withoutNames(asked: string[]): PeerDialer {
@@ -43,7 +40,10 @@ describe("members whose names lead to where they were before", () => {
     await second.transport.start(receivers[1]);
     first.transport.setPeers([first.peer, second.peer]);
     second.transport.setPeers([first.peer, second.peer]);
-    await untilReal(() => asked.filter((address) => address === second.peer.address).length > 1);
+    await poll(
+      "the second's address is looked up again",
+      () => asked.filter((address) => address === second.peer.address).length > 1,
+    );
     expect(receivers.flatMap(({ discoveries }) => discoveries)).toEqual([]);
 
     const places = [first, second].map(({ peer, port }) => ({
@@ -52,7 +52,7 @@ describe("members whose names lead to where they were before", () => {
     }));
     first.transport.setPeerPlaces(places);
     second.transport.setPeerPlaces(places);
-    await untilReal(() => {
+    await poll("both have received a heartbeat", () => {
       first.transport.send(heartbeat(1, 2, 1));
       second.transport.send(heartbeat(2, 1, 1));
       return receivers.every(({ received }) => received.length > 0);
@@ -60,7 +60,7 @@ describe("members whose names lead to where they were before", () => {
 
     const chunks = new TestChunks([Uint8Array.of(1, 2)]);
     first.transport.sendSnapshot({ message: snapshotMessage(), chunks });
-    await untilReal(() => receivers[0].snapshots.length > 0);
+    await eventually(() => expect(receivers[0].snapshots.length).toBeGreaterThan(0));
     expect(receivers[0].snapshots).toEqual([[2, "finished"]]);
     await first.close();
     await second.close();

@@ -1,8 +1,8 @@
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Http2Dialer } from "../../../src/transport/http2-dialer.ts";
 import type { TransportError } from "../../../src/transport/transport-error.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
-import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { startCluster, startNode } from "../../support/test-members.ts";
 
 const UNAVAILABLE = 14;
 const UNAUTHENTICATED = 16;
@@ -20,9 +20,7 @@ async function refusalOf(address: string, authorization: string): Promise<Transp
 
 describe("the peer port of an unassigned process", () => {
   it("says so to whoever has the token, and nothing to whoever has not", async () => {
-    const folder = await createNodeFolder();
-    const node = await RaftNodeProcess.spawn({ folder });
-    expect(await node.listening()).toBe(true);
+    const node = await startNode();
     const address = node.peerListenAddress ?? "";
 
     const [told, refused] = [
@@ -33,29 +31,17 @@ describe("the peer port of an unassigned process", () => {
     expect(told?.detail).toMatchObject({ grpcCode: UNAVAILABLE });
     expect(told?.message).toMatch(/unassigned|no identity/);
     expect(refused?.detail).toMatchObject({ grpcCode: UNAUTHENTICATED });
-    node.kill();
-    await node.exited;
-    await node.removeFolder();
   });
 });
 
 describe("raft-node processes", () => {
-  let cluster: RaftCluster | null = null;
-
-  afterEach(async () => {
-    await cluster?.close();
-    cluster = null;
-  });
-
   it("become a cluster of three, serve on when the leader is killed, and take it back", async () => {
-    cluster = await RaftCluster.bootstrap();
-    await cluster.add(2);
-    await cluster.add(3);
+    const cluster = await startCluster({ size: 3, elections: USUAL_ELECTIONS });
     const first = await cluster.leader();
     await cluster.put(first, "one", "1");
     for (const nodeId of [1, 2, 3]) {
       await cluster.until(`node ${nodeId} has the key`, async () => {
-        return (await cluster?.get(nodeId, "one")) === "1";
+        return (await cluster.getStale(nodeId, "one")) === "1";
       });
     }
 
@@ -63,7 +49,7 @@ describe("raft-node processes", () => {
     const second = await cluster.leader();
     expect(second).not.toBe(first);
     await cluster.until("the leader says who is silent", async () => {
-      const { members = [] } = (await cluster?.node(second).status()) ?? {};
+      const { members } = await cluster.node(second).status();
       const silent = members.filter(({ recentlyActive }) => !recentlyActive);
       return silent.length === 1 && silent[0]?.nodeId === first;
     });
@@ -71,15 +57,13 @@ describe("raft-node processes", () => {
     await cluster.start(first);
 
     await cluster.until("the killed one has caught up", async () => {
-      return (await cluster?.get(first, "two")) === "2";
+      return (await cluster.getStale(first, "two")) === "2";
     });
-    expect(await cluster.get(first, "one")).toBe("1");
+    expect(await cluster.getStale(first, "one")).toBe("1");
   });
 
   it("bring one up to date by a snapshot that was away while the log was cut", async () => {
-    cluster = await RaftCluster.bootstrap({ args: ["--log-retain-entries=10"] });
-    await cluster.add(2);
-    await cluster.add(3);
+    const cluster = await startCluster({ size: 3, args: ["--log-retain-entries=10"] });
     const leader = await cluster.leader();
     const away = leader === 3 ? 2 : 3;
     await cluster.put(leader, "before", "1");
@@ -89,16 +73,16 @@ describe("raft-node processes", () => {
       await cluster.put(leader, `key-${n}`, `value-${n}`);
     }
     await cluster.until("the log is cut beyond what it has", async () => {
-      await cluster?.node(leader).admin("Snapshot", new Uint8Array(0), Boolean);
-      const status = await cluster?.node(leader).status();
-      return (status?.firstIndex ?? 0) > lastIndex + 1;
+      await cluster.node(leader).admin("Snapshot", new Uint8Array(0), Boolean);
+      const status = await cluster.node(leader).status();
+      return status.firstIndex > lastIndex + 1;
     });
 
     await cluster.start(away);
 
     await cluster.until("it has caught up", async () => {
-      return (await cluster?.get(away, "key-49")) === "value-49";
+      return (await cluster.getStale(away, "key-49")) === "value-49";
     });
-    expect(await cluster.get(away, "before")).toBe("1");
+    expect(await cluster.getStale(away, "before")).toBe("1");
   });
 });

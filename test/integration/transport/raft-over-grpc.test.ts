@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { untilReal } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 import { deadline, GrpcCluster, propose, values } from "./grpc-cluster.ts";
 
 describe("nodes that reach one another by raft.v1.Transport", () => {
@@ -20,7 +21,9 @@ describe("nodes that reach one another by raft.v1.Transport", () => {
 
     await propose(leader, "after");
 
-    await untilReal(() => [second, third].every((member) => values(member).includes("after")));
+    await poll("the followers have the last value", () =>
+      [second, third].every((member) => values(member).includes("after")),
+    );
     expect(values(second)).toEqual(["before", "after"]);
     expect(values(third)).toEqual(values(leader));
   });
@@ -38,7 +41,7 @@ describe("nodes that reach one another by raft.v1.Transport", () => {
     await propose(second, "two");
     const back = await cluster.start(first.nodeId);
 
-    await untilReal(() => values(back).includes("two"));
+    await poll("the old leader has caught up", () => values(back).includes("two"));
     expect(values(back)).toEqual(["one", "two"]);
     expect(second.nodeId).not.toBe(first.nodeId);
   });
@@ -63,7 +66,7 @@ describe("nodes that reach one another by raft.v1.Transport", () => {
 
     const back = await cluster.start(away);
     await writing;
-    await untilReal(() => values(back).length === 200);
+    await eventually(() => expect(values(back).length).toBe(200));
 
     expect(values(back)).toEqual(values(leader));
     expect(back.machine.installedIndex).not.toBeNull();
@@ -82,12 +85,12 @@ describe("nodes that reach one another by raft.v1.Transport", () => {
     const others = [...cluster.members.values()].filter((member) => member !== leader);
 
     // What the leader sends still arrives; what is sent to it does not, so it must give up.
-    await untilReal(() => others.some(({ node }) => node.isLeader()));
+    await poll("another member leads", () => others.some(({ node }) => node.isLeader()));
     const next = others.find(({ node }) => node.isLeader())!;
     await propose(next, "without it");
     cluster.proxies.get(leader.nodeId)?.heal();
 
-    await untilReal(() => values(leader).includes("without it"));
+    await poll("the old leader has caught up", () => values(leader).includes("without it"));
     await next.node.propose(new TextEncoder().encode("with it"), {
       deadlineMs: deadline(WAIT_MAX_MS),
     });

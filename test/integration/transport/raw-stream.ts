@@ -3,7 +3,8 @@ import type { Hello } from "../../../src/transport/hello.ts";
 import type { PeerCall, PeerMethod } from "../../../src/transport/peer-dialer.ts";
 import { encodeMessagesHello, encodeSnapshotHello } from "../../../src/transport/stream-codec.ts";
 import type { TransportError } from "../../../src/transport/transport-error.ts";
-import { type GrpcPeer, TEST_TOKEN, untilReal } from "../../support/grpc-network.ts";
+import { type GrpcPeer, TEST_TOKEN } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 
 /** A caller that may say anything: whatever a broken or hostile peer would. */
 export class RawStream {
@@ -43,7 +44,10 @@ export class RawStream {
   }
 
   async accepted(): Promise<this> {
-    await untilReal(() => this.answers.length > 0 || this.outcome !== undefined);
+    await poll(
+      "the stream is answered or has ended",
+      () => this.answers.length > 0 || this.outcome !== undefined,
+    );
     if (this.outcome !== undefined) {
       throw new Error(`it was not accepted: ${this.outcome?.message ?? "ended"}`);
     }
@@ -52,7 +56,7 @@ export class RawStream {
 
   /** gRPC's code and the sentence of how it ended. */
   async refusal(): Promise<{ readonly grpcCode: number; readonly message: string }> {
-    await untilReal(() => this.outcome !== undefined);
+    await poll("the stream has ended", () => this.outcome !== undefined);
     const error = this.outcome;
     if (error?.detail.code !== "CALL_FAILED") {
       throw new Error("it was not refused");

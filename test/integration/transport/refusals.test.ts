@@ -5,13 +5,10 @@ import { encodeFrame, encodeMessagesHello } from "../../../src/transport/stream-
 import type { TransportError } from "../../../src/transport/transport-error.ts";
 import type { PeerMessage } from "../../../src/transport/types.ts";
 import { heartbeat, RecordingReceiver } from "../../compliance/transport.ts";
-import {
-  createGrpcPeer,
-  type GrpcPeer,
-  TEST_TOKEN,
-  untilReal,
-} from "../../support/grpc-network.ts";
+import { eventually } from "../../support/eventually.ts";
+import { createGrpcPeer, type GrpcPeer, TEST_TOKEN } from "../../support/grpc-network.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
+import { poll } from "../../support/poll.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { helloTo, openMessages, openSnapshot, RawStream } from "./raw-stream.ts";
 
@@ -92,7 +89,7 @@ describe("a peer's port", () => {
 
     expect(node.transport.formatVersionOf(1)).toBe(7);
     stream.cancel();
-    await untilReal(() => node.transport.formatVersionOf(1) === null);
+    await eventually(() => expect(node.transport.formatVersionOf(1)).toBe(null));
   });
 
   it("refuses a peer that does not know what the cluster uses by now", async () => {
@@ -157,7 +154,7 @@ describe("a peer's port", () => {
 
     first.write(frame(1, heartbeat(1, 2, 1)));
     second.write(frame(1, heartbeat(1, 2, 2)));
-    await untilReal(() => receiver.received.length > 0);
+    await eventually(() => expect(receiver.received.length).toBeGreaterThan(0));
 
     expect(await first.refusal()).toMatchObject({ grpcCode: ABORTED });
     expect(receiver.received).toEqual([heartbeat(1, 2, 2)]);
@@ -238,7 +235,7 @@ describe("a peer's port", () => {
     expect(receiver.received).toEqual([heartbeat(1, 2, 1)]);
     const next = await openMessages(node).accepted();
     next.write(frame(1, heartbeat(1, 2, 2)));
-    await untilReal(() => receiver.received.length === 2);
+    await eventually(() => expect(receiver.received.length).toBe(2));
     next.cancel();
   });
 
@@ -247,7 +244,7 @@ describe("a peer's port", () => {
     const message: PeerMessage = { type: "transferLeader", from: 3, to: 2, term: 1 };
 
     stream.write(frame(1, message));
-    await untilReal(() => receiver.received.length > 0);
+    await eventually(() => expect(receiver.received.length).toBeGreaterThan(0));
 
     expect(receiver.received).toEqual([message]);
     stream.cancel();
@@ -256,10 +253,14 @@ describe("a peer's port", () => {
   it("ends a stream on which nothing comes, and a call that never says hello", async () => {
     const [silent, mute] = [await openMessages(node).accepted(), new RawStream(node)];
 
-    await untilReal(() => {
-      clock.advance(100);
-      return silent.outcome !== undefined && mute.outcome !== undefined;
-    });
+    await poll(
+      "both streams have ended",
+      () => {
+        clock.advance(100);
+        return silent.outcome !== undefined && mute.outcome !== undefined;
+      },
+      { everyMs: 2 },
+    );
     const refusals = [await silent.refusal(), await mute.refusal()];
 
     expect(refusals.map(({ message }) => message)).toEqual([
@@ -279,10 +280,16 @@ describe("nodes of two clusters", () => {
 
     one.transport.setPeers([foreign.peer]);
     foreign.transport.setPeers([one.peer]);
-    await untilReal(() => atOne.unreachableIds.length > 0 && atForeign.unreachableIds.length > 0);
+    await poll(
+      "both report the other as unreachable",
+      () => atOne.unreachableIds.length > 0 && atForeign.unreachableIds.length > 0,
+    );
     one.transport.send(heartbeat(1, 2, 1));
     foreign.transport.send(heartbeat(2, 1, 1));
-    await untilReal(() => atOne.unreachableIds.length > 1 && atForeign.unreachableIds.length > 1);
+    await poll(
+      "both report that again",
+      () => atOne.unreachableIds.length > 1 && atForeign.unreachableIds.length > 1,
+    );
 
     expect([...atOne.received, ...atForeign.received]).toEqual([]);
     expect([...atOne.discoveries, ...atForeign.discoveries]).toEqual([]);
@@ -298,15 +305,15 @@ describe("a node that comes back", () => {
     await one.transport.start(new RecordingReceiver());
     await two.transport.start(atTwo);
     one.transport.setPeers([two.peer]);
-    await untilReal(() => atTwo.discoveries.length === 1);
+    await eventually(() => expect(atTwo.discoveries.length).toBe(1));
     await one.close();
 
     const again = await createGrpcPeer({ nodeId: 1, transport: { epochStart: 1 } });
     await again.transport.start(new RecordingReceiver());
     again.transport.setPeers([two.peer]);
-    await untilReal(() => atTwo.discoveries.length === 2);
+    await eventually(() => expect(atTwo.discoveries.length).toBe(2));
     again.transport.send(heartbeat(1, 2, 7));
-    await untilReal(() => atTwo.received.length === 1);
+    await eventually(() => expect(atTwo.received.length).toBe(1));
 
     await again.close();
     await two.close();
@@ -321,14 +328,14 @@ describe("a node that comes back", () => {
     await two.transport.start(new RecordingReceiver());
     two.front.close();
     one.transport.setPeers([two.peer]);
-    await untilReal(() => atOne.unreachableIds.length > 0);
+    await eventually(() => expect(atOne.unreachableIds.length).toBeGreaterThan(0));
     const again = await createGrpcPeer({ nodeId: 2, port: two.port });
     const atAgain = new RecordingReceiver();
     await again.transport.start(atAgain);
 
     again.transport.setPeers([one.peer]);
 
-    await untilReal(() => atAgain.discoveries.length > 0);
+    await eventually(() => expect(atAgain.discoveries.length).toBeGreaterThan(0));
     for (const peer of [one, two, again]) {
       await peer.close();
     }
@@ -342,12 +349,12 @@ describe("a node that comes back", () => {
     await one.transport.start(atOne);
     await two.transport.start(atTwo);
     one.transport.setPeers([two.peer]);
-    await untilReal(() => atOne.unreachableIds.length > 1);
+    await eventually(() => expect(atOne.unreachableIds.length).toBeGreaterThan(1));
     expect(atTwo.discoveries).toEqual([]);
 
     token = TEST_TOKEN;
 
-    await untilReal(() => atTwo.discoveries.length > 0);
+    await eventually(() => expect(atTwo.discoveries.length).toBeGreaterThan(0));
     await one.close();
     await two.close();
   });
@@ -385,14 +392,18 @@ describe("a peer behind a black hole", () => {
     let connectionsMax = 0;
 
     one.transport.setPeers([{ ...two.peer, address: proxy.address }]);
-    await untilReal(() => {
-      connectionsMax = Math.max(connectionsMax, proxy.connections);
-      return proxy.accepted >= 3;
-    });
+    await poll(
+      "the third connection is accepted",
+      () => {
+        connectionsMax = Math.max(connectionsMax, proxy.connections);
+        return proxy.accepted >= 3;
+      },
+      { everyMs: 2 },
+    );
 
     expect(connectionsMax).toBe(1);
     proxy.heal();
-    await untilReal(() => atTwo.discoveries.length > 0);
+    await eventually(() => expect(atTwo.discoveries.length).toBeGreaterThan(0));
     await one.close();
     await two.close();
     await proxy.close();

@@ -17,7 +17,8 @@ import {
   TestChunks,
 } from "../../compliance/transport.ts";
 import { eventually } from "../../support/eventually.ts";
-import { createGrpcPeer, type GrpcPeer, untilReal } from "../../support/grpc-network.ts";
+import { createGrpcPeer, type GrpcPeer } from "../../support/grpc-network.ts";
+import { poll } from "../../support/poll.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { openSnapshot } from "./raw-stream.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
@@ -71,7 +72,7 @@ describe("a snapshot's stream", () => {
       message: snapshotMessage(),
       chunks: new TestChunks(chunksOf(3)),
     });
-    await untilReal(() => atSender.snapshots.length > length);
+    await eventually(() => expect(atSender.snapshots.length).toBeGreaterThan(length));
     expect(atSender.snapshots.at(-1)).toEqual([2, "finished"]);
     expect(receiver.arrivals).toEqual([{ message: snapshotMessage(), chunks: chunksOf(3) }]);
   }
@@ -84,7 +85,10 @@ describe("a snapshot's stream", () => {
     };
     const chunks = new TestChunks(chunksOf(1000, 10_000));
     sender.transport.sendSnapshot({ message: snapshotMessage(), chunks });
-    await untilReal(() => atSender.snapshots.length > 0 && receiver.arrivalErrors.length > 0);
+    await poll(
+      "both ends report the failure",
+      () => atSender.snapshots.length > 0 && receiver.arrivalErrors.length > 0,
+    );
 
     expect(atSender.snapshots).toEqual([[2, "failed"]]);
     expect(chunks.isEnded).toBe(true);
@@ -110,7 +114,7 @@ describe("a snapshot's stream", () => {
       message: snapshotMessage(),
       chunks: new TestChunks([...chunksOf(3), new Uint8Array(5000).fill(0xab)]),
     });
-    await untilReal(() => atSender.snapshots.length > 0);
+    await eventually(() => expect(atSender.snapshots.length).toBeGreaterThan(0));
 
     expect(isFlipped).toBe(true);
     expect(atSender.snapshots).toEqual([[2, "failed"]]);
@@ -136,9 +140,11 @@ describe("a snapshot's stream", () => {
         message: snapshotMessage(),
         chunks: new TestChunks(chunksOf(1000, 10_000)),
       });
-      await untilReal(() => atSender.snapshots.length > length);
+      await eventually(() => expect(atSender.snapshots.length).toBeGreaterThan(length));
     }
-    await untilReal(() => receiver.arrivalErrors.length > (errorsBefore[0] ?? 0));
+    await eventually(() =>
+      expect(receiver.arrivalErrors.length).toBeGreaterThan(errorsBefore[0] ?? 0),
+    );
 
     expect(atSender.snapshots.at(-1)).toEqual([2, "failed"]);
     expect(String(receiver.arrivalErrors.at(-1))).toMatch(/nothing was heard from node 1/);
@@ -153,14 +159,14 @@ describe("a snapshot's stream", () => {
     await eventually(async () => {
       const startMs = Date.now();
       receiver.beforeChunk = async () => {
-        await untilReal(() => Date.now() - startMs > 3 * SILENCE_MS);
+        await eventually(() => expect(Date.now() - startMs).toBeGreaterThan(3 * SILENCE_MS));
       };
       const { length } = atSender.snapshots;
       sender.transport.sendSnapshot({
         message: snapshotMessage(),
         chunks: new TestChunks(chunksOf(2)),
       });
-      await untilReal(() => atSender.snapshots.length > length);
+      await eventually(() => expect(atSender.snapshots.length).toBeGreaterThan(length));
 
       expect(atSender.snapshots.at(-1)).toEqual([2, "finished"]);
     });
@@ -169,24 +175,28 @@ describe("a snapshot's stream", () => {
   it("holds the sender back while the receiver takes nothing", async () => {
     let isOpen = false;
     receiver.beforeChunk = async () => {
-      await untilReal(() => isOpen);
+      await poll("the test lets the chunk pass", () => isOpen);
     };
     const chunks = new TestChunks(chunksOf(100, 256 * 1024));
     sender.transport.sendSnapshot({ message: snapshotMessage(), chunks });
-    await untilReal(() => (receiver.arrivals[0]?.chunks.length ?? 0) > 0);
+    await eventually(() => expect(receiver.arrivals[0]?.chunks.length ?? 0).toBeGreaterThan(0));
 
-    await untilReal(() => proxy.bytes("forward") > 0);
-    for (let before = -1; before !== chunks.read; ) {
-      before = chunks.read;
-      await new Promise((resolve) => {
-        setTimeout(resolve, 100);
-      });
-    }
+    await eventually(() => expect(proxy.bytes("forward")).toBeGreaterThan(0));
+    let before = -1;
+    await poll(
+      "the sender stops reading",
+      () => {
+        const isStill = before === chunks.read;
+        before = chunks.read;
+        return isStill;
+      },
+      { everyMs: 100 },
+    );
 
     // 25 MiB wait to be sent; what is on its way is a few of the front's buffers.
     expect(chunks.read).toBeLessThan(60);
     isOpen = true;
-    await untilReal(() => atSender.snapshots.length > 0);
+    await eventually(() => expect(atSender.snapshots.length).toBeGreaterThan(0));
     expect(atSender.snapshots).toEqual([[2, "finished"]]);
   });
 
@@ -205,7 +215,7 @@ describe("a snapshot's stream", () => {
     const chunks = new TestChunks([new Uint8Array(SNAPSHOT_CHUNK_BYTES_MAX + 1)]);
 
     careless.transport.sendSnapshot({ message: snapshotMessage({ from: 3 }), chunks });
-    await untilReal(() => atCareless.snapshots.length > 0);
+    await eventually(() => expect(atCareless.snapshots.length).toBeGreaterThan(0));
 
     expect(atCareless.snapshots).toEqual([[2, "failed"]]);
     expect(reasons).toContainEqual(expect.stringMatching(/made a snapshot chunk of 1048577 bytes/));
@@ -219,13 +229,13 @@ describe("a snapshot's stream", () => {
       const other = await createGrpcPeer({ nodeId });
       const otherReceiver = new RecordingReceiver();
       otherReceiver.beforeChunk = async () => {
-        await untilReal(() => isOpen);
+        await poll("the test lets the chunk pass", () => isOpen);
       };
       await other.transport.start(otherReceiver);
       others.push(other);
     }
     receiver.beforeChunk = async () => {
-      await untilReal(() => isOpen);
+      await poll("the test lets the chunk pass", () => isOpen);
     };
     sender.transport.setPeers([
       { ...node.peer, address: proxy.address },
@@ -238,11 +248,11 @@ describe("a snapshot's stream", () => {
         chunks: new TestChunks(chunksOf(3)),
       });
     }
-    await untilReal(() => atSender.snapshots.length > 0);
+    await eventually(() => expect(atSender.snapshots.length).toBeGreaterThan(0));
 
     expect(atSender.snapshots).toEqual([[4, "failed"]]);
     isOpen = true;
-    await untilReal(() => atSender.snapshots.length === 3);
+    await eventually(() => expect(atSender.snapshots.length).toBe(3));
     expect(atSender.snapshots).toEqual(
       expect.arrayContaining([
         [2, "finished"],
@@ -260,11 +270,11 @@ describe("a snapshot's stream", () => {
       message: snapshotMessage(),
       chunks: new TestChunks(chunksOf(3)),
     });
-    await untilReal(() => receiver.arrivals.length > 0);
+    await eventually(() => expect(receiver.arrivals.length).toBeGreaterThan(0));
     receiver.beforeChunk = () => Promise.resolve();
 
     sender.transport.setPeers([]);
-    await untilReal(() => atSender.snapshots.length > 0);
+    await eventually(() => expect(atSender.snapshots.length).toBeGreaterThan(0));
 
     expect(atSender.snapshots).toEqual([[2, "failed"]]);
   });
@@ -286,7 +296,7 @@ describe("a snapshot's stream", () => {
     ])("is accepted %s", async (_, first, last) => {
       const stream = await openSnapshot(node).accepted();
       stream.write(first).write(chunk(1)).write(last).end();
-      await untilReal(() => stream.outcome !== undefined);
+      await eventually(() => expect(stream.outcome).not.toBe(undefined));
 
       expect(stream.outcome).toBeNull();
       expect(receiver.arrivals).toEqual([{ message: snapshotMessage(), chunks: [data] }]);
@@ -373,19 +383,19 @@ describe("a snapshot's stream", () => {
     it("gives way to one of a newer term, and refuses one of an older term", async () => {
       const older = await openSnapshot(node).accepted();
       older.write(encodeSnapshotMessage(sizeMessage(snapshotMessage({ term: 5 })))).write(chunk(1));
-      await untilReal(() => receiver.arrivals[0]?.chunks.length === 1);
+      await eventually(() => expect(receiver.arrivals[0]?.chunks.length).toBe(1));
 
       const from = { nodeId: 3, address: "", storeId: "store-3" };
       const newer = await openSnapshot(node, { from }).accepted();
       newer.write(encodeSnapshotMessage(sizeMessage(snapshotMessage({ from: 3, term: 6 }))));
       newer.write(chunk(1));
-      await untilReal(() => receiver.arrivals[1]?.chunks.length === 1);
+      await eventually(() => expect(receiver.arrivals[1]?.chunks.length).toBe(1));
       const refused = (await openSnapshot(node).accepted()).write(
         encodeSnapshotMessage(sizeMessage(snapshotMessage({ term: 5 }))),
       );
       const refusal = await refused.refusal();
       newer.write(end).end();
-      await untilReal(() => newer.outcome !== undefined);
+      await eventually(() => expect(newer.outcome).not.toBe(undefined));
 
       expect((await older.refusal()).message).toMatch(/takes its place/);
       expect(refusal.message).toMatch(/of term 5 came while one of term 6 is being received/);

@@ -1,7 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import {
   decodeIntegrity,
@@ -11,7 +10,7 @@ import {
 } from "../../../src/operator/facts/node-integrity.ts";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { RaftCluster, type RaftClusterOptions } from "../../support/raft-cluster.ts";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
 
 const VALUE_BYTES = 8192;
 const KV = "/etcdserverpb.KV";
@@ -27,25 +26,16 @@ export async function flipBit(file: string, offset: number): Promise<void> {
   await handle.write(Buffer.of(buffer[0]! ^ 1), 0, 1, offset);
 }
 
-/** Real members whose files a test damages. They are stopped when the test ends. */
-export class DamagedCluster {
-  readonly members: RaftCluster;
+/** Damages the files of real members, and asks the members what they make of that. */
+export class DamageProbe {
+  readonly cluster: RaftCluster;
 
-  private constructor(members: RaftCluster) {
-    this.members = members;
-  }
-
-  static async start(size: number, options: RaftClusterOptions = {}): Promise<DamagedCluster> {
-    const members = await RaftCluster.bootstrap(options);
-    onTestFinished(() => members.close());
-    for (let nodeId = 2; nodeId <= size; nodeId += 1) {
-      await members.add(nodeId);
-    }
-    return new DamagedCluster(members);
+  constructor(cluster: RaftCluster) {
+    this.cluster = cluster;
   }
 
   async call(nodeId: number, method: string, request: Uint8Array): Promise<GrpcAnswer> {
-    const channel = GrpcChannel.open(this.members.node(nodeId).addresses.client);
+    const channel = GrpcChannel.open(this.cluster.node(nodeId).addresses.client);
     try {
       return await channel.unary(`${KV}/${method}`, request, { timeoutMs: WAIT_MAX_MS });
     } finally {
@@ -62,21 +52,12 @@ export class DamagedCluster {
    */
   async write(keys: readonly string[], version: string = ""): Promise<void> {
     for (const key of keys) {
-      await this.members.until(`${key} is written`, async () => {
+      await this.cluster.until(`${key} is written`, async () => {
         const request = { key: Buffer.from(key), value: valueOf(key + version) };
-        return (await this.put(await this.members.leader(), request)).kind === "answered";
+        return (await this.put(await this.cluster.leader(), request)).kind === "answered";
       });
     }
-    await this.caughtUp();
-  }
-
-  async caughtUp(nodeIds: Iterable<number> = this.members.nodes.keys()): Promise<void> {
-    const { commitIndex } = await this.members.node(await this.members.leader()).status();
-    for (const nodeId of nodeIds) {
-      await this.members.until(`node ${nodeId} has caught up`, async () => {
-        return (await this.members.node(nodeId).status()).appliedIndex >= commitIndex;
-      });
-    }
+    await this.cluster.allApplied();
   }
 
   /** Returns the member's own value, or the status with which it refuses. */
@@ -93,7 +74,7 @@ export class DamagedCluster {
   }
 
   async files(nodeId: number, suffix: string): Promise<readonly string[]> {
-    const folder = this.members.dataFolder(nodeId);
+    const folder = this.cluster.dataFolder(nodeId);
     const names = (await readdir(folder)).filter((name) => name.endsWith(suffix));
     return names.sort().map((name) => join(folder, name));
   }
@@ -119,11 +100,11 @@ export class DamagedCluster {
   }
 
   async integrity(nodeId: number): Promise<NodeIntegrity> {
-    return decodeIntegrity((await this.members.node(nodeId).status()).integrity ?? {});
+    return decodeIntegrity((await this.cluster.node(nodeId).status()).integrity ?? {});
   }
 
   async startCheck(nodeId: number, method: string, id: string): Promise<GrpcAnswer> {
-    const node = this.members.node(nodeId);
+    const node = this.cluster.node(nodeId);
     const channel = GrpcChannel.open(node.addresses.admin, { bearer: node.token });
     try {
       const request = raft.v1.StartCheckRequest.encode({ id }).finish();
@@ -142,23 +123,10 @@ export class DamagedCluster {
   }
 
   async untilDamage(nodeId: number, kind: string | null): Promise<NodeIntegrity> {
-    await this.members.until(`the damage of node ${nodeId} is ${kind}`, async () => {
+    await this.cluster.until(`the damage of node ${nodeId} is ${kind}`, async () => {
       return ((await this.integrity(nodeId)).damage?.kind ?? null) === kind;
     });
     return await this.integrity(nodeId);
-  }
-
-  async untilReady(nodeId: number): Promise<void> {
-    await this.members.until(`node ${nodeId} is ready`, async () => {
-      return (await this.members.node(nodeId).status()).ready;
-    });
-  }
-
-  /** A start also empties the member's caches, and moves its rows into table files. */
-  async restart(nodeId: number, meanwhile?: () => Promise<void>): Promise<void> {
-    await this.members.kill(nodeId, "SIGTERM");
-    await meanwhile?.();
-    await this.members.start(nodeId);
   }
 
   async #check<Result extends { readonly ids: readonly string[] }>(
@@ -167,7 +135,7 @@ export class DamagedCluster {
     resultOf: (integrity: NodeIntegrity) => Result | null,
   ): Promise<Result> {
     const id = randomUUID();
-    await this.members.until(`${method} has ended on node ${nodeId}`, async () => {
+    await this.cluster.until(`${method} has ended on node ${nodeId}`, async () => {
       await this.startCheck(nodeId, method, id);
       return resultOf(await this.integrity(nodeId))?.ids.includes(id) === true;
     });
