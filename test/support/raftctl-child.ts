@@ -17,45 +17,57 @@ export interface RaftctlOptions {
   readonly program?: string;
 }
 
-export interface RaftctlEnd {
+export interface Finished {
   /** Null if a signal ended the program. */
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-export interface RaftctlChild {
+export interface Running {
   readonly child: ChildProcess;
-  readonly ended: Promise<RaftctlEnd>;
+  readonly finished: Promise<Finished>;
+  /** Returns what the program has written so far, by default to its standard output. */
+  printed(stream?: "stdout" | "stderr"): string;
 }
 
-/** Starts `raftctl` for a suite that does not run in vitest. It sees no cluster of the user. */
-export function startRaftctl(args: readonly string[], options: RaftctlOptions): RaftctlChild {
-  const { folder, tokenFile = "", program, encryptionKey } = options;
-  const [file, ...first] =
-    program === undefined ? commandOf("raftctl") : [process.execPath, program];
-  const child = spawn(file, [...first, ...args], {
-    stdio: ["ignore", "pipe", "pipe"],
-    env: {
-      PATH: process.env["PATH"],
-      HOME: folder,
-      TMPDIR: folder,
-      ...localEnvironment(join(folder, "local-clusters")),
-      RAFT_ADMIN_TOKEN_FILE: tokenFile,
-      RAFT_ENCRYPTION_KEY: encryptionKey,
-    },
-  });
+/** Starts a program without input, and collects the end of its output. */
+export function startProgram(
+  [file, ...args]: readonly [string, ...string[]],
+  env: NodeJS.ProcessEnv,
+  charactersMax: number = OUTPUT_CHARACTERS_MAX,
+): Running {
+  const child = spawn(file, args, { stdio: ["ignore", "pipe", "pipe"], env });
   const output = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const) {
     child[name].setEncoding("utf8").on("data", (text: string) => {
-      output[name] = (output[name] + text).slice(-OUTPUT_CHARACTERS_MAX);
+      output[name] = (output[name] + text).slice(-charactersMax);
     });
   }
-  const ended = new Promise<RaftctlEnd>((resolve, reject) => {
+  const finished = new Promise<Finished>((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code) => resolve({ code, ...output }));
   });
-  return { child, ended };
+  return { child, finished, printed: (stream = "stdout") => output[stream] };
+}
+
+export type RaftctlEnd = Finished;
+export type RaftctlChild = Running & { readonly ended: Running["finished"] };
+
+/** Starts `raftctl` as a client of members that run already. It sees no cluster of the user. */
+export function startRaftctl(args: readonly string[], options: RaftctlOptions): RaftctlChild {
+  const { folder, tokenFile = "", program, encryptionKey } = options;
+  const command =
+    program === undefined ? commandOf("raftctl") : ([process.execPath, program] as const);
+  const running = startProgram([...command, ...args], {
+    PATH: process.env["PATH"],
+    HOME: folder,
+    TMPDIR: folder,
+    ...localEnvironment(join(folder, "local-clusters")),
+    RAFT_ADMIN_TOKEN_FILE: tokenFile,
+    RAFT_ENCRYPTION_KEY: encryptionKey,
+  });
+  return { ...running, ended: running.finished };
 }
 
 /**
@@ -67,7 +79,7 @@ export async function runRaftctl(
   args: readonly string[],
   options: RaftctlOptions,
 ): Promise<string> {
-  const { code, stdout, stderr } = await startRaftctl(args, options).ended;
+  const { code, stdout, stderr } = await startRaftctl(args, options).finished;
   if (code !== 0) {
     throw new Error(`raftctl ${args.join(" ")} exited with ${code}: ${stderr.trim()}`);
   }

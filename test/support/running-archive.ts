@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import type { RaftctlProcess, Running } from "./raftctl-process.ts";
 import { eventually } from "./eventually.ts";
+import { poll } from "./poll.ts";
 
 export interface ArchiveStatus {
   readonly reason: string;
@@ -29,16 +30,10 @@ export class RunningArchive {
   ): Promise<RunningArchive> {
     const all = ["archive", ...args, "--listen=127.0.0.1:0"];
     const process = raftctl.start(all, { TMPDIR: raftctl.root, ...environment });
-    const url = await new Promise<string>((resolve, reject) => {
-      let notes = "";
-      process.child.stderr?.on("data", (chunk: Buffer) => {
-        notes += chunk.toString();
-        const found = /(http:\S+)\/status/.exec(notes)?.[1];
-        if (found !== undefined) {
-          resolve(found);
-        }
-      });
-      void process.finished.then(({ stderr }) => reject(new Error(stderr)));
+    const url = await poll("the archive serves its status", () => {
+      const notes = process.printed("stderr");
+      expect(process.child.exitCode, notes).toBeNull();
+      return /(http:\S+)\/status/.exec(notes)?.[1] ?? null;
     });
     return new RunningArchive(process, url);
   }

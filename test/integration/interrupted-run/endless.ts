@@ -2,7 +2,7 @@ import { rename, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { it } from "vitest";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
-import { LocalCluster } from "../local/local-cluster.ts";
+import { SteppedCluster } from "../local/stepped-cluster.ts";
 
 /** Where to say what runs, once all does. */
 const REPORT = process.env["INTERRUPTED_RUN_REPORT"] ?? "";
@@ -13,7 +13,7 @@ it("has nodes of every kind, and does not end", async () => {
   const paused = await RaftNodeProcess.spawn({ folder: await createNodeFolder() });
   await paused.listening();
   paused.kill("SIGSTOP");
-  const cluster = await LocalCluster.create();
+  const cluster = await SteppedCluster.create();
   await cluster.setReplicas(1);
   // Its operator is gone, its node goes on in a session of its own.
   await cluster.operate();

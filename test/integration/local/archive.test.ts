@@ -5,7 +5,11 @@ import { AUTH, KV, LEASE } from "../../../src/gen/methods.ts";
 import { DELETE_KEYS_MAX } from "../../../src/state-machine/kv/writing/deletion-rules.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { RaftCluster, type RaftClusterOptions } from "../../support/raft-cluster.ts";
+import {
+  RaftCluster,
+  type RaftClusterOptions,
+  USUAL_ELECTIONS,
+} from "../../support/raft-cluster.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
@@ -39,7 +43,7 @@ async function put(client: TestClient, key: string, value: string): Promise<numb
 
 describe("raftctl archive", () => {
   it("restores the second before a mistake, with its leases and without a deleted user", async () => {
-    const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
+    const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(), startCluster()]);
     const endpoint = cluster.node(1).addresses.client;
     const client = connect(endpoint);
     const folder = join(raftctl.root, "backups/");
@@ -105,7 +109,7 @@ describe("raftctl archive", () => {
   fullOnly?.it(
     "proves by a trial restore that a large deletion is archived, and notices another hash",
     async () => {
-      const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
+      const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(), startCluster()]);
       const endpoint = `--endpoint=${cluster.node(1).addresses.client}`;
       const client = connect(cluster.node(1).addresses.client);
       const folder = join(raftctl.root, "backups/");
@@ -154,7 +158,7 @@ describe("raftctl archive", () => {
   );
 
   it("exits with 69 and keeps its buffer if the last changes cannot be uploaded", async () => {
-    const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
+    const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(), startCluster()]);
     const { client: address } = cluster.node(1).addresses;
     const folder = join(raftctl.root, "backups/");
     const changes = join(folder, "changes");
@@ -189,9 +193,8 @@ describe("raftctl archive", () => {
       const port = Number(new URL(server.endpoint).port);
       const proxy = await TcpProxy.start(() => ({ host: "127.0.0.1", port }));
       onTestFinished(() => proxy.close());
-      const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
-      await cluster.add(2);
-      await cluster.add(3);
+      const raftctl = await RaftctlProcess.create();
+      const cluster = await startCluster({ size: 3, elections: USUAL_ELECTIONS });
       const addresses = [1, 2, 3].map((id) => cluster.node(id).addresses.client);
       const environment = { ...server.environment, AWS_ENDPOINT_URL: `http://${proxy.address}` };
       const args = ["s3://backups/it/", `--endpoint=${addresses.join(",")}`];

@@ -7,16 +7,12 @@ import { RaftctlProcess } from "../../support/raftctl-process.ts";
 const SPEC = "  replicas: 3\n  resources: { limits: { memory: 256Mi } }\n";
 
 it("a local cluster clears a wrong abandonment, and replaces a member that cannot open its database", async () => {
-  const raftctl = await RaftctlProcess.create(SPEC);
-  const run = async (...args: readonly string[]): Promise<string> => {
-    const finished = await raftctl.run(...args);
-    expect(finished.code, finished.stderr).toBe(0);
-    return finished.stdout;
-  };
-  await run("local", "up", "-f", raftctl.manifest, "--detach", "--timeout=600");
-  await run("kv", "put", "key", "value");
+  const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
+  await raftctl.succeed("local", "up", "-f", raftctl.manifest, "--detach", "--timeout=600");
+  await raftctl.succeed("kv", "put", "key", "value");
   const { folder, resource } = await raftctl.ready();
-  await run("local", "stop", "it");
+  await raftctl.succeed("local", "stop", "it");
+  raftctl.allowExits("it-1");
   const list = join(folder, "abandoned-clusters");
   await writeFile(list, `earlier\n${resource.status?.clusterID}\n`);
   const data = join(folder, "volumes", "1", "data");
@@ -25,7 +21,7 @@ it("a local cluster clears a wrong abandonment, and replaces a member that canno
     await writeFile(join(data, name), bytes.fill(0xff, 10, 20));
   }
 
-  await run("local", "up", "it", "--detach", "--timeout=600");
+  await raftctl.succeed("local", "up", "it", "--detach", "--timeout=600");
 
   await eventually(async () => {
     const { members = [] } = (await raftctl.ready()).resource.status ?? {};
@@ -35,7 +31,7 @@ it("a local cluster clears a wrong abandonment, and replaces a member that canno
       "it-1: 4",
     ]);
   });
-  expect(await run("kv", "get", "key")).toBe("value\n");
+  expect(await raftctl.succeed("kv", "get", "key")).toBe("value\n");
   expect(await readFile(list, "utf8")).toBe("earlier\n");
   // A local cluster retains volumes by default.
   expect(await readdir(join(folder, "volumes"))).toContainEqual(expect.stringMatching(/^kept-1-/));

@@ -78,6 +78,7 @@ it("watches across the death of its member, and prints each change once", async 
   // While the watch is stopped, it cannot see these changes as they happen.
   watch.child.kill("SIGSTOP");
   const { pid } = await raftctl.ready();
+  raftctl.allowExits("it-0");
   process.kill(pid, "SIGKILL");
   await raftctl.ready(pid);
   await json(`put app/b 2\nDELETE\tx ${PATIENT}`);

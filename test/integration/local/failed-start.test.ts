@@ -19,6 +19,7 @@ async function up(raftctl: RaftctlProcess, ...options: readonly string[]) {
 describe("a cluster that cannot start in the background", () => {
   it("is reported with the reason, by local up at once, and by status and local get", async () => {
     const raftctl = await RaftctlProcess.create(ONE);
+    raftctl.allowExits("it-0");
     const module = join(raftctl.root, "broken.js");
     await writeFile(module, 'import "./nowhere.js";\n');
     const reason = `cannot load the state machine ${module}: Cannot find module`;
@@ -37,6 +38,7 @@ describe("a cluster that cannot start in the background", () => {
 
   it("is waited for where its node ends once and comes up then", async () => {
     const raftctl = await RaftctlProcess.create(ONE);
+    raftctl.allowExits("it-0");
     const [module, once] = [join(raftctl.root, "flaky.mjs"), join(raftctl.root, "failed-once")];
     const counter = new URL("../../suites/package/programs/released/counter.js", import.meta.url)
       .href;
@@ -61,6 +63,7 @@ describe("a cluster that cannot start in the background", () => {
     await up(raftctl);
     await raftctl.run("local", "stop");
     const port = (await raftctl.cluster())?.state.ports["0"]?.peer ?? 0;
+    raftctl.allowExits("it-0");
     const other = createServer().listen(port, "127.0.0.1");
     onTestFinished(() => {
       other.close();
@@ -101,6 +104,7 @@ describe.skipIf(!canMount)("a cluster on a full disk (needs root on Linux)", () 
     "with %i MiB left is not made, or takes no writes, and says why",
     async (freeMib) => {
       const raftctl = await RaftctlProcess.create(ONE, { diskMib: 64 });
+      raftctl.allowExits("it-0");
       const ballast = await fill(raftctl, { freeMib });
 
       const started = await up(raftctl);

@@ -3,8 +3,6 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
-import type { LocalCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
@@ -12,14 +10,6 @@ import { RaftctlProcess } from "../../support/raftctl-process.ts";
 const RETAIN = "  replicas: 1\n";
 const DETACHED = ["--detach", "--timeout", "600"] as const;
 const COUNTER = fileURLToPath(new URL("../../../samples/counter/counter.js", import.meta.url));
-
-async function clusterOf(raftctl: RaftctlProcess, name: string): Promise<LocalCluster> {
-  const cluster = await readCluster(raftctl.root, { namespace: "default", name });
-  if (cluster === null) {
-    throw new Error(`no cluster ${name}`);
-  }
-  return cluster;
-}
 
 /** The endpoints of the line that a person pastes. */
 function endpointsIn(stdout: string): readonly string[] {
@@ -46,16 +36,17 @@ describe("a local cluster in the background", () => {
   it("is repaired after the program that started it has ended, until it is stopped", async () => {
     const raftctl = await RaftctlProcess.create(RETAIN);
     await raftctl.run("local", "up", "-f", raftctl.manifest, ...DETACHED);
-    const killed = (await clusterOf(raftctl, "it")).state.pods[0]?.process?.pid ?? 0;
+    const killed = (await raftctl.cluster())!.state.pods[0]?.process?.pid ?? 0;
 
+    raftctl.allowExits("it-0");
     process.kill(killed, "SIGKILL");
 
     await eventually(async () => {
-      const { state } = await clusterOf(raftctl, "it");
+      const { state } = (await raftctl.cluster())!;
       expect(state.pods[0]?.process?.pid).not.toBe(killed);
     });
     expect(await raftctl.run("local", "stop")).toMatchObject({ code: 0 });
-    const { runBy, unsupervisedPids } = await clusterOf(raftctl, "it");
+    const { runBy, unsupervisedPids } = (await raftctl.cluster())!;
     expect([runBy, unsupervisedPids]).toEqual([null, []]);
   });
 

@@ -1,11 +1,9 @@
-import { writeFile } from "node:fs/promises";
 import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 async function apply(raftctl: RaftctlProcess, spec: string): Promise<Finished> {
-  const header = "apiVersion: raft.crabmq.io/v1alpha1\nkind: RaftCluster\nmetadata:\n  name: it\n";
-  await writeFile(raftctl.manifest, `${header}spec:\n  replicas: 1\n${spec}`);
+  await raftctl.specify(`  replicas: 1\n${spec}`);
   return raftctl.run("local", "up", "-f", raftctl.manifest, "--detach", "--timeout", "3600");
 }
 

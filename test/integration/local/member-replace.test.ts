@@ -20,7 +20,7 @@ const holdingScript = (volume: string, file: string): string => `
   }`;
 
 it("a local cluster replaces a member on request, and one whose disk fails", async () => {
-  const raftctl = await RaftctlProcess.create(SPEC);
+  const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
   const run = async (code: number, ...args: readonly string[]): Promise<string> => {
     const finished = await raftctl.run(...args);
     expect(finished.code, finished.stderr).toBe(code);
@@ -56,6 +56,7 @@ it("a local cluster replaces a member on request, and one whose disk fails", asy
   await run(0, "local", "stop", "it");
   // Reading the unmapped start of a process's own memory fails with a real EIO.
   const current = join(folder, "volumes", "1", "data", "CURRENT");
+  raftctl.allowExits("it-1");
   await rm(current);
   await symlink("/proc/self/mem", current);
   // The command polls, and would miss a failure that the operator repairs at once. No replacement
@@ -65,9 +66,10 @@ it("a local cluster replaces a member on request, and one whose disk fails", asy
   const starting = raftctl.start(["local", "up", "it", "--detach", "--timeout=600"], {
     NODE_OPTIONS: `--require=${script}`,
   });
-  let notes = "";
-  starting.child.stderr?.on("data", (chunk: Buffer) => (notes += chunk.toString()));
-  await poll("the note", () => notes.includes("waiting until") || starting.child.exitCode !== null);
+  await poll(
+    "the note",
+    () => starting.printed("stderr").includes("waiting until") || starting.child.exitCode !== null,
+  );
   await writeFile(reported, "");
   const started = await starting.finished;
   expect(started.code, started.stderr).toBe(0);

@@ -10,7 +10,9 @@ const REPLICAS = sized({ short: 1, full: 3 });
 
 /** A cluster whose module gets everything from another file, which `build` writes. */
 async function start(source: string) {
-  const raftctl = await RaftctlProcess.create(`  replicas: ${REPLICAS}\n`);
+  const raftctl = await RaftctlProcess.create(`  replicas: ${REPLICAS}\n`, {
+    elections: "restarting",
+  });
   const module = join(raftctl.root, "main.mjs");
   const build = (text: string) => writeFile(join(raftctl.root, "rules.mjs"), text);
   await writeFile(module, 'export * from "./rules.mjs";\n');
@@ -67,6 +69,7 @@ describe("local up for a running cluster with a custom state machine", () => {
     await raftctl.run("propose", '"good"');
     expect((await raftctl.run("failed-command")).code).toBe(1);
 
+    raftctl.allowExits("it-0", "it-1", "it-2");
     // This command never succeeds, but a short timeout could end it before it is sent.
     const proposing = raftctl.start(["propose", '{"secret":"hunter2"}', "--timeout", "600"]);
 

@@ -11,8 +11,6 @@ import { RaftctlProcess, type Running } from "../../support/raftctl-process.ts";
 
 const RETAIN = "  replicas: 1\n";
 const DELETE = `${RETAIN}  storage: { retentionPolicy: { whenDeleted: Delete } }\n`;
-/** The long election timeout keeps the first member the leader on a busy machine. */
-const STEADY = `${RETAIN}  raft: { electionTicks: 200 }\n`;
 const PATIENT = "--timeout=600";
 
 /**
@@ -53,6 +51,7 @@ describe("raftctl local", () => {
       code: 0,
       stdout: "OK\n",
     });
+    raftctl.allowExits("it-0");
     process.kill(before.pid, "SIGKILL");
     await untilRestarted(raftctl, before.pid);
     expect(await raftctl.run("kv", "get", "greeting", PATIENT)).toMatchObject({
@@ -154,7 +153,7 @@ describe("raftctl local", () => {
     await first.finished;
     const changed = await RaftctlProcess.create(`${RETAIN}  raft: { tickMs: 50 }\n`);
 
-    raftctl.start(["local", "up", "-f", changed.manifest]);
+    raftctl.up({}, ["-f", changed.manifest]);
     await untilRestarted(raftctl, before.pid);
 
     await eventually(async () =>
@@ -164,7 +163,7 @@ describe("raftctl local", () => {
   });
 
   it("is scaled by a command, and shown while it is", async () => {
-    const raftctl = await RaftctlProcess.create(STEADY);
+    const raftctl = await RaftctlProcess.create(RETAIN);
     raftctl.up();
     const before = await raftctl.ready();
     const watch = await watchStatus(raftctl);

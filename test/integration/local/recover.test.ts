@@ -13,7 +13,7 @@ async function done(raftctl: RaftctlProcess, ...args: readonly string[]): Promis
 }
 
 it("a local cluster that lost two of three volumes goes on with the third", async () => {
-  const raftctl = await RaftctlProcess.create(SPEC);
+  const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
   await done(raftctl, "local", "up", "-f", raftctl.manifest, "--detach", "--timeout=600");
   await done(raftctl, "kv", "put", "key", "value");
   // The two others are enough to acknowledge the put, and their volumes will be lost.

@@ -10,7 +10,7 @@ import {
   testedReleases,
 } from "../../suites/roll/released-build.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { note } from "../../support/note.ts";
 
 const SPEC = "  replicas: 3\n  resources: { limits: { memory: 256Mi } }\n";
@@ -36,12 +36,6 @@ const releases = await Promise.all(
     isHere: await hasHistoryOf(release),
   })),
 );
-
-async function done(raftctl: RaftctlProcess, ...args: readonly string[]): Promise<Finished> {
-  const finished = await raftctl.run(...args);
-  expect(finished.code, `raftctl ${args.join(" ")}: ${finished.stderr}`).toBe(0);
-  return finished;
-}
 
 /**
  * Released programs ignore RAFTCTL_CLIENT_PORT, but they avoid the peer ports of a deleted cluster
@@ -74,27 +68,27 @@ describe.each(releases)(
     /** Runs the cluster `it` with the old program, and writes into it with the present one. */
     async function runReleased(raftctl: RaftctlProcess): Promise<ReturnType<typeof raftctl.start>> {
       await reserveDefaultPorts(raftctl.root);
-      const released = raftctl.start(["local", "up", "-f", raftctl.manifest], {}, program);
+      const released = raftctl.up({}, ["-f", raftctl.manifest], program);
       const { endpoint } = await raftctl.ready();
       expect(endpoint).not.toBe("127.0.0.1:2379");
-      await done(raftctl, "kv", "put", "greeting", "hello", PATIENT);
+      await raftctl.succeed("kv", "put", "greeting", "hello", PATIENT);
       return released;
     }
 
     async function expectGreeting(raftctl: RaftctlProcess): Promise<void> {
-      const got = await done(raftctl, "kv", "get", "greeting", "--json", PATIENT);
-      expect(JSON.parse(got.stdout)).toEqual([{ key: "greeting", value: "hello", modRevision: 2 }]);
+      const got = await raftctl.succeed("kv", "get", "greeting", "--json", PATIENT);
+      expect(JSON.parse(got)).toEqual([{ key: "greeting", value: "hello", modRevision: 2 }]);
     }
 
     it.skipIf(!isHere)("with a running cluster: shows, stops and continues it", async () => {
-      const raftctl = await RaftctlProcess.create(SPEC);
+      const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
       const released = await runReleased(raftctl);
 
-      const status = await done(raftctl, "status", "it", "--json", PATIENT);
-      expect(JSON.parse(status.stdout)).toMatchObject({ members: [{}, {}, {}] });
-      await done(raftctl, "local", "stop", "it", PATIENT);
+      const status = await raftctl.succeed("status", "it", "--json", PATIENT);
+      expect(JSON.parse(status)).toMatchObject({ members: [{}, {}, {}] });
+      await raftctl.succeed("local", "stop", "it", PATIENT);
       expect(await released.finished).toMatchObject({ code: 0 });
-      await done(raftctl, "local", "up", "it", "--detach", PATIENT);
+      await raftctl.succeed("local", "up", "it", "--detach", PATIENT);
 
       await expectGreeting(raftctl);
     });
@@ -102,12 +96,12 @@ describe.each(releases)(
     it.skipIf(!isHere)(
       "with a cluster whose program was killed: takes its nodes over",
       async () => {
-        const raftctl = await RaftctlProcess.create(SPEC);
+        const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
         const released = await runReleased(raftctl);
         released.child.kill("SIGKILL");
         await released.finished;
 
-        await done(raftctl, "local", "up", "it", "--detach", PATIENT);
+        await raftctl.succeed("local", "up", "it", "--detach", PATIENT);
 
         await expectGreeting(raftctl);
       },
@@ -116,13 +110,13 @@ describe.each(releases)(
     fullOnly?.it.skipIf(!isHere)(
       "with a deleted cluster: creates it again from its kept data",
       async () => {
-        const raftctl = await RaftctlProcess.create(SPEC);
+        const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
         const released = await runReleased(raftctl);
         const deleted = raftctl.start(["local", "delete", "it", PATIENT], {}, program);
         expect(await deleted.finished).toMatchObject({ code: 0 });
         expect(await released.finished).toMatchObject({ code: 0 });
 
-        await done(raftctl, "local", "up", "it", "--detach", PATIENT);
+        await raftctl.succeed("local", "up", "it", "--detach", PATIENT);
 
         await expectGreeting(raftctl);
       },

@@ -14,20 +14,14 @@ const user = (name: string, authentication: string): string =>
 const PASSWORD = "type: Password";
 const UP = ["local", "up", "--detach", "--timeout=600"];
 
-async function done(raftctl: RaftctlProcess, ...args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await raftctl.run(...args);
-  expect(code, stderr).toBe(0);
-  return stdout;
-}
-
 it("restores a local cluster in place, and brings no revoked access back", async () => {
   const raftctl = await RaftctlProcess.create(CLUSTER);
   const apply = async (...users: readonly string[]): Promise<void> => {
     await raftctl.specify(CLUSTER + REQUIRE + users.join(""));
-    await done(raftctl, ...UP, "--yes", "-f", raftctl.manifest);
+    await raftctl.succeed(...UP, "--yes", "-f", raftctl.manifest);
   };
   const loginOf = async (name: string): Promise<string> => {
-    const env = await done(raftctl, "local", "env", "--user", name, "--json");
+    const env = await raftctl.succeed("local", "env", "--user", name, "--json");
     return `--login=default/${name}:${(JSON.parse(env) as { password: string }).password}`;
   };
   const read = async (login: string): Promise<string> => {
@@ -36,13 +30,13 @@ it("restores a local cluster in place, and brings no revoked access back", async
   };
   await apply(user("kept", PASSWORD), user("gone", PASSWORD));
   const [revoked, gone] = [await loginOf("kept"), await loginOf("gone")];
-  await done(raftctl, "kv", "put", "key", "saved", revoked);
-  await done(raftctl, "kv", "put", "key", "of gone", gone);
+  await raftctl.succeed("kv", "put", "key", "saved", revoked);
+  await raftctl.succeed("kv", "put", "key", "of gone", gone);
   const file = join(raftctl.root, "it.snapshot");
-  await done(raftctl, "snapshot", "save", file);
+  await raftctl.succeed("snapshot", "save", file);
   await apply(user("kept", `${PASSWORD}, generation: 2`), user("new", PASSWORD));
   const [present, added] = [await loginOf("kept"), await loginOf("new")];
-  await done(raftctl, "kv", "put", "key", "a mistake", present);
+  await raftctl.succeed("kv", "put", "key", "a mistake", present);
   const before = await raftctl.ready();
   const volumes = (): Promise<string[]> => readdir(join(before.folder, "volumes"));
 
@@ -51,13 +45,13 @@ it("restores a local cluster in place, and brings no revoked access back", async
   expect((await raftctl.run("restore", "it", "--from", damaged, "--yes")).code).not.toBe(0);
   expect(await raftctl.run("restore", "it", "--from", file)).toMatchObject({ code: 64 });
   const tenantFile = join(raftctl.root, "tenant.snapshot");
-  await done(raftctl, "tenant", "save", "default/kept", tenantFile);
+  await raftctl.succeed("tenant", "save", "default/kept", tenantFile);
   const ofTenant = await raftctl.run("restore", "it", "--from", tenantFile, "--yes");
   expect(ofTenant).toMatchObject({ code: 78, stderr: expect.stringContaining("tenant restore") });
   // This is what a command leaves behind if it is killed while it reads the backup.
   await mkdir(join(before.folder, "restore-killed"));
   await writeFile(join(before.folder, "restore-killed/owner.json"), '{"pid":1,"startTime":"no"}');
-  const plan = await done(raftctl, "restore", "it", "--from", file, "--dry-run");
+  const plan = await raftctl.succeed("restore", "it", "--from", file, "--dry-run");
   expect(plan).toMatch(/^Disabled users: +default\/gone: /m);
   expect(plan).toMatch(/^Empty tenants: +tenants\/default\/new\/: /m);
   expect(plan).toMatch(/^Comes from: +this cluster/m);
@@ -65,13 +59,13 @@ it("restores a local cluster in place, and brings no revoked access back", async
   expect(await read(present)).toBe("a mistake\n");
   expect(await volumes()).toEqual(["0"]);
 
-  const result = await done(raftctl, "restore", "it", "--from", file, "--yes", "--json");
+  const result = await raftctl.succeed("restore", "it", "--from", file, "--yes", "--json");
 
   expect(await read(present)).toBe("saved\n");
   expect(await read(revoked)).toContain("authentication failed");
   expect(await read(gone)).toContain("authentication failed");
-  await done(raftctl, "kv", "put", "key", "works", added);
-  expect(await done(raftctl, "kv", "get", "tenants/default/gone/key")).toBe("of gone\n");
+  await raftctl.succeed("kv", "put", "key", "works", added);
+  expect(await raftctl.succeed("kv", "get", "tenants/default/gone/key")).toBe("of gone\n");
   const after = await raftctl.ready();
   expect(after.endpoint).toBe(before.endpoint);
   expect(JSON.parse(result)).toMatchObject({
@@ -86,15 +80,15 @@ it("restores a local cluster in place, and brings no revoked access back", async
 
 it("restores a cluster whose only volume is lost, although its operator dies", async () => {
   const raftctl = await RaftctlProcess.create(CLUSTER);
-  await done(raftctl, ...UP, "-f", raftctl.manifest);
-  await done(raftctl, "kv", "put", "key", "saved");
+  await raftctl.succeed(...UP, "-f", raftctl.manifest);
+  await raftctl.succeed("kv", "put", "key", "saved");
   const file = join(raftctl.root, "it.snapshot");
-  await done(raftctl, "snapshot", "save", file);
+  await raftctl.succeed("snapshot", "save", file);
   const { folder } = await raftctl.ready();
-  await done(raftctl, "local", "stop", "it");
+  await raftctl.succeed("local", "stop", "it");
   await rm(join(folder, "volumes", "0"), { recursive: true });
   const crash = { RAFT_CRASH_AT: "operator-after-move-restored-volume" };
-  const doomed = raftctl.start(["local", "up", "it"], crash);
+  const doomed = raftctl.up(crash, ["it"]);
   await eventually(async () =>
     expect((await raftctl.cluster())?.runBy).toEqual(expect.any(Number)),
   );
@@ -102,36 +96,36 @@ it("restores a cluster whose only volume is lost, although its operator dies", a
   const first = await raftctl.run("restore", "it", "--from", file, "--keep-revision", "--yes");
   expect(first.stderr).toContain("is not running");
   await doomed.finished;
-  await done(raftctl, ...UP, "it");
+  await raftctl.succeed(...UP, "it");
 
-  expect(await done(raftctl, "kv", "get", "key")).toBe("saved\n");
+  expect(await raftctl.succeed("kv", "get", "key")).toBe("saved\n");
   expect((await raftctl.ready()).resource.status?.restore).toMatchObject({
     phase: "Complete",
     report: { revision: 2, backupRevision: 2 },
   });
-  expect(await done(raftctl, "restore", "it", "--continue", "--yes")).toContain("it is restored");
+  expect(await raftctl.succeed("restore", "it", "--continue", "--yes")).toContain("it is restored");
 });
 
 it("gives no revision twice, even if no member remembers the last restore", async () => {
   const raftctl = await RaftctlProcess.create(CLUSTER);
-  await done(raftctl, ...UP, "-f", raftctl.manifest);
+  await raftctl.succeed(...UP, "-f", raftctl.manifest);
   const file = join(raftctl.root, "it.snapshot");
-  await done(raftctl, "snapshot", "save", file);
+  await raftctl.succeed("snapshot", "save", file);
   const restore = async (): Promise<number> => {
-    const result = await done(raftctl, "restore", "it", "--from", file, "--yes", "--json");
+    const result = await raftctl.succeed("restore", "it", "--from", file, "--yes", "--json");
     return (JSON.parse(result) as { revision: number }).revision;
   };
   await restore();
   const second = await restore();
   const { folder } = await raftctl.ready();
-  await done(raftctl, "local", "stop", "it");
+  await raftctl.succeed("local", "stop", "it");
   await rm(join(folder, "volumes", "0"), { recursive: true });
-  raftctl.start(["local", "up", "it"]);
+  raftctl.up({}, ["it"]);
   await eventually(async () =>
     expect((await raftctl.cluster())?.runBy).toEqual(expect.any(Number)),
   );
 
-  const plan = await done(raftctl, "restore", "it", "--from", file, "--dry-run");
+  const plan = await raftctl.succeed("restore", "it", "--from", file, "--dry-run");
 
   expect(Number(/continues at (\d+)/.exec(plan)?.[1])).toBeGreaterThan(second + 900_000_000);
   expect(plan).toMatch(/^Comes from: .*NOT the present cluster/m);

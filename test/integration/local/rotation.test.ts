@@ -18,11 +18,6 @@ ${user("cert", "")}${user("pass", "authentication: {type: Password}")}`;
 it("rotates all credentials under writes, and expels whoever has the old ones", async () => {
   const raftctl = await RaftctlProcess.create(SPEC);
   const folder = join(raftctl.root, "default/it");
-  const succeed = async (...args: readonly string[]): Promise<string> => {
-    const { code, stdout, stderr } = await raftctl.run(...args);
-    expect(code, stderr).toBe(0);
-    return stdout;
-  };
   const read = (path: string): Promise<string> => readFile(join(folder, path), "utf8");
   const filesIn = async (path: string): Promise<SecretTexts> => {
     const names = await readdir(join(folder, path));
@@ -36,7 +31,7 @@ it("rotates all credentials under writes, and expels whoever has the old ones", 
     member: await filesIn("tls"),
     admin: { "ca.crt": await read("tls/ca.crt"), token: (await read("admin-token")).trim() },
   });
-  await succeed("local", "up", "--detach", "--timeout", "600", "-f", raftctl.manifest);
+  await raftctl.succeed("local", "up", "--detach", "--timeout", "600", "-f", raftctl.manifest);
   const endpoints = clientEndpoints(await raftctl.ready());
   const [first = "", second = "", third = ""] = endpoints;
   const old = await secrets();
@@ -49,7 +44,7 @@ it("rotates all credentials under writes, and expels whoever has the old ones", 
     Object.values(old).map((secret) => holdWatch(second, secret)),
   );
 
-  expect(await succeed("rotate", "all")).toContain("rotate --cluster it --continue");
+  expect(await raftctl.succeed("rotate", "all")).toContain("rotate --cluster it --continue");
 
   // Clients that have not been restarted can still connect, and so can those that have.
   const during = await secrets();
@@ -61,7 +56,7 @@ it("rotates all credentials under writes, and expels whoever has the old ones", 
   atSecond.restart(during.cert);
   const newcomer = await holdWatch(second, during.cert);
 
-  expect(JSON.parse(await succeed("rotate", "--continue", "--json"))).toMatchObject({
+  expect(JSON.parse(await raftctl.succeed("rotate", "--continue", "--json"))).toMatchObject({
     rotation: { phase: "Complete", credentials: ["admin-token", "members-ca", "users-ca"] },
   });
 
@@ -91,6 +86,6 @@ it("rotates all credentials under writes, and expels whoever has the old ones", 
     expect(log.split("admin token reloaded").slice(1).join()).not.toContain("peer not reached");
   }
 
-  await succeed("local", "up", "--detach", "--timeout", "600", "-f", raftctl.manifest);
+  await raftctl.succeed("local", "up", "--detach", "--timeout", "600", "-f", raftctl.manifest);
   expect((await secrets()).pass["password"]).toBe(old.pass["password"]);
 });

@@ -2,8 +2,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { KV, LEASE } from "../../../src/gen/methods.ts";
 import { bytes, TestClient } from "../server/grpc-client.ts";
 import { TIMEOUT_MS } from "./crash-points.ts";
-import { LocalCluster } from "./local-cluster.ts";
-import { SteadyWriter } from "./steady-writer.ts";
+import { SteppedCluster } from "./stepped-cluster.ts";
 
 /** So many keys are too many for one entry, and are deleted by sweeps. */
 const DELETED_KEYS = 12_100;
@@ -27,13 +26,13 @@ async function putMany(
   }
 }
 
-async function connect(cluster: LocalCluster, ordinal: number): Promise<TestClient> {
+async function connect(cluster: SteppedCluster, ordinal: number): Promise<TestClient> {
   const client = new TestClient((await cluster.clientAddresses())[ordinal] ?? "");
   onTestFinished(() => client.close());
   return client;
 }
 
-async function cpuSecondsOfFirstMember(cluster: LocalCluster): Promise<number> {
+async function cpuSecondsOfFirstMember(cluster: SteppedCluster): Promise<number> {
   const [address] = await cluster.clientAddresses();
   const metrics = await (await fetch(`http://${address}/metrics`)).text();
   return Number(/^process_cpu_seconds_total (.+)$/m.exec(metrics)?.[1]);
@@ -54,13 +53,13 @@ describe("a local cluster in which many keys were deleted", () => {
   it(
     "is scaled out and in under writes, without an election or much work for the leader",
     async () => {
-      const cluster = await LocalCluster.create();
+      const cluster = await SteppedCluster.create();
       await cluster.setReplicas(1);
       await cluster.operate();
       const { leader } = await cluster.status();
       await writeAndDelete(await connect(cluster, 0));
       const cpuBefore = await cpuSecondsOfFirstMember(cluster);
-      await using writer = new SteadyWriter({ cluster });
+      await using writer = cluster.writer();
 
       await cluster.setReplicas(2);
       await cluster.operate();
@@ -78,7 +77,7 @@ describe("a local cluster in which many keys were deleted", () => {
       await cluster.operate();
 
       expect(await cluster.status()).toMatchObject({ leader, quorum: { voters: 1 } });
-      expect(await writer.findLost()).toEqual([]);
+      expect(await cluster.findLost(writer)).toEqual([]);
     },
     TIMEOUT_MS,
   );

@@ -3,8 +3,7 @@ import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.t
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { crashPoints, isEveryPointAsked, TIMEOUT_MS } from "./crash-points.ts";
-import { LocalCluster } from "./local-cluster.ts";
-import { SteadyWriter } from "./steady-writer.ts";
+import { SteppedCluster } from "./stepped-cluster.ts";
 
 const OUT_STEPS = [
   "reserve-addition",
@@ -37,10 +36,10 @@ describe("a local cluster of real nodes", () => {
   it(
     "is scaled 1 -> 3 -> 1 -> 2 under writes: nothing acknowledged is lost, no node restarted",
     async () => {
-      const cluster = await LocalCluster.create();
+      const cluster = await SteppedCluster.create();
       await cluster.setReplicas(1);
       await cluster.operate();
-      await using writer = new SteadyWriter({ cluster });
+      await using writer = cluster.writer();
       const first = (await cluster.pids())[0];
 
       for (const replicas of [3, 1, 2]) {
@@ -57,8 +56,8 @@ describe("a local cluster of real nodes", () => {
 
       expect((await cluster.pids())[0]).toBe(first);
       expect(cluster.events.join("\n")).toContain("TransferringLeadership: handing leadership");
-      await eventually(() => expect(writer.acknowledged).toBeGreaterThan(50));
-      expect(await writer.findLost()).toEqual([]);
+      await eventually(() => expect(writer.acknowledged.length).toBeGreaterThan(50));
+      expect(await cluster.findLost(writer)).toEqual([]);
       const { members = [], nextNodeID, formatVersion } = await cluster.status();
       expect(members.map(({ nodeID }) => nodeID)).toEqual(["1", "4"]);
       expect(nextNodeID).toBe("5");
@@ -70,10 +69,10 @@ describe("a local cluster of real nodes", () => {
   it(
     "rolls three members under writes, the leader last and after it handed over",
     async () => {
-      const cluster = await LocalCluster.create();
+      const cluster = await SteppedCluster.create();
       await cluster.setReplicas(3);
       await cluster.operate();
-      await using writer = new SteadyWriter({ cluster });
+      await using writer = cluster.writer();
       const before = Object.values(await cluster.pids());
       const { leader } = await cluster.status();
 
@@ -91,7 +90,7 @@ describe("a local cluster of real nodes", () => {
         expect.stringContaining(`handing leadership from ${last}`),
         expect.stringContaining(`replacing ${last}`),
       ]);
-      expect(await writer.findLost()).toEqual([]);
+      expect(await cluster.findLost(writer)).toEqual([]);
     },
     TIMEOUT_MS,
   );
@@ -99,10 +98,10 @@ describe("a local cluster of real nodes", () => {
   it(
     "replaces a member whose volume is gone, at the same place under a new id, though the operator dies",
     async () => {
-      const cluster = await LocalCluster.create("elected");
+      const cluster = await SteppedCluster.create({ elections: "real" });
       await cluster.setReplicas(3);
       await cluster.operate();
-      await using writer = new SteadyWriter({ cluster });
+      await using writer = cluster.writer();
 
       const points = isEveryPointAsked
         ? crashPoints(REPLACEMENT_STEPS)
@@ -121,7 +120,7 @@ describe("a local cluster of real nodes", () => {
           [String(4 + cycle), 1],
         ]);
       }
-      expect(await writer.findLost()).toEqual([]);
+      expect(await cluster.findLost(writer)).toEqual([]);
     },
     TIMEOUT_MS,
   );
@@ -129,12 +128,12 @@ describe("a local cluster of real nodes", () => {
   fullOnly?.it(
     "is given more space, suspended and continued though the operator dies at every step",
     async () => {
-      const cluster = await LocalCluster.create("elected");
+      const cluster = await SteppedCluster.create({ elections: "real" });
       const spec = { replicas: 3, storage: { size: "1Gi" } };
       await cluster.apply(spec);
       await cluster.operate();
       const { clusterID } = await cluster.status();
-      await using writer = new SteadyWriter({ cluster });
+      await using writer = cluster.writer();
 
       for (const point of crashPoints(["ensure", "write-status"])) {
         await cluster.apply({ ...spec, suspend: true });
@@ -156,7 +155,7 @@ describe("a local cluster of real nodes", () => {
         expect(after.filter((pid) => before.includes(pid))).toEqual([]);
       }
       expect(await cluster.status()).toMatchObject({ clusterID, quorum: { voters: 3 } });
-      expect(await writer.findLost()).toEqual([]);
+      expect(await cluster.findLost(writer)).toEqual([]);
     },
     TIMEOUT_MS,
   );
@@ -165,11 +164,11 @@ describe("a local cluster of real nodes", () => {
     "keeps its data and its identity when status is wiped, and when it is deleted and made anew in another size",
     async () => {
       // Made anew, its nodes elect one of them.
-      const cluster = await LocalCluster.create("elected");
+      const cluster = await SteppedCluster.create({ elections: "real" });
       await cluster.setReplicas(3);
       await cluster.operate();
       const { clusterID } = await cluster.status();
-      await using writer = new SteadyWriter({ cluster });
+      await using writer = cluster.writer();
 
       await cluster.setReplicas(2);
       expect(await cluster.operate("operator-after-remove-node")).toBe(true);
@@ -184,7 +183,7 @@ describe("a local cluster of real nodes", () => {
       await cluster.operate();
 
       expect(await cluster.status()).toMatchObject({ clusterID, quorum: { voters: 3 } });
-      expect(await writer.findLost()).toEqual([]);
+      expect(await cluster.findLost(writer)).toEqual([]);
     },
     TIMEOUT_MS,
   );
@@ -192,10 +191,10 @@ describe("a local cluster of real nodes", () => {
   fullOnly?.it(
     "is scaled out and in though the operator dies at every step",
     async () => {
-      const cluster = await LocalCluster.create();
+      const cluster = await SteppedCluster.create();
       await cluster.setReplicas(1);
       await cluster.operate();
-      await using writer = new SteadyWriter({ cluster });
+      await using writer = cluster.writer();
 
       const outPoints = crashPoints(OUT_STEPS);
       const inPoints = crashPoints(IN_STEPS);
@@ -215,7 +214,7 @@ describe("a local cluster of real nodes", () => {
         expect((await cluster.status()).quorum?.voters).toBe(1);
       }
 
-      expect(await writer.findLost()).toEqual([]);
+      expect(await cluster.findLost(writer)).toEqual([]);
       const { members = [], nextNodeID } = await cluster.status();
       expect(members).toHaveLength(1);
       // One id for each addition: none was reserved twice for the same.

@@ -75,7 +75,7 @@ export async function asRoot({ node }: SharedNode): Promise<{
   readonly environment: Readonly<Record<string, string>>;
   readonly run: (...args: readonly string[]) => Promise<Finished>;
 }> {
-  const raftctl = await RaftctlProcess.create("");
+  const raftctl = await RaftctlProcess.create();
   const tokenFile = join(raftctl.root, "token");
   await writeFile(tokenFile, node.token);
   const environment = {

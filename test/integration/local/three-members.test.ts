@@ -1,10 +1,8 @@
 import { expect, it } from "vitest";
-import { eventually } from "../../support/eventually.ts";
-import { LocalCluster } from "./local-cluster.ts";
-import { SteadyWriter } from "./steady-writer.ts";
+import { SteppedCluster } from "./stepped-cluster.ts";
 
 it("three real members are scaled out and in under writes, and lose none of them", async () => {
-  const cluster = await LocalCluster.create();
+  const cluster = await SteppedCluster.create();
   const scaleTo = async (replicas: number): Promise<void> => {
     await cluster.setReplicas(replicas);
     await cluster.operate();
@@ -12,17 +10,13 @@ it("three real members are scaled out and in under writes, and lose none of them
     expect(quorum).toMatchObject({ voters: replicas, healthyVoters: replicas });
   };
   await scaleTo(3);
-  await using writer = new SteadyWriter({ cluster });
-  const writeMore = async (): Promise<void> => {
-    const before = writer.acknowledged;
-    await eventually(() => expect(writer.acknowledged).toBeGreaterThan(before + 2));
-  };
-  await writeMore();
+  await using writer = cluster.writer();
+  await writer.untilMore(3);
 
   for (const replicas of [4, 3]) {
     await scaleTo(replicas);
-    await writeMore();
+    await writer.untilMore(3);
   }
 
-  expect(await writer.findLost()).toEqual([]);
+  expect(await cluster.findLost(writer)).toEqual([]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import type { UserClient } from "../../support/user-client.ts";
-import { OwnedCluster, recordsOf } from "./mirror-stage.ts";
+import { MirrorSide, recordsOf } from "./mirror-stage.ts";
 
 const CLOSED = "not supported for learner";
 
@@ -13,7 +13,7 @@ async function grant(client: UserClient, lease: { ID: number; TTL: number }): Pr
 
 describe("a mirror of a RaftCluster", () => {
   it("brings users and tenants to a standby that is as well protected, and back", async () => {
-    const [east, west] = await Promise.all([OwnedCluster.start(true), OwnedCluster.start(false)]);
+    const [east, west] = await Promise.all([MirrorSide.start(true), MirrorSide.start(false)]);
     await east.shared.users.put({ name: "t" }, { password: "secret" });
     const before = await east.shared.logIn("t", "secret");
     await before.put("key", "value", await before.grant(5));
@@ -49,7 +49,7 @@ describe("a mirror of a RaftCluster", () => {
   });
 
   it("moves one tenant while its neighbours work, and can reopen the original", async () => {
-    const [old, next] = await Promise.all([OwnedCluster.start(true), OwnedCluster.start(true)]);
+    const [old, next] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
     const [tenant, neighbour] = [
       await old.shared.add({ name: "t" }),
       await old.shared.add({ name: "n" }),
@@ -82,7 +82,7 @@ describe("a mirror of a RaftCluster", () => {
   });
 
   it("keeps the leases of a closed tenant, and lets them expire once it is open", async () => {
-    const cluster = await OwnedCluster.start(true);
+    const cluster = await MirrorSide.start(true);
     const { root } = cluster.shared;
     const tenant = await cluster.shared.add({ name: "t" });
     const { CloseSpaceRequest, CopyToSpaceRequest, SpaceChangeResponse } = raft.v1;

@@ -5,7 +5,7 @@ import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import type { UserClient } from "../../support/user-client.ts";
-import { OwnedCluster, recordsOf, startEtcd } from "./mirror-stage.ts";
+import { MirrorSide, recordsOf, startEtcd } from "./mirror-stage.ts";
 
 const etcd = findEtcd();
 const ALARM = [pb.AlarmRequest, pb.AlarmResponse] as const;
@@ -22,7 +22,7 @@ describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
   it("fences only after confirmation, and never again once it was stopped for the way back", async () => {
     const [{ endpoint, client }, target] = await Promise.all([
       startEtcd(etcd?.path ?? ""),
-      OwnedCluster.start(false),
+      MirrorSide.start(false),
     ]);
     await client.put("leased", "", await client.grant(7));
     await client.put("nearly the largest", "x".repeat(1.5 * 1024 * 1024 - 100));
@@ -58,7 +58,7 @@ describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
   it("names each mistake without touching the source, and continues once it is corrected", async () => {
     const [{ endpoint, client }, target] = await Promise.all([
       startEtcd(etcd?.path ?? ""),
-      OwnedCluster.start(true),
+      MirrorSide.start(true),
     ]);
     await client.put("/a/key", "x".repeat(2_000));
     await client.put("/b/key", "of a neighbour");
@@ -101,7 +101,7 @@ describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
   it("completes its first copy although the source compacts meanwhile", async () => {
     const [{ endpoint, client }, target] = await Promise.all([
       startEtcd(etcd?.path ?? ""),
-      OwnedCluster.start(false),
+      MirrorSide.start(false),
     ]);
     for (let at = 0; at < 40; at += 1) {
       await client.put(`key/${at}`, "x".repeat(100_000));
@@ -123,7 +123,7 @@ describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
     async () => {
       const [{ endpoint, client }, target] = await Promise.all([
         startEtcd(etcd?.path ?? ""),
-        OwnedCluster.start(false),
+        MirrorSide.start(false),
       ]);
       const first = await target.mirror("--from", endpoint);
       await first.shows({ reason: "Following" });
@@ -148,7 +148,7 @@ describe.skipIf(etcd === null)("a mirror of an etcd (needs etcd)", () => {
   it("fences a lost source even if the mirror was down during the failover", async () => {
     const [{ endpoint, client }, target] = await Promise.all([
       startEtcd(etcd?.path ?? ""),
-      OwnedCluster.start(false),
+      MirrorSide.start(false),
     ]);
     await client.put("copied", "");
     const first = await target.mirror("--from", endpoint);

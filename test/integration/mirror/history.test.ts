@@ -3,19 +3,19 @@ import { raft } from "../../../src/gen/proto.js";
 import { findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { latin1, type UserClient } from "../../support/user-client.ts";
-import { OwnedCluster, startEtcd } from "./mirror-stage.ts";
+import { MirrorSide, startEtcd } from "./mirror-stage.ts";
 
 const etcd = findEtcd();
 
 /** Starts a cluster with users that keeps 1,000 revisions, as the operator would tell it to. */
-async function startWithShortHistory(): Promise<OwnedCluster> {
-  const cluster = await OwnedCluster.start(true);
+async function startWithShortHistory(): Promise<MirrorSide> {
+  const cluster = await MirrorSide.start(true);
   await tell(cluster, { historyBounds: { maxRevisions: 1000 } });
   return cluster;
 }
 
 async function tell(
-  { shared }: OwnedCluster,
+  { shared }: MirrorSide,
   settings: raft.v1.StatusRequest.$Properties,
 ): Promise<void> {
   const request = raft.v1.StatusRequest.encode(settings).finish();
@@ -31,12 +31,12 @@ async function write(client: UserClient, count: number, value = "v"): Promise<nu
   return (await client.put("last", "")).header?.revision ?? 0;
 }
 
-async function metric({ shared }: OwnedCluster, name: string): Promise<number> {
+async function metric({ shared }: MirrorSide, name: string): Promise<number> {
   const page = await (await fetch(`http://${shared.node.addresses.http}/metrics`)).text();
   return Number(new RegExp(`^raft_kv_${name} (\\S+)$`, "m").exec(page)?.[1]);
 }
 
-async function reaches(cluster: OwnedCluster, name: string, value: number): Promise<void> {
+async function reaches(cluster: MirrorSide, name: string, value: number): Promise<void> {
   await eventually(async () => expect(await metric(cluster, name)).toBe(value));
 }
 
@@ -46,7 +46,7 @@ async function hold(client: UserClient, request: raft.v1.HoldRequest.$Properties
 
 describe("the history of a mirror's source", () => {
   it("is kept for the stopped mirror of a tenant, and released by the promotion", async () => {
-    const [old, next] = await Promise.all([startWithShortHistory(), OwnedCluster.start(true)]);
+    const [old, next] = await Promise.all([startWithShortHistory(), MirrorSide.start(true)]);
     const tenant = await old.shared.add({ name: "t" });
     const moved = await next.shared.add({ name: "t" });
     await tenant.put("first", "1");
@@ -106,7 +106,7 @@ describe("the history of a standby", () => {
   it.skipIf(etcd === null)("is compacted exactly as far as etcd's (needs etcd)", async () => {
     const [{ endpoint, client }, target] = await Promise.all([
       startEtcd(etcd?.path ?? ""),
-      OwnedCluster.start(false),
+      MirrorSide.start(false),
     ]);
     const mirror = await target.mirror("--from", endpoint);
     await mirror.shows({ reason: "Following" });
@@ -123,7 +123,7 @@ describe("the history of a standby", () => {
   });
 
   it("can be compacted by its owner, but not within a revision", async () => {
-    const standby = await OwnedCluster.start(false);
+    const standby = await MirrorSide.start(false);
     const { CloseSpaceRequest, CopyToSpaceRequest, SpaceChangeResponse } = raft.v1;
     const { root } = standby.shared;
     const state = "target";

@@ -1,16 +1,16 @@
 import { randomUUID } from "node:crypto";
-import { rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { EtcdProcess } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { type RaftctlChild, type RaftctlEnd, startRaftctl } from "../../support/raftctl-child.ts";
-import { createTempFolder } from "../../support/temp-folder.ts";
+import { poll } from "../../support/poll.ts";
+import { type Finished, RaftctlProcess, type Running } from "../../support/raftctl-process.ts";
 import { UserClient } from "../../support/user-client.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
 
 export interface RunningMirror {
-  readonly child: RaftctlChild["child"];
+  readonly child: Running["child"];
   /** Waits until `/status` has these fields. */
   shows(fields: object): Promise<void>;
   page(path: string): Promise<string>;
@@ -18,75 +18,77 @@ export interface RunningMirror {
   stop(): Promise<string>;
 }
 
-/** A member, and raftctl as its owner. Everything ends with the test. */
-export class OwnedCluster {
+/** A mirror's source or target: a member, and raftctl with its token. Both end with the test. */
+export class MirrorSide {
   readonly shared: SharedNode;
   /** The folder has the file `token`, so it is also the Secret for mirroring this cluster. */
   readonly folder: string;
+  readonly raftctl: RaftctlProcess;
 
-  private constructor(shared: SharedNode, folder: string) {
+  private constructor(shared: SharedNode, raftctl: RaftctlProcess) {
     this.shared = shared;
-    this.folder = folder;
+    this.folder = raftctl.root;
+    this.raftctl = raftctl;
   }
 
-  static async start(hasUsers: boolean): Promise<OwnedCluster> {
+  static async start(hasUsers: boolean): Promise<MirrorSide> {
     const shared = await SharedNode.start({ hasUsers, clusterId: randomUUID() });
-    const folder = await createTempFolder("mirror-");
-    await writeFile(join(folder, "token"), `\uFEFF${shared.node.token}\r\n`);
-    onTestFinished(async () => {
-      await shared.close();
-      await rm(folder, { recursive: true, force: true });
-    });
-    return new OwnedCluster(shared, folder);
+    onTestFinished(() => shared.close());
+    const raftctl = await RaftctlProcess.create();
+    await writeFile(join(raftctl.root, "token"), `\uFEFF${shared.node.token}\r\n`);
+    return new MirrorSide(shared, raftctl);
   }
 
   get asSource(): readonly string[] {
     return ["--from", this.shared.node.addresses.client, "--from-secret", this.folder];
   }
 
-  async run(...args: readonly string[]): Promise<RaftctlEnd> {
-    return await this.start(args).ended;
+  async run(...args: readonly string[]): Promise<Finished> {
+    return await this.start(args).finished;
   }
 
   /** On a busy machine the fencing may exceed its time limit, and is then asked for again. */
   async promote(...args: readonly string[]): Promise<void> {
-    let ended: RaftctlEnd;
-    do {
-      ended = await this.run("promote", "--yes", ...args);
-    } while (ended.stdout.includes("were not copied within"));
+    const ended = await poll("the fencing ends within its time limit", async () => {
+      const tried = await this.run("promote", "--yes", ...args);
+      return tried.stdout.includes("were not copied within") ? null : tried;
+    });
     expect(ended).toMatchObject({ code: 0, stdout: expect.stringContaining("the target is open") });
   }
 
   async mirror(...args: readonly string[]): Promise<RunningMirror> {
-    const { child, ended } = this.start(["mirror", "--listen=127.0.0.1:0", ...args]);
-    let printed = "";
-    child.stderr?.on("data", (text: string) => (printed += text));
-    await eventually(() => expect(printed).toContain("/status"));
+    const running = this.start(["mirror", "--listen=127.0.0.1:0", ...args]);
+    const { child, finished } = running;
+    const url = await poll("the mirror serves its status", () => {
+      expect(child.exitCode, running.printed("stderr")).toBeNull();
+      return /see (http:\S+)\/status/.exec(running.printed("stderr"))?.[1] ?? null;
+    });
     const page = async (path: string): Promise<string> =>
-      await (await fetch(`${/see (http:\S+)\/status/.exec(printed)?.[1]}${path}`)).text();
+      await (await fetch(`${url}${path}`)).text();
     return {
       child,
       page,
       shows: (fields) =>
         eventually(async () => {
-          expect(child.exitCode, printed).toBeNull();
+          expect(child.exitCode, running.printed("stderr")).toBeNull();
           const status = await page("/status");
           expect(JSON.parse(status), status).toMatchObject(fields);
         }),
       stop: async () => {
         child.kill("SIGTERM");
-        expect(await ended).toMatchObject({ code: 0 });
-        return (await ended).stdout;
+        expect(await finished).toMatchObject({ code: 0 });
+        return (await finished).stdout;
       },
     };
   }
 
-  start(args: readonly string[]): RaftctlChild {
+  start(args: readonly string[]): Running {
     const { folder, shared } = this;
     const all = [...args, "--endpoint", shared.node.addresses.client, "--timeout=120"];
-    const running = startRaftctl(all, { folder, tokenFile: join(folder, "token") });
-    onTestFinished(() => void running.child.kill("SIGKILL"));
-    return running;
+    return this.raftctl.start(all, {
+      RAFT_ADMIN_TOKEN_FILE: join(folder, "token"),
+      TMPDIR: folder,
+    });
   }
 }
 

@@ -8,26 +8,25 @@ import { findEtcd, findEtcdutl } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
-import { runRaftctl } from "../../support/raftctl-child.ts";
 import { latin1 } from "../../support/user-client.ts";
-import { OwnedCluster, startEtcd } from "./mirror-stage.ts";
+import { MirrorSide, startEtcd } from "./mirror-stage.ts";
 
 const program = findEtcd()?.path ?? "";
 const etcdutl = findEtcdutl();
 
 async function setup() {
-  const [source, target] = await Promise.all([startEtcd(program), OwnedCluster.start(false)]);
+  const [source, target] = await Promise.all([startEtcd(program), MirrorSide.start(false)]);
   await source.client.put("key", "value");
   return { ...source, target };
 }
 
-async function following(target: OwnedCluster, ...args: readonly string[]) {
+async function following(target: MirrorSide, ...args: readonly string[]) {
   const mirror = await target.mirror("--from", ...args);
   await mirror.shows({ reason: "Following" });
   return mirror;
 }
 
-async function untilPlanHas({ shared }: OwnedCluster, text: string): Promise<void> {
+async function untilPlanHas({ shared }: MirrorSide, text: string): Promise<void> {
   const codecs = [raft.v1.DescribeSpaceRequest, raft.v1.DescribeSpaceResponse] as const;
   await eventually(async () => {
     const facts = await shared.root.call("raft.v1.Spaces/Describe", codecs, {});
@@ -43,7 +42,7 @@ describe.skipIf(program === "")("a mirror of an etcd and its promotion (needs et
     const interrupted = target.start(["promote", "--yes"]);
     await untilPlanHas(target, "requested");
     interrupted.child.kill("SIGINT");
-    expect(await interrupted.ended).toMatchObject({
+    expect(await interrupted.finished).toMatchObject({
       code: 130,
       stderr: expect.stringMatching(/cancelling.*--cancel/),
     });
@@ -51,7 +50,7 @@ describe.skipIf(program === "")("a mirror of an etcd and its promotion (needs et
     const killed = target.start(["promote", "--yes"]);
     await untilPlanHas(target, "requested");
     killed.child.kill("SIGKILL");
-    await killed.ended;
+    await killed.finished;
     mirror.child.kill("SIGCONT");
     await untilPlanHas(target, "the request has expired");
     await client.put("key", "still writable");
@@ -81,7 +80,7 @@ describe.skipIf(program === "")("a mirror of an etcd and its promotion (needs et
       await etcd.kill();
       const [saved, exported] = [join(target.folder, "saved"), join(target.folder, "exported")];
       expect(await target.run("snapshot", "save", saved)).toMatchObject({ code: 0 });
-      expect(await runRaftctl(["snapshot", "export", saved, exported], target)).toContain(
+      expect(await target.raftctl.succeed("snapshot", "export", saved, exported)).toContain(
         "an etcd",
       );
       await rm(etcd.folder, { recursive: true });
@@ -117,7 +116,7 @@ describe.skipIf(program === "")("a mirror of an etcd and its promotion (needs et
   });
 
   it("is refused for an etcd that another mirror has fenced", async () => {
-    const [{ endpoint, target }, other] = await Promise.all([setup(), OwnedCluster.start(false)]);
+    const [{ endpoint, target }, other] = await Promise.all([setup(), MirrorSide.start(false)]);
     const [second] = await Promise.all([following(other, endpoint), following(target, endpoint)]);
     await target.promote();
 

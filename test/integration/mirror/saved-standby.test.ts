@@ -6,7 +6,7 @@ import { eventually } from "../../support/eventually.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { runRaftctl } from "../../support/raftctl-child.ts";
 import { clusterLogin, latin1, UserClient } from "../../support/user-client.ts";
-import { OwnedCluster, recordsOf } from "./mirror-stage.ts";
+import { MirrorSide, recordsOf } from "./mirror-stage.ts";
 
 /** Restores a snapshot to a new cluster, and returns root's client of it. */
 async function restore(path: string): Promise<UserClient> {
@@ -29,7 +29,7 @@ async function restore(path: string): Promise<UserClient> {
 
 describe("a closed standby", () => {
   it("is saved to files that restore to open clusters, but not to a folder", async () => {
-    const [east, west] = await Promise.all([OwnedCluster.start(true), OwnedCluster.start(true)]);
+    const [east, west] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
     const tenant = await east.shared.add({ name: "t" });
     await tenant.put("leased", "1", await tenant.grant(5));
     const mirror = await west.mirror(...east.asSource);
@@ -49,7 +49,7 @@ describe("a closed standby", () => {
   });
 
   it("is not saved in the middle of a copy or of a revision", async () => {
-    const standby = await OwnedCluster.start(true);
+    const standby = await MirrorSide.start(true);
     const { CloseSpaceRequest, CopyToSpaceRequest, SpaceChangeResponse } = raft.v1;
     const { root } = standby.shared;
     await standby.shared.add({ name: "t" });

@@ -4,9 +4,9 @@ import { archiveName, CLIENT_PORT } from "../../../src/operator/crd/names.ts";
 import { valueAt } from "../../../src/utils/json.ts";
 import { SteadyLoad } from "../e2e/steady-load.ts";
 import { S3Server } from "../../support/s3-server.ts";
+import { poll } from "../../support/poll.ts";
 import { encoded } from "./cluster-faults.ts";
 import type { Fault } from "./member-faults.ts";
-import { waitUntil } from "./wait-until.ts";
 import type { WatchedOperator } from "./watched-operator.ts";
 
 const CHANGE_EVERY_MS = 3000;
@@ -33,8 +33,8 @@ export function faultsOfArchive(operator: WatchedOperator, s3Program: string): F
       server.change("raftclusters", name, { spec: { backup: { keep } } });
     }
   };
-  const until = (what: string, isThere: (archive: ArchiveStatus) => boolean): Promise<void> =>
-    waitUntil(what, async () => {
+  const until = (what: string, isThere: (archive: ArchiveStatus) => boolean): Promise<true> =>
+    poll(what, async () => {
       await sustain();
       return isThere(valueAt(server.get("raftclusters", name), "status", "archive") ?? {});
     });

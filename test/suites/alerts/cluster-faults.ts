@@ -5,8 +5,8 @@ import { certificateNames } from "../../../src/operator/cluster-certificates/nam
 import { podName } from "../../../src/operator/crd/names.ts";
 import { ROTATE } from "../../../src/operator/crd/rotation.ts";
 import { textAt } from "../../../src/utils/json.ts";
+import { poll } from "../../support/poll.ts";
 import type { Fault } from "./member-faults.ts";
-import { waitUntil } from "./wait-until.ts";
 import type { WatchedOperator } from "./watched-operator.ts";
 
 const DAY_MS = 24 * 3_600_000;
@@ -107,7 +107,7 @@ export function faultsOfClusters(operator: WatchedOperator): readonly Fault[] {
         await using _cluster = await operator.createCluster(name, {
           backup: { ...EVERY_MINUTE, destination: { volume: { claimName: "backups" } } },
         });
-        await waitUntil("the next backup has a time", async () => {
+        await poll("the next backup has a time", async () => {
           const status = server.get("raftclusters", name)?.["status"];
           return textAt(status, "backup", "nextTime") !== null;
         });

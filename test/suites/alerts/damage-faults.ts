@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CHECKS } from "../../../src/gen/methods.ts";
 import { call } from "../../../src/operator/facts/admin-client.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { closing, type Fault } from "./member-faults.ts";
 
 /**
@@ -24,9 +24,8 @@ export const DAMAGE_FAULTS: readonly Fault[] = [
   {
     name: "a value is damaged on one of two members",
     run: async (scene) => {
-      const pair = await RaftCluster.bootstrap();
+      const pair = await RaftCluster.bootstrap({ size: 2, elections: USUAL_ELECTIONS });
       await using _closing = closing(scene, "pair", pair);
-      await pair.add(2);
       await storeDamagedValue(pair);
       await scene.follow("pair", pair);
       await scene.expectAlerts("pair", { ours: ["RaftValuesRepaired"] });
@@ -61,7 +60,7 @@ async function storeDamagedValue(cluster: RaftCluster): Promise<void> {
   for (const nodeId of cluster.nodes.keys()) {
     await cluster.until(
       `node ${nodeId} has the value`,
-      async () => (await cluster.get(nodeId, "large")) === value,
+      async () => (await cluster.getStale(nodeId, "large")) === value,
     );
   }
   // A restart empties the caches.
@@ -74,7 +73,7 @@ async function storeDamagedValue(cluster: RaftCluster): Promise<void> {
   }
   await cluster.start(1);
   await cluster.until("node 1 has met the damage", async () => {
-    await cluster.get(1, "large");
+    await cluster.getStale(1, "large");
     const { integrity } = await cluster.node(1).status();
     return Boolean(integrity?.damage ?? integrity?.repairedValues);
   });

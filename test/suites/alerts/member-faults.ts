@@ -1,7 +1,11 @@
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { raft } from "../../../src/gen/proto.js";
-import { RaftCluster, type RaftClusterOptions } from "../../support/raft-cluster.ts";
+import {
+  RaftCluster,
+  type RaftClusterOptions,
+  USUAL_ELECTIONS,
+} from "../../support/raft-cluster.ts";
 import { putKey } from "../../support/raft-node-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import type { Scene } from "./scene.ts";
@@ -18,11 +22,9 @@ export interface Fault {
   readonly run: (scene: Scene) => Promise<void>;
 }
 
-export async function startCluster(options: RaftClusterOptions = {}): Promise<RaftCluster> {
-  const cluster = await RaftCluster.bootstrap(options);
-  await cluster.add(2);
-  await cluster.add(3);
-  return cluster;
+/** Starts three members. A leader that has lost its majority must step down soon. */
+export function startCluster(options: RaftClusterOptions = {}): Promise<RaftCluster> {
+  return RaftCluster.bootstrap({ size: 3, elections: USUAL_ELECTIONS, ...options });
 }
 
 /** Of a cluster of three that is healthy before and after each. */

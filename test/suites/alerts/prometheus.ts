@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { freeAddress } from "../../support/free-port.ts";
-import { waitUntil } from "./wait-until.ts";
+import { poll } from "../../support/poll.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -73,7 +73,7 @@ export class Prometheus {
     // YAML contains JSON.
     await writeFile(join(folder, "prometheus.json"), JSON.stringify(config));
     const prometheus = new Prometheus(folder, await freeAddress());
-    await waitUntil("Prometheus is ready", async () => {
+    await poll("Prometheus is ready", async () => {
       if (prometheus.#child.exitCode !== null) {
         throw new Error(`Prometheus ended:\n${prometheus.#errors}`);
       }

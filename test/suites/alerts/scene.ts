@@ -1,6 +1,6 @@
+import { poll } from "../../support/poll.ts";
 import type { Alert, Job, Prometheus, Target } from "./prometheus.ts";
 import type { Rule, RuleFile } from "./shipped.ts";
-import { waitUntil } from "./wait-until.ts";
 
 const NAMESPACE = "default";
 
@@ -79,7 +79,7 @@ export class Scene {
       NEED_ONLY_LOAD.test(name) || (!isOwn(name) && names.length > 0);
     const expected = this.#rules.filter(({ alert }) => names.includes(alert));
     let firing: readonly FiringAlert[] = [];
-    await waitUntil(
+    await poll(
       `these alerts fire about ${about}: ${names.join(", ") || "none"}`,
       async () => {
         await sustain?.();
@@ -94,7 +94,11 @@ export class Scene {
           )
         );
       },
-      () => `; there are ${firing.map(({ name }) => name).join(", ") || "none"}`,
+      {
+        // The rates of some faults depend on how often `sustain` is called.
+        everyMs: 250,
+        explain: () => `; there are ${firing.map(({ name }) => name).join(", ") || "none"}`,
+      },
     );
     for (const { name, description } of firing) {
       if (isOwn(name) && /no value|error/.test(description)) {

@@ -10,11 +10,11 @@ import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { commandOf } from "../../support/programs.ts";
 import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
+import { poll } from "../../support/poll.ts";
 import { PlayedControllers } from "./played-controllers.ts";
 import { PlayedMachine } from "./played-machine.ts";
 import type { Job, Prometheus } from "./prometheus.ts";
 import type { ScrapedCluster } from "./scene.ts";
-import { waitUntil } from "./wait-until.ts";
 
 const BOOKMARK_EVERY_MS = 10_000;
 /** Watched, but empty. */
@@ -84,7 +84,7 @@ export class WatchedOperator {
     const resource = raftCluster(name);
     const given = { ...(resource["spec"] as object), ...spec };
     this.server.create("raftclusters", { ...resource, spec: given });
-    await waitUntil(`RaftCluster ${name} is ready`, async () => {
+    await poll(`RaftCluster ${name} is ready`, async () => {
       const cluster = this.server.get("raftclusters", name);
       return cluster !== null && textAt(conditionOf(cluster, "Ready"), "status") === "True";
     });
@@ -105,7 +105,7 @@ export class WatchedOperator {
       ),
       [Symbol.asyncDispose]: async () => {
         this.server.remove("raftclusters", name);
-        await waitUntil(`RaftCluster ${name} is gone`, async () => {
+        await poll(`RaftCluster ${name} is gone`, async () => {
           return this.server.get("raftclusters", name) === null;
         });
       },

@@ -2,13 +2,13 @@ import { etcdserverpb } from "../../../src/gen/proto.js";
 import { CLIENT_PORT } from "../../../src/operator/crd/names.ts";
 import { H2Connection } from "../../support/h2-client.ts";
 import { putKey } from "../../support/raft-node-process.ts";
+import { poll } from "../../support/poll.ts";
 import { EVERY_MINUTE } from "./cluster-faults.ts";
 import type { EtcdMixin } from "./etcd-mixin.ts";
 import type { Fault } from "./member-faults.ts";
 import type { Prometheus } from "./prometheus.ts";
 import { OPERATOR } from "./scene.ts";
 import { type Dashboard, dashboard } from "./shipped.ts";
-import { waitUntil } from "./wait-until.ts";
 import type { OperatedCluster, WatchedOperator } from "./watched-operator.ts";
 
 /** Grafana chooses it by the interval of the scrapes, which is two seconds here. */
@@ -66,7 +66,7 @@ export async function checkDashboard(
     })),
   );
   let empty = queries;
-  await waitUntil(
+  await poll(
     "each query finds data",
     async () => {
       await use();
@@ -79,7 +79,10 @@ export async function checkDashboard(
       empty = empty.filter((_, index) => found[index] !== true);
       return empty.length === 0;
     },
-    () => `; without data: ${empty.map(({ title, query }) => `${title}: ${query}`).join("\n")}`,
+    {
+      explain: () =>
+        `; without data: ${empty.map(({ title, query }) => `${title}: ${query}`).join("\n")}`,
+    },
   );
 }
 

@@ -10,7 +10,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { startTlsCluster, type TlsCluster } from "../../support/tls-cluster.ts";
 import { runClientProgram } from "./client-program.ts";
@@ -71,11 +71,15 @@ async function startCluster(
       folder: join(folder, "certificates"),
       clientCertificates,
       keepsClientPorts: true,
+      elections: USUAL_ELECTIONS,
     });
   }
-  const cluster = await RaftCluster.bootstrap({ keepsClientPorts: true, args });
-  await cluster.add(2);
-  await cluster.add(3);
+  const cluster = await RaftCluster.bootstrap({
+    size: 3,
+    elections: USUAL_ELECTIONS,
+    keepsClientPorts: true,
+    args,
+  });
   return { cluster, environment: {} };
 }
 

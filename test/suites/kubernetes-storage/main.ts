@@ -32,13 +32,11 @@ async function runTests(
   { members, selection }: { readonly members: number; readonly selection: readonly string[] },
 ): Promise<Outcome> {
   const cluster = await RaftCluster.bootstrap({
+    size: members,
     isDirect: true,
     args: [PATIENT_NODE, "--watch-progress-seconds=1"],
   });
   try {
-    for (let member = 2; member <= members; member += 1) {
-      await cluster.add(member);
-    }
     const endpoints = [...cluster.nodes.values()].map(({ addresses }) => addresses.client).join();
     const args = ["-test.v", "-test.parallel=1", "-test.timeout=0", ...selection];
     const child = spawn(program, args, {

@@ -6,9 +6,9 @@ import {
   type ApiServerStore,
   KubeApiServer,
 } from "../../support/kube-apiserver.ts";
+import type { LedgerWriter } from "../../support/ledger-writer.ts";
 import { poll } from "../../support/poll.ts";
 import { type Scene, Skipped } from "./scene.ts";
-import { WriteLoop } from "./write-loop.ts";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 
@@ -52,9 +52,10 @@ export class ControlPlane {
     return new ControlPlane(scene, await KubeApiServer.start(program, store));
   }
 
-  startWriter(prefix: string): WriteLoop {
-    return new WriteLoop(this.#scene, prefix, async (name) => {
-      return (await this.#server.call("POST", MAPS, { metadata: { name } })).status === 201;
+  createMaps(prefix: string): LedgerWriter {
+    return this.#scene.writer(prefix, async ({ key: name }) => {
+      const { status } = await this.#server.call("POST", MAPS, { metadata: { name } });
+      return status === 201 ? "acknowledged" : "unknown";
     });
   }
 

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { raft } from "../../../src/gen/proto.js";
 import { writeFiles } from "../../support/kube-apiserver.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import {
-  type RaftctlChild,
+  type Running,
   type RaftctlOptions,
   runRaftctl,
   startRaftctl,
@@ -54,15 +54,15 @@ export class RaftStore implements Store {
     const { name, size, certificates, tickMs = 60, args = [] } = options;
     const cluster = await RaftCluster.bootstrap({
       clusterId: name,
+      size,
       isDirect: true,
       keepsClientPorts: true,
       tickMs,
+      // Scenarios kill leaders, and wait for the next one.
+      elections: USUAL_ELECTIONS,
       args: [...args, ...(certificates ? [`--tls-dir=${certificates.members}`] : [])],
     });
     scene.defer(() => cluster.close());
-    for (let nodeId = 2; nodeId <= size; nodeId += 1) {
-      await cluster.add(nodeId);
-    }
     for (const node of certificates ? cluster.nodes.values() : []) {
       await cluster.until("a member requires TLS", () =>
         tellPolicy(node, { client: "Require", clientCertificates: "None", peers: "Off" }),
@@ -73,7 +73,7 @@ export class RaftStore implements Store {
     return new RaftStore(cluster, { scene, secret }, certificates);
   }
 
-  raftctl(args: readonly string[], addresses: readonly string[] = this.addresses): RaftctlChild {
+  raftctl(args: readonly string[], addresses: readonly string[] = this.addresses): Running {
     return startRaftctl([...args, ...this.#connection(addresses)], this.#raftctl);
   }
 

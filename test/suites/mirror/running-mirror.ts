@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import type { MirrorStatus } from "../../../src/mirror/mirror-status.ts";
 import { poll } from "../../support/poll.ts";
-import type { RaftctlChild } from "../../support/raftctl-child.ts";
+import type { Running } from "../../support/raftctl-child.ts";
 import type { RaftStore } from "./raft-store.ts";
 import { report, type Scene } from "./scene.ts";
 
@@ -36,7 +36,7 @@ export class RunningMirror {
   readonly #spec: MirrorSpec;
   readonly #name: string;
   readonly #selection: readonly string[];
-  #process: RaftctlChild | null = null;
+  #process: Running | null = null;
   #url: string | null = null;
 
   constructor(scene: Scene, spec: MirrorSpec) {
@@ -65,7 +65,7 @@ export class RunningMirror {
   async kill(): Promise<void> {
     this.#checkRuns();
     this.#process?.child.kill("SIGKILL");
-    await this.#process?.ended;
+    await this.#process?.finished;
   }
 
   async until(expected: Partial<MirrorStatus>): Promise<MirrorStatus> {
@@ -92,7 +92,7 @@ export class RunningMirror {
 
   /** Runs `raftctl promote` once. Returns null if it has found no mirror at work. */
   async #askOnce(...args: readonly string[]): Promise<PromoteResult | null> {
-    const { code, stdout, stderr } = await this.#run("promote", ["--yes", ...args]).ended;
+    const { code, stdout, stderr } = await this.#run("promote", ["--yes", ...args]).finished;
     if (code === NO_MIRROR_AT_WORK) {
       return null;
     }
@@ -124,7 +124,7 @@ export class RunningMirror {
     assert.equal(this.#process?.child.exitCode, null, "the mirror has exited by itself");
   }
 
-  #run(command: string, args: readonly string[], addresses?: readonly string[]): RaftctlChild {
+  #run(command: string, args: readonly string[], addresses?: readonly string[]): Running {
     const running = this.#spec.target.raftctl([command, ...this.#selection, ...args], addresses);
     this.#scene.adopt(`${command} ${this.#name}`, running);
     return running;

@@ -1,8 +1,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { RpcError } from "../../../src/grpc/rpc-error.ts";
+import { type Attempt, LedgerWriter, type Outcome } from "../../support/ledger-writer.ts";
 import { poll } from "../../support/poll.ts";
-import type { RaftctlChild } from "../../support/raftctl-child.ts";
+import type { Running } from "../../support/raftctl-child.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 export type Scenario = (scene: Scene) => Promise<void>;
@@ -36,8 +37,15 @@ export class Scene implements AsyncDisposable {
     this.#cleanups.unshift(cleanup);
   }
 
+  /** Starts a writer that stops at the end of the scenario at the latest. */
+  writer(prefix: string, write: (attempt: Attempt) => Promise<Outcome>): LedgerWriter {
+    const writer = new LedgerWriter(write, { prefix, pauseMs: 25 });
+    this.defer(() => writer[Symbol.asyncDispose]());
+    return writer;
+  }
+
   /** Keeps the output of a command, and kills the command at the end of the scenario. */
-  adopt(name: string, { child, ended }: RaftctlChild): void {
+  adopt(name: string, { child, finished }: Running): void {
     for (const stream of [child.stdout, child.stderr]) {
       stream?.on("data", (text: string) => {
         const line = `${name}: ${text.trimEnd()}`;
@@ -49,7 +57,7 @@ export class Scene implements AsyncDisposable {
     }
     this.defer(async () => {
       child.kill("SIGKILL");
-      await ended;
+      await finished;
     });
   }
 

@@ -1,40 +1,45 @@
 import assert from "node:assert/strict";
 import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
+import { type LedgerWriter, longestPauseMs, type Write } from "../../support/ledger-writer.ts";
 import { UserClient } from "../../support/user-client.ts";
 import { checkEqual, recordsOf } from "./records.ts";
 import type { RunningMirror } from "./running-mirror.ts";
 import { outcomeOf, report, type Scene } from "./scene.ts";
 import type { Store } from "./store.ts";
-import { type Acknowledged, pauseText, WriteLoop } from "./write-loop.ts";
 
-export type Write = (client: UserClient, key: string) => Promise<unknown>;
+export type Request = (client: UserClient, key: string) => Promise<unknown>;
 
 /** Writes to a store, and moves on to the next member when one is unavailable. */
-export function startWriter(
+export function writeTo(
   scene: Scene,
   { addresses, login }: Pick<Store, "addresses" | "login">,
   prefix: string,
-  write: Write = (client, key) => client.put(key, "written"),
-): WriteLoop {
+  request: Request = (client, key) => client.put(key, "written"),
+): LedgerWriter {
   let attempt = 0;
   const connect = (): UserClient => new UserClient(addresses[attempt % addresses.length]!, login);
   let client = connect();
   scene.defer(() => client.close());
-  return new WriteLoop(scene, prefix, async (key) => {
-    const outcome = await outcomeOf(write(client, key));
+  return scene.writer(prefix, async ({ key }) => {
+    const outcome = await outcomeOf(request(client, key));
     if (outcome instanceof RpcError && outcome.code === RPC_CODE.UNAVAILABLE) {
       client.close();
       attempt += 1;
       client = connect();
     }
-    return !(outcome instanceof RpcError);
+    return outcome instanceof RpcError ? "unknown" : "acknowledged";
   });
+}
+
+/** Describes the longest time in which no write at all was acknowledged. */
+export function pauseText(writes: readonly Pick<Write, "atMs">[]): string {
+  return `longest pause of writes: ${longestPauseMs(writes)} ms (${writes.length} writes)`;
 }
 
 export async function missingAt(
   client: UserClient,
-  writes: readonly Acknowledged[],
-): Promise<readonly Acknowledged[]> {
+  writes: readonly Write[],
+): Promise<readonly Write[]> {
   const records = await recordsOf(client);
   return writes.filter(({ key }) => !records.has(key));
 }
@@ -45,8 +50,11 @@ export async function missingAt(
  */
 export async function checkHandover(
   target: UserClient,
-  { atSource, atTarget }: { readonly atSource: readonly WriteLoop[]; readonly atTarget: WriteLoop },
-): Promise<readonly Acknowledged[]> {
+  {
+    atSource,
+    atTarget,
+  }: { readonly atSource: readonly LedgerWriter[]; readonly atTarget: LedgerWriter },
+): Promise<readonly Write[]> {
   await atTarget.untilMore();
   await Promise.all([...atSource, atTarget].map((writer) => writer.stop()));
   const before = atSource.flatMap(({ acknowledged }) => acknowledged);
@@ -66,14 +74,14 @@ export async function promoteUnderWrites(
     readonly target: Store;
     readonly mirror: RunningMirror;
     /** Writers that are already running at the source. */
-    readonly writers?: readonly WriteLoop[];
+    readonly writers?: readonly LedgerWriter[];
   },
 ): Promise<void> {
   const { source, target, mirror, writers = [] } = parts;
   await mirror.catchUp();
   const startedMs = Date.now();
-  const atSource = [...writers, startWriter(scene, source, "source")];
-  const atTarget = startWriter(scene, target, "target");
+  const atSource = [...writers, writeTo(scene, source, "source")];
+  const atTarget = writeTo(scene, target, "target");
   await Promise.all(atSource.map((writer) => writer.untilMore()));
   const { fencedMs } = await mirror.promote();
   const writes = await checkHandover(target.client, { atSource, atTarget });

@@ -32,7 +32,7 @@ interface Viewer {
 
 export async function showsRows(viewer: Viewer): Promise<string> {
   await withPage(viewer, ROW_MACHINE, async (page, cluster) => {
-    await cluster.raftctl(["propose", '"fill"']);
+    await cluster.raftctl.succeed("propose", '"fill"');
     await page.getByText("version 3 is in force").waitFor();
     await page.getByText("1 pending, 0 failed").waitFor();
     await page.getByRole("button", { name: "Show rows" }).click();
@@ -45,7 +45,7 @@ export async function showsRows(viewer: Viewer): Promise<string> {
     await page.getByText("50 rows on").waitFor();
     await page.getByRole("button", { name: "topic/200" }).click();
     await page.getByRole("region", { name: "Value" }).getByText('"partitions": 200').waitFor();
-    await cluster.raftctl(["propose", '"odd"']);
+    await cluster.raftctl.succeed("propose", '"odd"');
     await page.getByRole("alert").getByText("have written different rows").waitFor();
     await page
       .getByRole("region", { name: "Operator" })

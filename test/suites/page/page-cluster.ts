@@ -1,83 +1,74 @@
-import { execFile } from "node:child_process";
-import { rm } from "node:fs/promises";
+import assert from "node:assert/strict";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
 import {
   adminEndpoints,
   clientEndpoints,
-  readCluster,
 } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
-import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
 import { isRunning } from "../../../src/operator/local-host/process-identity.ts";
-import { addTenant, UserClient } from "../../support/user-client.ts";
 import { localEnvironment } from "../../support/local-environment.ts";
 import { poll } from "../../support/poll.ts";
 import { commandOf, programEnvironment } from "../../support/programs.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
+import { addTenant, UserClient } from "../../support/user-client.ts";
 import { LivePage } from "./live-page.ts";
-import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** The exit codes of a write that an election or a timeout has interrupted. */
 const INTERRUPTED: ReadonlySet<unknown> = new Set([EXIT_CODE.unavailable, EXIT_CODE.temporary]);
 
-/** A local cluster of three members, and its live page, as people start them. */
+/**
+ * A local cluster of three members and its live page. The cluster has no manifest and therefore the
+ * real election timers, because the page must show a failover.
+ */
 export class PageCluster {
-  readonly #folder: string;
-  readonly #key: { readonly namespace: string; readonly name: string };
+  readonly raftctl: RaftctlProcess;
+  readonly #name: string;
   #page: LivePage | null = null;
 
-  private constructor(folder: string, name: string) {
-    this.#key = { namespace: "default", name };
-    this.#folder = folder;
+  private constructor(raftctl: RaftctlProcess, name: string) {
+    this.raftctl = raftctl;
+    this.#name = name;
   }
 
   static async start(name: string, options: readonly string[] = []): Promise<PageCluster> {
-    const cluster = new PageCluster(await createTempFolder("raft-page-"), name);
-    await cluster.raftctl(["local", "up", name, "--detach", "--timeout", "600", ...options]);
-    return cluster;
-  }
-
-  /** Runs a command to its end. @throws Error with what it printed if it fails. */
-  async raftctl(args: readonly string[], input: string | Uint8Array = ""): Promise<void> {
-    const [program, ...first] = commandOf("raftctl");
-    await new Promise<void>((resolve, reject) => {
-      const options = { env: this.#environment() };
-      const child = execFile(program, [...first, ...args], options, (error, _out, notes) =>
-        error === null
-          ? resolve()
-          : reject(new Error(`raftctl ${args.join(" ")}: ${notes}`, { cause: error })),
-      );
-      child.stdin?.end(input);
-    });
+    const raftctl = await RaftctlProcess.open();
+    try {
+      await raftctl.succeed("local", "up", name, "--detach", "--timeout=600", ...options);
+    } catch (error) {
+      await raftctl[Symbol.asyncDispose]();
+      throw error;
+    }
+    return new PageCluster(raftctl, name);
   }
 
   /** Repeats the put if it is interrupted, so the key may get the same value twice. */
   async put(key: string, value: string): Promise<void> {
+    // The value goes through the standard input, because it may be large or contain a zero byte.
+    const file = join(this.raftctl.root, "value");
+    await writeFile(file, value);
+    const reading = ["sh", "-c", 'exec "$@" < "$0"', file, ...commandOf("raftctl")] as const;
     await poll(`the put of ${key} is acknowledged`, async () => {
-      try {
-        await this.raftctl(["kv", "put", key], value);
-        return true;
-      } catch (error) {
-        const { cause } = error as Error;
-        if (cause instanceof Error && "code" in cause && INTERRUPTED.has(cause.code)) {
-          return false;
-        }
-        throw error;
-      }
+      const { code, stderr } = await this.raftctl.start(["kv", "put", key], {}, reading).finished;
+      assert.ok(code === 0 || INTERRUPTED.has(code), `raftctl kv put ${key}: ${stderr}`);
+      return code === 0;
     });
   }
 
   async addTenant(name: string, storageBytes: number): Promise<void> {
-    const [endpoint] = await adminEndpoints((await readCluster(this.#folder, this.#key))!);
+    const [endpoint] = await adminEndpoints((await this.raftctl.cluster(this.#name))!);
     await addTenant(endpoint!, { name, limits: { storageBytes } });
   }
 
   /** Connects to the first member without a login. The caller closes the client. */
   async connect(): Promise<UserClient> {
-    const [endpoint] = clientEndpoints((await readCluster(this.#folder, this.#key))!);
+    const [endpoint] = clientEndpoints((await this.raftctl.cluster(this.#name))!);
     return new UserClient(endpoint!);
   }
 
   /** Serves the live page; returns its address. */
   async openPage(): Promise<string> {
-    this.#page = await LivePage.open(this.#environment());
+    this.#page = await LivePage.open(programEnvironment(localEnvironment(this.raftctl.root)));
     return this.#page.address;
   }
 
@@ -89,26 +80,25 @@ export class PageCluster {
   /** Sends a signal to the processes of members. It waits for a killed member to be restarted. */
   async signal(members: readonly string[], signal: NodeJS.Signals): Promise<void> {
     const pids = await poll(`these members run: ${members.join(", ")}`, async () => {
-      const cluster = await readCluster(this.#folder, this.#key);
+      const cluster = await this.raftctl.cluster(this.#name);
       const running = (cluster?.state.pods ?? [])
-        .filter(({ ordinal }) => members.includes(`${this.#key.name}-${ordinal}`))
+        .filter(({ ordinal }) => members.includes(`${this.#name}-${ordinal}`))
         .flatMap(({ process: member }) =>
           member !== null && isRunning(member) ? [member.pid] : [],
         );
       return running.length === members.length ? running : null;
     });
+    if (signal === "SIGKILL") {
+      this.raftctl.allowExits(...members);
+    }
     for (const pid of pids) {
       process.kill(pid, signal);
     }
   }
 
   async close(): Promise<void> {
+    await using raftctl = this.raftctl;
     await this.closePage();
-    await this.raftctl(["local", "stop", this.#key.name]);
-    await rm(this.#folder, { recursive: true, force: true });
-  }
-
-  #environment(): NodeJS.ProcessEnv {
-    return programEnvironment(localEnvironment(this.#folder));
+    await raftctl.succeed("local", "stop", this.#name);
   }
 }

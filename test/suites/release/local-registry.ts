@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { waitUntil } from "../alerts/wait-until.ts";
+import { poll } from "../../support/poll.ts";
 import { freePort } from "../../support/free-port.ts";
 
 /** Debian's `docker-registry`, on loopback. */
@@ -32,7 +32,7 @@ export class LocalRegistry implements AsyncDisposable {
     });
     closeSync(output);
     const registry = new LocalRegistry(port, log, child);
-    await waitUntil("the registry answers", () =>
+    await poll("the registry answers", () =>
       fetch(`http://127.0.0.1:${port}/v2/`).then(
         ({ ok }) => ok,
         () => false,

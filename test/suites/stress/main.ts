@@ -9,10 +9,11 @@
  *     --pauses      pause processes; the defaults become --times 1 --busy 0 --at-once 2
  *
  * `npm run test:stress -- --pauses` runs all integration files of the gate once, and
- * `npm run test:stress -- --pauses FILE...` only those named. Every 10 to 15 seconds, one process of
- * each running file is stopped for three seconds: its worker, or anything that it has started. The
- * output of the run lists the pauses. A test whose subject is real time opts out with "(real time)"
- * in its name or in that of its `describe`, and the result lists it. This mode needs Linux.
+ * `npm run test:stress -- --pauses FILE...` only those named. Every 10 to 15 seconds, one process
+ * of each running file is stopped for three seconds: its worker, or anything that it has started.
+ * The output of a failed run lists the pauses. A test whose subject is real time opts out with
+ * "(real time)" in its name or in that of its `describe`, and the result lists it. This mode needs
+ * Linux.
  *
  * Ends with a table, also when it is interrupted. Keeps what failed runs have printed.
  * Exit codes: 0, 1 where a run failed or was interrupted, 64 for wrong options.

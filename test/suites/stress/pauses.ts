@@ -10,7 +10,8 @@ import { needsRealTime } from "./real-time.ts";
 const PAUSER = fileURLToPath(new URL("pauser.mjs", import.meta.url));
 
 const mark = `[${process.pid} ${basename(expect.getState().testPath ?? "")}]`;
-process.env["RAFT_PAUSED_FILE"] = mark;
+// The name has no prefix RAFT_, because raftctl keeps such variables from its members.
+process.env["PAUSED_TEST_FILE"] = mark;
 // In its own session and without the run's environment, it outlives an interrupted run for long
 // enough to resume what it has paused.
 const pauser = spawn(process.execPath, [PAUSER, mark], {

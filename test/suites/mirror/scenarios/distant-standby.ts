@@ -10,8 +10,7 @@ import { RaftStore } from "../raft-store.ts";
 import { revisionOf } from "../records.ts";
 import { RunningMirror } from "../running-mirror.ts";
 import { report, retried, type Scene } from "../scene.ts";
-import { pauseText } from "../write-loop.ts";
-import { checkHandover, startWriter } from "../writers.ts";
+import { checkHandover, pauseText, writeTo } from "../writers.ts";
 
 const ROUND_TRIP_MS = 80;
 const VALUE_BYTES = 10_000;
@@ -46,7 +45,7 @@ export async function distantStandby(scene: Scene): Promise<void> {
   const megabytes = (TXNS * VALUES_PER_TXN * VALUE_BYTES) / 1e6;
   const rate = (1000 * megabytes) / (performance.now() - startedMs);
   report(`the first copy of ${megabytes} MB ran at ${rate.toFixed(1)} MB/s`);
-  const writer = startWriter(scene, { addresses: east.addresses, login }, "east");
+  const writer = writeTo(scene, { addresses: east.addresses, login }, "east");
   await mirror.catchUp();
   report(await lagText(mirror));
 
@@ -136,8 +135,8 @@ async function handOver(
 ): Promise<void> {
   const { name, mirror, from, to, login } = parts;
   await mirror.catchUp();
-  const before = startWriter(scene, { addresses: from.addresses, login }, `before-${name}`);
-  const after = startWriter(scene, { addresses: to.addresses, login }, `after-${name}`);
+  const before = writeTo(scene, { addresses: from.addresses, login }, `before-${name}`);
+  const after = writeTo(scene, { addresses: to.addresses, login }, `after-${name}`);
   await before.untilMore();
   const { fencedMs } = await mirror.promote();
   const tenant = new UserClient(to.client.address, login);

@@ -9,8 +9,7 @@ import { fill } from "../records.ts";
 import { RunningMirror } from "../running-mirror.ts";
 import { report, retried, type Scene } from "../scene.ts";
 import type { Store } from "../store.ts";
-import { pauseText } from "../write-loop.ts";
-import { checkHandover, startWriter } from "../writers.ts";
+import { checkHandover, pauseText, writeTo } from "../writers.ts";
 
 export const VICTIMS = ["mirror", "source", "target"] as const;
 export const PARTS = ["copy", "promotion", "cancellation"] as const;
@@ -92,7 +91,7 @@ async function moveWithKill(
 ): Promise<void> {
   const { source, target, traps } = pair;
   const [during, moment, what, side, filter] = step;
-  const atSource = startWriter(scene, source, "source");
+  const atSource = writeTo(scene, source, "source");
   const closing = during === "copy" ? traps[side].set(filter, moment) : null;
   const mirror = new RunningMirror(scene, {
     name: `move-${STEPS.indexOf(step)}`,
@@ -102,7 +101,7 @@ async function moveWithKill(
     args: source instanceof RaftStore ? [`--from-secret=${source.secret}`] : [],
   });
   await (closing?.caught() ?? mirror.catchUp());
-  const atTarget = startWriter(scene, target, "target");
+  const atTarget = writeTo(scene, target, "target");
 
   // The cancellation comes at the worst time, when the request to open is already on its way.
   const opening = during === "cancellation" ? traps.target.set(keyspaces("Open"), "before") : null;

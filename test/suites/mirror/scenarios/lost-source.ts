@@ -5,8 +5,7 @@ import { RaftStore } from "../raft-store.ts";
 import { revisionOf, watchFrom } from "../records.ts";
 import { RunningMirror } from "../running-mirror.ts";
 import { outcomeOf, report, type Scene } from "../scene.ts";
-import { pauseText } from "../write-loop.ts";
-import { missingAt, startWriter } from "../writers.ts";
+import { missingAt, pauseText, writeTo } from "../writers.ts";
 
 /** Cuts a standby off from its source, promotes it, and then lets the source return. */
 export async function lostSource(scene: Scene): Promise<void> {
@@ -16,8 +15,8 @@ export async function lostSource(scene: Scene): Promise<void> {
   const args = [`--from-secret=${source.secret}`];
   const mirror = new RunningMirror(scene, { from: [link.address], target, args });
   await mirror.catchUp();
-  const atSource = startWriter(scene, source, "source");
-  const atTarget = startWriter(scene, target, "target");
+  const atSource = writeTo(scene, source, "source");
+  const atTarget = writeTo(scene, target, "target");
   await atSource.untilMore(50);
   await mirror.catchUp();
 

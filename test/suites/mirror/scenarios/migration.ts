@@ -6,10 +6,10 @@ import { RaftStore } from "../raft-store.ts";
 import { fill, putLeased, putOf, revoke, timeToLive } from "../records.ts";
 import { RunningMirror } from "../running-mirror.ts";
 import { retried, type Scene } from "../scene.ts";
-import { promoteUnderWrites, startWriter, type Write } from "../writers.ts";
+import { promoteUnderWrites, writeTo, type Request } from "../writers.ts";
 
 /** Besides its own key, each transaction overwrites one key, and creates or deletes another. */
-const transact: Write = (client, key) => {
+const transact: Request = (client, key) => {
   const toggled = { key: latin1("toggled") };
   const always = [putOf(key, ""), putOf("overwritten", key)];
   return client.txn({
@@ -19,7 +19,7 @@ const transact: Write = (client, key) => {
   });
 };
 
-const useLeases: Write = async (client, key) => {
+const useLeases: Request = async (client, key) => {
   await putLeased(client, `expiring/${key}`, 2);
   await revoke(client, await putLeased(client, `revoked/${key}`, 3600));
   await putLeased(client, key, 3600);
@@ -34,8 +34,8 @@ export async function migration(scene: Scene, version?: string): Promise<void> {
   const lease = await retried("a lease is granted", () => putLeased(source.client, "unused", 7200));
   await retried("the lease loses its key", () => source.client.delete("unused"));
   const writers = [
-    startWriter(scene, source, "txn", transact),
-    startWriter(scene, source, "lease", useLeases),
+    writeTo(scene, source, "txn", transact),
+    writeTo(scene, source, "lease", useLeases),
   ];
   const mirror = new RunningMirror(scene, { from: source.urls, target });
   await mirror.catchUp();

@@ -8,7 +8,7 @@ import { RaftStore } from "../raft-store.ts";
 import { checkEqual } from "../records.ts";
 import { RunningMirror } from "../running-mirror.ts";
 import { report, type Scene } from "../scene.ts";
-import { pauseText } from "../write-loop.ts";
+import { pauseText } from "../writers.ts";
 
 /** Redirects the address of a running kube-apiserver from an etcd to its copy, with TLS. */
 export async function redirection(scene: Scene): Promise<void> {
@@ -21,7 +21,7 @@ export async function redirection(scene: Scene): Promise<void> {
   const { files } = await certificates.issueTo("kube-apiserver");
   const plane = await ControlPlane.start(scene, program, { address: link.address, files });
   const events = await plane.watch((await plane.list()).version);
-  const writer = plane.startWriter("map");
+  const writer = plane.createMaps("map");
   const args = tlsArguments(certificates.root, "--from-");
   const mirror = new RunningMirror(scene, { from: source.urls, target, args });
   await mirror.catchUp();

@@ -16,7 +16,7 @@ import { RaftStore } from "../raft-store.ts";
 import { revisionOf, watchFrom } from "../records.ts";
 import { RunningMirror } from "../running-mirror.ts";
 import { report, type Scene, Skipped } from "../scene.ts";
-import { pauseText } from "../write-loop.ts";
+import { pauseText } from "../writers.ts";
 
 /** The client suite's module pins the version of etcd's Go client. */
 const MODULE = join(import.meta.dirname, "../../clients/go");

@@ -10,8 +10,7 @@ import { RaftStore } from "../raft-store.ts";
 import { recordsOf, revisionOf, watchFrom } from "../records.ts";
 import { RunningMirror } from "../running-mirror.ts";
 import { report, type Scene } from "../scene.ts";
-import { pauseText } from "../write-loop.ts";
-import { missingAt, startWriter } from "../writers.ts";
+import { missingAt, pauseText, writeTo } from "../writers.ts";
 
 const REVISION = 50_000_000;
 const tenant = "moved";
@@ -39,7 +38,7 @@ export async function tenants(scene: Scene): Promise<void> {
     from: readonly string[],
     args: readonly string[],
   ): Promise<void> => {
-    const before = plane.startWriter(`before-${name}`);
+    const before = plane.createMaps(`before-${name}`);
     const mirror = new RunningMirror(scene, { name, from, target: to.store, tenant, args });
     await mirror.catchUp();
     await before.untilMore(50);
@@ -49,7 +48,7 @@ export async function tenants(scene: Scene): Promise<void> {
     await before.stop();
     await plane.stop();
     plane = await ControlPlane.start(scene, program, to.access);
-    const after = plane.startWriter(`after-${name}`);
+    const after = plane.createMaps(`after-${name}`);
     await after.untilMore();
     await after.stop();
 
@@ -114,7 +113,7 @@ async function startShared(scene: Scene, name: string): Promise<SharedCluster> {
       { everyMs: 1000 },
     );
   await archivedUpTo(oldest);
-  const writer = startWriter(scene, { addresses: [address], login }, "neighbour");
+  const writer = writeTo(scene, { addresses: [address], login }, "neighbour");
 
   const check = async (): Promise<void> => {
     await writer.untilMore();

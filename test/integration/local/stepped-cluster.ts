@@ -1,7 +1,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { status as GRPC } from "@grpc/grpc-js";
 import { onTestFinished } from "vitest";
+import { KV } from "../../../src/gen/methods.ts";
 import {
   AdminClient,
   AdminError,
@@ -23,48 +24,104 @@ import { SystemClock } from "../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { eventually } from "../../support/eventually.ts";
 import { commandOf } from "../../support/programs.ts";
-import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { createTempFolder } from "../../support/temp-folder.ts";
+import { LedgerWriter, type Write } from "../../support/ledger-writer.ts";
+import { poll } from "../../support/poll.ts";
+import { RaftctlProcess, type RaftctlProcessOptions } from "../../support/raftctl-process.ts";
+import { bytes, TestClient, type TestMethod, text } from "../server/grpc-client.ts";
 
 const KEY = { namespace: "default", name: "it" };
 const SIGNAL = new AbortController().signal;
 /** Of a call and of a probe: on a busy machine a node is late, not gone. */
 const PATIENCE_MS = 60_000;
 const LOOK_EVERY_MS = 50;
+/** After a timeout the next call gets twice as long, because the machine may be slow. */
+const CALL_TIMEOUT_MS = 2000;
+const CALL_TIMEOUT_MS_MAX = 30_000;
 
 /** The operator died on purpose. */
-export class Killed extends Error {}
+class Killed extends Error {}
+
+/** The longer a write takes, the more the machine has to do beside it, so the writer rests more. */
+function restAfter({ outcome, sentMs, atMs }: Write): number {
+  return outcome === "acknowledged" ? Math.min(1000, Math.max(50, 3 * (atMs - sentMs))) : 20;
+}
 
 /**
- * A cluster of real node processes, and operators of it that may die at a named point: the next one
- * adopts the processes.
+ * A local cluster whose operator runs in the test's own process instead of in `raftctl local up`,
+ * and only during `operate`. An operator may die at a named point, and the next adopts the members.
  */
-export class LocalCluster {
+export class SteppedCluster {
+  readonly #raftctl: RaftctlProcess;
   readonly #root: string;
   readonly #store: LocalStore;
-  readonly #electionTicks: number;
   readonly events: string[] = [];
+  /** The connection to the member that has answered last. */
+  #client: TestClient | null = null;
+  #connections = 0;
+  #timeoutMs = CALL_TIMEOUT_MS;
 
-  private constructor(root: string, electionTicks: number) {
-    this.#root = root;
-    this.#electionTicks = electionTicks;
-    this.#store = new LocalStore({ folder: clusterFolder(root, KEY) });
+  private constructor(raftctl: RaftctlProcess) {
+    this.#raftctl = raftctl;
+    this.#root = raftctl.root;
+    this.#store = new LocalStore({ folder: clusterFolder(raftctl.root, KEY) });
   }
 
-  /**
-   * `steady`: nobody stands for election because the machine is busy, so leadership goes where it
-   * is handed to.
-   */
-  static async create(leadership: "steady" | "elected" = "steady"): Promise<LocalCluster> {
-    const root = await createTempFolder("raft-scale-it-");
-    const cluster = new LocalCluster(root, leadership === "steady" ? 200 : 10);
-    onTestFinished(async () => {
-      const host = cluster.#makeHost();
-      await host.open(SIGNAL);
-      await host.close({ processes: "stop", graceMs: 0 });
-      await rm(root, { recursive: true, force: true });
-    });
+  static async create(options: RaftctlProcessOptions = {}): Promise<SteppedCluster> {
+    const cluster = new SteppedCluster(await RaftctlProcess.create("", options));
+    onTestFinished(() => cluster.#client?.close());
     return cluster;
+  }
+
+  /** Writes one key after another to whichever member answers. Each value is the key's number. */
+  writer(): LedgerWriter {
+    return new LedgerWriter(
+      async ({ key, number }) => {
+        const request = { key: bytes(key), value: bytes(String(number)) };
+        const put = await this.#tryCall(KV.Put, request);
+        return put === null ? "unknown" : "acknowledged";
+      },
+      { repeats: true, pauseMs: restAfter },
+    );
+  }
+
+  /** Stops the writer, and returns the keys of its acknowledged writes that the cluster lacks. */
+  async findLost(writer: LedgerWriter): Promise<readonly string[]> {
+    // A writer that never got through would prove nothing.
+    await poll("a write is acknowledged", () => writer.acknowledged.length > 0);
+    return await writer.findLost(async ({ key, number }) => {
+      const read = () => this.#tryCall(KV.Range, { key: bytes(key) });
+      const { kvs } = await poll(`${key} is read`, read);
+      return text(kvs[0]?.value) === String(number);
+    });
+  }
+
+  /** Returns null if the call fails. The next call then goes to another member. */
+  async #tryCall<Request, Response>(
+    method: TestMethod<Request, Response>,
+    request: NoInfer<Request>,
+  ): Promise<Response | null> {
+    const addresses = this.#client === null ? await this.clientAddresses() : [];
+    if (this.#client === null && addresses.length === 0) {
+      return null;
+    }
+    this.#client ??= new TestClient(addresses[this.#connections++ % addresses.length]!);
+    const client = this.#client;
+    try {
+      const response = await client.unary(method, request, { timeoutMs: this.#timeoutMs });
+      this.#timeoutMs = CALL_TIMEOUT_MS;
+      return response;
+    } catch (error) {
+      if (!(error instanceof Error && "code" in error)) {
+        throw error;
+      }
+      if (this.#client === client) {
+        const factor = error.code === GRPC.DEADLINE_EXCEEDED ? 2 : 1;
+        this.#timeoutMs = Math.min(CALL_TIMEOUT_MS_MAX, factor * this.#timeoutMs);
+        this.#client = null;
+        client.close();
+      }
+      return null;
+    }
   }
 
   setReplicas(replicas: number): Promise<void> {
@@ -78,7 +135,7 @@ export class LocalCluster {
       metadata: KEY,
       spec: {
         resources: { limits: { memory: "256Mi" } },
-        raft: { electionTicks: this.#electionTicks },
+        raft: { electionTicks: this.#raftctl.electionTicks },
         ...spec,
       },
     });
@@ -187,6 +244,7 @@ export class LocalCluster {
   async loseVolume(ordinal: number): Promise<void> {
     const { pods } = await this.#store.read();
     const process = pods.find((pod) => pod.ordinal === ordinal)?.process ?? null;
+    this.#raftctl.allowExits(`${KEY.name}-${ordinal}`);
     if (process !== null) {
       await endProcess(process, 0);
     }
@@ -235,19 +293,16 @@ export class LocalCluster {
         throw error;
       }
     };
+    let last = "";
+    const isDone = async (): Promise<boolean> => {
+      const failure = await reconcile();
+      const status = await this.#unready();
+      last = `; last failure: ${failure?.message}; status: ${JSON.stringify(status, null, 1)}`;
+      return status === null;
+    };
     try {
-      const endMs = performance.now() + WAIT_MAX_MS;
-      for (;;) {
-        const failure = await reconcile();
-        const status = await this.#unready();
-        if (status === null) {
-          return false;
-        }
-        if (performance.now() > endMs) {
-          throw new Error(`not Ready: ${JSON.stringify(status, null, 1)}`, { cause: failure });
-        }
-        await sleep(LOOK_EVERY_MS);
-      }
+      await poll("the cluster is Ready", isDone, { everyMs: LOOK_EVERY_MS, explain: () => last });
+      return false;
     } catch (error) {
       if (error instanceof Killed) {
         return true;
