@@ -8,6 +8,7 @@ const config: ViteUserConfig = defineConfig({
   test: {
     reporters: [new BriefReporter()],
     projects: createProjects(process.env["RAFT_TESTS"]),
+    setupFiles: "test/support/fixed-seeds.ts",
     globalSetup: "test/support/run-folder.ts",
     // Vitest would wrap each built-in module in a proxy, which slows down every use of `Buffer`.
     deps: { interopDefault: false },

@@ -1,4 +1,4 @@
-# Publishes a version when its tag, such as v0.5.0, is pushed: `npm run release`, then signatures and
+# Publishes a version when its tag, such as v0.6.0, is pushed: `npm run release`, then signatures and
 # provenance. `config.registry` in package.json names the place; the login is for ghcr.io.
 name: Release
 on:
@@ -14,7 +14,12 @@ permissions:
 concurrency: release
 
 jobs:
+  full:
+    uses: ./.github/workflows/full.yml
+    permissions:
+      contents: read
   release:
+    needs: full
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v4

@@ -43,9 +43,15 @@ export class BriefReporter extends DefaultReporter {
         .map((test) => {
           const result = test.result();
           const note = result.state === "skipped" ? result.note : undefined;
-          return { file: test.module.relativeModuleId, name: `${test.fullName} (${note})` };
+          const name = note === undefined ? test.fullName : `${test.fullName} (${note})`;
+          return { file: test.module.relativeModuleId, name };
         });
-      for (const line of describeSkips(skipped)) {
+      // `.ci/run` collects these lines, and repeats them at its end.
+      const lines =
+        process.env["RAFT_NAME_SKIPS"] === "1"
+          ? skipped.map(({ file, name }) => `SKIPPED ${file} > ${name}`)
+          : describeSkips(skipped);
+      for (const line of lines) {
         this.log(` ${line}`);
       }
     }

@@ -32,8 +32,8 @@
  *     --keys N             1000000 under one prefix
  *     --objects N          200000 of 10 to 20 kB, used as by kube-apiserver; needs Go
  *     --join N             3000 MB of values, after which a new member is added and timed
- *     --control-plane N    2000 objects of 10 kB through a kube-apiserver, which the variable
- *                          KUBE_APISERVER_BIN must name; only measured when asked for
+ *     --control-plane N    2000 objects of 10 kB through the test cluster's kube-apiserver, or
+ *                          that of KUBE_APISERVER_BIN; only measured when asked for
  *     --tenants N,N,...    20, 40 and 80 control planes on three members with 1 GiB, by TLS, for
  *                          20 seconds each; needs Go. Without --only, those of these that are
  *                          given are measured alone

@@ -8,7 +8,10 @@ const config: ViteUserConfig = defineConfig({
   test: {
     ...base.test,
     reporters: ["default", new ProgressReporter()],
-    setupFiles: process.env["RAFT_PAUSES"] === "true" ? ["test/suites/stress/pauses.ts"] : [],
+    setupFiles: [
+      "test/support/fixed-seeds.ts",
+      ...(process.env["RAFT_PAUSES"] === "true" ? ["test/suites/stress/pauses.ts"] : []),
+    ],
     sequence: { shuffle: { files: true, tests: false } },
   },
 });

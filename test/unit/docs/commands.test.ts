@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { GATE } from "../../ci/table.ts";
 import { PAGES } from "../../suites/e2e/manual-pages.ts";
 import {
   type Block,
@@ -11,7 +11,6 @@ import {
   readPages,
   runnerOf,
 } from "../../support/manual.ts";
-import { repositoryPath } from "../manifests/repository.ts";
 
 const blocks = readPages().flatMap(readBlocks);
 const commands = blocks.filter(({ language }) => language === "sh");
@@ -57,14 +56,12 @@ describe("the commands of the manual", () => {
   });
 
   it("are run by CI if they run the tests", () => {
-    const script = readFileSync(repositoryPath(".ci/run"), "utf8");
     const lines = commands
       .filter((block) => runnerOf(block) === "ci")
       .map(({ text }) => text.trim());
 
     expect(lines).toEqual(["npm ci && npm test"]);
-    // npm has this short name for both commands together.
-    expect(script).toMatch(/^step ".*" \d+ npm cit$/m);
+    expect(GATE[0]?.lanes.flat().map(({ command }) => command)).toEqual(lines);
   });
 
   it("show output only below a block that prints it", () => {

@@ -1,0 +1,46 @@
+# Runs each shard of `.ci/run --full` on a machine of its own: every night, and before a release.
+name: Full run
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      shards: ${{ steps.list.outputs.shards }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: |
+          shards=$(.ci/run --list --json)
+          echo "shards=$shards" >>"$GITHUB_OUTPUT"
+  shard:
+    needs: list
+    name: ${{ matrix.shard }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.list.outputs.shards) }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade tests build released versions from the history.
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Trust Debian's archive, from which the test cluster builds its base image
+        run: sudo apt-get update -qq && sudo apt-get install -y -qq debian-archive-keyring
+      - name: Run the shard
+        env:
+          SHARD: ${{ matrix.shard }}
+        run: sudo --set-home env "PATH=$PATH" .ci/run --full "$SHARD"

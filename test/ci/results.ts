@@ -1,0 +1,51 @@
+import { TOOLS, type Tool } from "./tools.ts";
+
+export interface StepResult {
+  readonly name: string;
+  readonly minutes: number;
+  /** The usual time, or null for an installation. */
+  readonly usualMinutes: number | null;
+  /** Why the step failed, or null if it passed. */
+  readonly failure: string | null;
+  /** The lines in which the step named what it skipped. */
+  readonly skips: readonly string[];
+  /** The end of the output. */
+  readonly tail: string;
+}
+
+/** Tests and suites name each thing that they skip in a line with this word. */
+export function isSkip(line: string): boolean {
+  return /\bSKIPPED\b/.test(line);
+}
+
+/**
+ * Returns why a step fails although its command succeeded, or null. A test must not be skipped for
+ * lack of a tool that the run can install, because then the table has forgotten that tool.
+ */
+export function whyNotComplete(skips: readonly string[]): string | null {
+  const installable = Object.values<Tool>(TOOLS).flatMap(({ provides = [] }) => provides);
+  const lacking = installable.filter((name) =>
+    skips.some((line) => [...line.matchAll(/\(needs ([^)]+)\)/g)].at(-1)?.[1] === name),
+  );
+  return lacking.length === 0 ? null : `it skipped tests for lack of ${lacking.join(" and ")}`;
+}
+
+export function describeResult({ name, minutes, usualMinutes, failure }: StepResult): string {
+  const usual = usualMinutes === null ? "" : `, usually ${usualMinutes}`;
+  const time = `${minutes.toFixed(1).padStart(5)} min${usual}`;
+  return failure === null
+    ? `passed  ${name.padEnd(52)}${time}`
+    : `FAILED  ${name.padEnd(52)}${time}: ${failure}`;
+}
+
+/** Whoever reads only the end of a long run must find there what failed and what did not run. */
+export function summarize(results: readonly StepResult[], minutes: number): string {
+  const failed = results.filter(({ failure }) => failure !== null);
+  const skips = results.flatMap(({ name, skips }) => skips.map((line) => `${name}: ${line}`));
+  return [
+    ...failed.map(({ name, tail }) => `== the end of: ${name}\n${tail}`),
+    ...(skips.length === 0 ? [] : [`== skipped tests\n${skips.join("\n")}`]),
+    `== results, ${minutes.toFixed(1)} min in all\n${results.map(describeResult).join("\n")}`,
+    `${results.length - failed.length} passed, ${failed.length} failed, ${skips.length} skipped`,
+  ].join("\n\n");
+}

@@ -1,0 +1,106 @@
+/** A program that steps need and that `npm ci` does not install. Both commands are for bash. */
+export interface Tool {
+  /** Succeeds if the tool is ready. Without it, `install` always runs, and must be quick then. */
+  readonly probe?: string;
+  readonly install: string;
+  /** How tests that lack the tool name it, as in "the chart (needs helm)". */
+  readonly provides?: readonly string[];
+}
+
+/** Holds the programs that are installed without a package manager. Steps have it in `PATH`. */
+export const TOOLS_FOLDER = "$HOME/.cache/raftcluster-ci/bin";
+
+const CLUSTER = "test/cluster/cluster";
+
+function apt(packages: string): string {
+  const install = `apt-get install -y -qq --no-install-recommends ${packages}`;
+  return `apt-get update -qq && DEBIAN_FRONTEND=noninteractive ${install}`;
+}
+
+function debian(programs: string, packages: string = programs): Tool {
+  return { probe: `hash ${programs}`, install: apt(packages), provides: programs.split(" ") };
+}
+
+function goProgram(program: string, module: string): Tool {
+  return { probe: `hash ${program}`, install: `GOBIN=${TOOLS_FOLDER} go install ${module}` };
+}
+
+export type ToolName =
+  | "actionlint"
+  | "age"
+  | "argocd"
+  | "arm64"
+  | "chromium"
+  | "cluster"
+  | "compiler"
+  | "etcd"
+  | "go"
+  | "iptables"
+  | "java"
+  | "kubernetes"
+  | "openssl"
+  | "prometheus"
+  | "protoc"
+  | "python"
+  | "registry"
+  | "s3"
+  | "strace"
+  | "syft"
+  | "zsh";
+
+export const TOOLS: Readonly<Record<ToolName, Tool>> = {
+  actionlint: goProgram("actionlint", "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12"),
+  age: debian("age"),
+  // Its module replaces other modules, which `go install` refuses.
+  argocd: {
+    probe: "hash argocd redis-server",
+    install: `${apt("redis-server")} && cd "$(mktemp -d)" &&
+      cd "$(go mod download -json github.com/argoproj/argo-cd/v3@v3.1.9 | sed -n 's/.*"Dir": "\\(.*\\)",/\\1/p')" &&
+      go build -o ${TOOLS_FOLDER}/argocd ./cmd`,
+  },
+  arm64: {
+    probe: "hash aarch64-linux-gnu-g++ && test -e /proc/sys/fs/binfmt_misc/qemu-aarch64",
+    install: `dpkg --add-architecture arm64 &&
+      ${apt("g++-aarch64-linux-gnu libzstd-dev:arm64 libstdc++6:arm64 qemu-user-static binfmt-support")} &&
+      update-binfmts --enable qemu-aarch64`,
+  },
+  chromium: debian("chromium"),
+  /** Everything that the test cluster needs beside its programs. */
+  cluster: { install: `test "$(id -u)" = 0 && ${CLUSTER} build && ${CLUSTER} base-image` },
+  compiler: {
+    probe: "hash g++ make && test -e /usr/include/zstd.h",
+    install: apt("g++ make libzstd-dev"),
+  },
+  etcd: { install: "npm run --silent etcd", provides: ["etcd"] },
+  go: debian("go", "golang-go"),
+  iptables: debian("iptables ip", "iptables iproute2"),
+  java: debian("javac mvn", "default-jdk-headless maven"),
+  kubernetes: { install: `${CLUSTER} build`, provides: ["helm", "kube-apiserver", "kubectl"] },
+  openssl: debian("openssl"),
+  prometheus: {
+    probe: "hash prometheus promtool",
+    // The package may have started a service, which no test uses.
+    install: `${apt("prometheus")} && { systemctl disable --now prometheus || true; }`,
+  },
+  protoc: debian("protoc", "protobuf-compiler"),
+  python: {
+    probe: "python3 -c 'import ensurepip, pip'",
+    install: apt("python3-pip python3-venv"),
+    provides: ["python3"],
+  },
+  registry: debian("docker-registry skopeo"),
+  s3: {
+    install: `node --import tsx --eval 'import("./test/support/s3-server.ts")
+      .then(({ installS3Server }) => process.exit(installS3Server() === null ? 1 : 0))'`,
+    provides: ["pip"],
+  },
+  strace: debian("strace"),
+  syft: {
+    probe: "hash syft",
+    install: `if hash micromamba; then
+        micromamba create --yes --quiet --prefix ${TOOLS_FOLDER}/../syft --override-channels --channel conda-forge syft=1.44.0 &&
+        ln -s ../syft/bin/syft ${TOOLS_FOLDER}/
+      else GOBIN=${TOOLS_FOLDER} go install github.com/anchore/syft/cmd/syft@v1.44.0; fi`,
+  },
+  zsh: debian("zsh"),
+};
