@@ -1,7 +1,10 @@
+import type { GrpcAnswer } from "./grpc-channel.ts";
 import { type PollOptions, poll } from "./poll.ts";
 
 /** How many keys `findLost` reads at the same time. Members answer such reads together. */
 const READS_AT_ONCE = 50;
+/** With these codes, a member says that a write certainly did not happen (docs/using/errors.md). */
+const REFUSING_CODES: ReadonlySet<number> = new Set([3, 8, 9, 14]);
 
 /** A refused write has certainly not happened. A write of unknown outcome may have happened. */
 export type Outcome = "acknowledged" | "refused" | "unknown";
@@ -149,6 +152,14 @@ export class LedgerWriter implements AsyncDisposable {
 /** Always yields to the event loop, because a dead connection can fail without any I/O. */
 function rest(ms: number): Promise<void> {
   return new Promise((resolve) => (ms > 0 ? setTimeout(resolve, ms) : setImmediate(resolve)));
+}
+
+export function outcomeOfAnswer(answer: GrpcAnswer): Outcome {
+  if (answer.kind === "answered") {
+    return "acknowledged";
+  }
+  const isRefused = answer.kind === "lost" ? !answer.mayBeSent : REFUSING_CODES.has(answer.code);
+  return isRefused ? "refused" : "unknown";
 }
 
 /** Returns the times between consecutive writes, which may come from several writers. */

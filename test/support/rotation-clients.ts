@@ -1,55 +1,53 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { credentials } from "@grpc/grpc-js";
+import { LedgerWriter, type Outcome } from "./ledger-writer.ts";
 import { SecretClient, type SecretTexts } from "./secret-client.ts";
 import { WatchClient } from "./watch-client.ts";
 
 /** Writes without a pause, and repeats a write only to log in again, as etcd's Go client does. */
 export class UnretriedWriter implements AsyncDisposable {
+  /** The error text of each write that has failed. */
   readonly failures: string[] = [];
-  count = 0;
   readonly #address: string;
-  readonly #running: Promise<void>;
-  #secret: SecretTexts;
-  #isStopped = false;
+  readonly #writer = new LedgerWriter(() => this.#write(), {
+    pauseMs: ({ outcome }) => (outcome === "acknowledged" ? 5 : 500),
+  });
+  #client: SecretClient;
+  #nextSecret: SecretTexts | null = null;
 
   constructor(address: string, secret: SecretTexts) {
     this.#address = address;
-    this.#secret = secret;
-    this.#running = this.#run();
+    this.#client = new SecretClient(address, secret);
+  }
+
+  /** The number of acknowledged writes. */
+  get count(): number {
+    return this.#writer.acknowledged.length;
   }
 
   /** Connects again with other files, between two writes. */
   restart(secret: SecretTexts): void {
-    this.#secret = { ...secret };
+    this.#nextSecret = { ...secret };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isStopped = true;
-    await this.#running;
+    await this.#writer[Symbol.asyncDispose]().finally(() => this.#client[Symbol.dispose]());
   }
 
-  async #run(): Promise<void> {
-    while (!this.#isStopped) {
-      const secret = this.#secret;
-      using client = new SecretClient(this.#address, secret);
-      while (!this.#isStopped && secret === this.#secret) {
-        await this.#write(client);
-      }
+  async #write(): Promise<Outcome> {
+    if (this.#nextSecret !== null) {
+      this.#client[Symbol.dispose]();
+      this.#client = new SecretClient(this.#address, this.#nextSecret);
+      this.#nextSecret = null;
     }
-  }
-
-  async #write(client: SecretClient): Promise<void> {
-    let answer = await client.put("steady");
+    let answer = await this.#client.put("steady");
     if (answer.endsWith("invalid auth token")) {
-      client.logOut();
-      answer = await client.put("steady");
+      this.#client.logOut();
+      answer = await this.#client.put("steady");
     }
-    if (answer === "OK") {
-      this.count += 1;
-    } else {
+    if (answer !== "OK") {
       this.failures.push(answer);
     }
-    await sleep(answer === "OK" ? 5 : 500);
+    return answer === "OK" ? "acknowledged" : "unknown";
   }
 }
 

@@ -10,7 +10,7 @@ export interface ClientDependencies {
 }
 
 /** Connects to a random member. Returns null if that member was never started. */
-export function connectToAny(dependencies: ClientDependencies): GrpcChannel | null {
+function connectToAny(dependencies: ClientDependencies): GrpcChannel | null {
   const { places, clientAddress, random, token } = dependencies;
   const address = clientAddress(places[random(places.length)] ?? 0);
   return address === null ? null : GrpcChannel.open(address, token && { bearer: token() });

@@ -1,6 +1,7 @@
 import { RaftClientError } from "../../../src/client/client-error.ts";
 import { connect } from "../../../src/client/connect.ts";
 import type { ClientSession, RaftClient } from "../../../src/client/types.ts";
+import { type Attempt, LedgerWriter, type Outcome } from "../../support/ledger-writer.ts";
 import type { RegisterInput, RegisterOutput } from "../../support/register-model.ts";
 import type { RegisterHistory } from "./register-history.ts";
 import type { ClientDependencies } from "./roaming-client.ts";
@@ -29,9 +30,21 @@ export class SessionWorkload implements Load {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all(
-      Array.from({ length: this.#options.clients }, () => this.#runProgram(signal)),
-    );
+    const { clients: loops } = this.#options;
+    const programs = Array.from({ length: loops }, (): Program => {
+      const client = this.#connect();
+      return { client, session: client.session() };
+    });
+    const requestSome = async ({ loop }: Attempt): Promise<Outcome> => {
+      const count = 1 + this.#dependencies.random(AT_ONCE_MAX);
+      const outcomes = await Promise.all(
+        Array.from({ length: count }, () => this.#request(programs[loop]!)),
+      );
+      return outcomes.find((outcome) => outcome !== "acknowledged") ?? "acknowledged";
+    };
+    await new LedgerWriter(requestSome, { loops, pauseMs: 0, signal })
+      .ended()
+      .finally(() => programs.forEach(({ client }) => client[Symbol.dispose]()));
   }
 
   async readAll(): Promise<void> {
@@ -50,15 +63,6 @@ export class SessionWorkload implements Load {
     }
   }
 
-  async #runProgram(signal: AbortSignal): Promise<void> {
-    using client = this.#connect();
-    const program = { client, session: client.session() };
-    while (!signal.aborted) {
-      const count = 1 + this.#dependencies.random(AT_ONCE_MAX);
-      await Promise.all(Array.from({ length: count }, () => this.#request(program)));
-    }
-  }
-
   #connect(): RaftClient {
     const { places, clientAddress, random } = this.#dependencies;
     // The client finds the others.
@@ -66,20 +70,23 @@ export class SessionWorkload implements Load {
     return connect(address === null ? [] : [address]);
   }
 
-  async #request(program: Program): Promise<void> {
+  async #request(program: Program): Promise<Outcome> {
     const { history } = this.#dependencies;
     const input = history.draw();
     const asked = history.ask(input);
     try {
       asked.answered(decode(await this.#send(program, input)));
+      return "acknowledged";
     } catch (error) {
       if (!(error instanceof RaftClientError)) {
         throw error;
       }
       history.noteFailure(`${error.code} ${error.message}`);
-      if (error.outcome !== "notDone") {
-        asked.unknown();
+      if (error.outcome === "notDone") {
+        return "refused";
       }
+      asked.unknown();
+      return "unknown";
     }
   }
 

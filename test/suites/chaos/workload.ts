@@ -1,11 +1,15 @@
-import { setTimeout as pause } from "node:timers/promises";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { assertNever } from "../../../src/utils/assert.ts";
-import type { GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
+import {
+  type Attempt,
+  LedgerWriter,
+  type Outcome,
+  outcomeOfAnswer,
+} from "../../support/ledger-writer.ts";
+import { poll } from "../../support/poll.ts";
 import type { RegisterInput, RegisterOutput } from "../../support/register-model.ts";
-import { type ClientDependencies, connectToAny } from "./roaming-client.ts";
+import { type ClientDependencies, RoamingClient } from "./roaming-client.ts";
 import type { RegisterHistory } from "./register-history.ts";
-import { ChaosViolation } from "./violation.ts";
 import type { AcknowledgedWrite, WriteLog } from "./write-log.ts";
 
 export interface WorkloadOptions {
@@ -36,7 +40,7 @@ export interface Load {
    * One linearizable read of every key that was ever written, into the history: what was
    * acknowledged must be there.
    *
-   * @throws ChaosViolation when no member answers for long.
+   * @throws Error when no member answers for long.
    */
   readAll(): Promise<void>;
 }
@@ -48,12 +52,7 @@ export interface WorkloadDependencies extends ClientDependencies {
 }
 
 export const NO_ANSWER_MS_MAX = 60_000;
-
-/**
- * The codes with which a member says that a write certainly did not happen
- * (docs/using/errors.md); every other failure leaves it open.
- */
-const CERTAINLY_NOT: ReadonlySet<number> = new Set([3, 8, 9, 14]);
+const RETRY_MS = 10;
 
 /**
  * Clients that put, read and compare-and-swap at any member, and write down what they asked, when,
@@ -71,79 +70,63 @@ export class Workload implements Load {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all(Array.from({ length: this.#options.clients }, () => this.#runClient(signal)));
+    const { clients: loops, pauseMs = 0 } = this.#options;
+    const clients = Array.from({ length: loops }, () => this.#connect());
+    const request = async ({ loop }: Attempt): Promise<Outcome> => {
+      const outcome = await this.#request(clients[loop]!, this.#history.draw());
+      if (this.#dependencies.random(200) === 0) {
+        clients[loop]!.close();
+      }
+      return outcome;
+    };
+    const writer = new LedgerWriter(request, {
+      loops,
+      pauseMs: ({ outcome }) => pauseMs + (outcome === "acknowledged" ? 0 : RETRY_MS),
+      signal,
+    });
+    await writer.ended().finally(() => clients.forEach((client) => client.close()));
   }
 
   async readAll(): Promise<void> {
-    const names = this.#history.keyNames;
-    let channel = connectToAny(this.#dependencies);
-    let answeredMs = performance.now();
-    for (let at = 0; at < names.length; ) {
-      const input: RegisterInput = { kind: "get", key: names[at]! };
-      const isDone = channel !== null && (await this.#request(channel, input));
-      if (isDone) {
-        at += 1;
-        answeredMs = performance.now();
-      } else {
-        channel?.close();
-        if (performance.now() - answeredMs > NO_ANSWER_MS_MAX) {
-          throw new ChaosViolation(
-            `all faults are over, and no member answers a read of ${names[at]} for ${NO_ANSWER_MS_MAX / 1000} s`,
-          );
-        }
-        await pause(50);
-        channel = connectToAny(this.#dependencies);
+    const client = this.#connect();
+    try {
+      for (const key of this.#history.keyNames) {
+        await poll(
+          `a member answers a read of ${key} after all faults are over`,
+          async () => (await this.#request(client, { kind: "get", key })) === "acknowledged",
+          { waitMs: NO_ANSWER_MS_MAX, everyMs: 50 },
+        );
       }
+    } finally {
+      client.close();
     }
-    channel?.close();
   }
 
-  async #runClient(signal: AbortSignal): Promise<void> {
-    let channel: GrpcChannel | null = null;
-    while (!signal.aborted) {
-      channel ??= connectToAny(this.#dependencies);
-      if (channel === null || !(await this.#request(channel, this.#history.draw()))) {
-        channel?.close();
-        channel = null;
-        await pause(10);
-      } else if (this.#dependencies.random(200) === 0) {
-        channel.close();
-        channel = null;
-      }
-      if (this.#options.pauseMs !== undefined) {
-        await pause(this.#options.pauseMs);
-      }
-    }
-    channel?.close();
+  #connect(): RoamingClient {
+    return new RoamingClient({ timeoutMs: this.#options.requestTimeoutMs }, this.#dependencies);
   }
 
-  /** False where the client should look for another member. */
-  async #request(channel: GrpcChannel, input: RegisterInput): Promise<boolean> {
+  async #request(client: RoamingClient, input: RegisterInput): Promise<Outcome> {
     const asked = this.#history.ask(input);
     const { values = PLAIN_VALUES } = this.#options;
     const { path, bytes } = encode(input, values);
-    const answer = await channel.unary(path, bytes, {
-      timeoutMs: this.#options.requestTimeoutMs,
-    });
+    const answer = await client.ask(path, bytes);
+    const outcome = outcomeOfAnswer(answer);
     if (answer.kind === "answered") {
       asked.answered(decode(input, answer.message, values));
       if (input.kind !== "get") {
         this.#dependencies.writes.add(readWrite(input, answer.message));
       }
-      return true;
+    } else {
+      this.#history.noteFailure(
+        answer.kind === "lost" ? "connection lost" : `${answer.code} ${answer.message}`,
+      );
     }
-    this.#history.noteFailure(
-      answer.kind === "lost" ? "connection lost" : `${answer.code} ${answer.message}`,
-    );
-    if (mayHaveHappened(answer)) {
+    if (outcome === "unknown") {
       asked.unknown();
     }
-    return false;
+    return outcome;
   }
-}
-
-function mayHaveHappened(answer: Exclude<GrpcAnswer, { readonly kind: "answered" }>): boolean {
-  return answer.kind === "lost" ? answer.mayBeSent : !CERTAINLY_NOT.has(answer.code);
 }
 
 function encode(

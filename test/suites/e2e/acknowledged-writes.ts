@@ -1,66 +1,28 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { LedgerWriter, longestPauseMs } from "../../support/ledger-writer.ts";
 import type { SecretClient } from "../../support/secret-client.ts";
-import { waitFor } from "./kubernetes.ts";
 import { check } from "./scenario.ts";
 
-const PAUSE_MS = 20;
-
 /** Writes new names one after another, and remembers those whose write was acknowledged. */
-export class AcknowledgedWrites implements AsyncDisposable {
-  readonly #names: string[] = [];
-  readonly #ended: Promise<readonly PromiseSettledResult<void>[]>;
-  #failed = 0;
-  #longestPauseMs = 0;
-  #isStopped = false;
-
+export class AcknowledgedWrites extends LedgerWriter {
   /** `write` returns whether the store has acknowledged the write. */
   constructor(write: (name: string) => Promise<boolean>) {
-    this.#ended = Promise.allSettled([this.#run(write)]);
+    super(async ({ key }) => ((await write(key)) ? "acknowledged" : "unknown"), { prefix: "load" });
   }
 
   /** Waits until twenty more writes have been acknowledged. */
   async continued(): Promise<void> {
-    const wanted = this.#names.length + 20;
-    await waitFor(
-      "more acknowledged writes",
-      180_000,
-      async () => this.#names.length >= wanted || null,
-    );
+    await this.untilMore(20, { waitMs: 180_000 });
   }
 
   /** Stops writing, checks that `read` finds every acknowledged name, and prints the figures. */
   async verify(read: () => Promise<readonly string[]>): Promise<void> {
-    await this[Symbol.asyncDispose]();
-    const [result] = await this.#ended;
-    if (result?.status === "rejected") {
-      throw result.reason;
-    }
+    await this.stop();
     const found = new Set(await read());
-    const lost = this.#names.filter((name) => !found.has(name));
+    const lost = await this.findLost(({ key }) => found.has(key));
     check(lost.length === 0, `acknowledged writes are lost: ${lost.join(", ")}`);
     console.log(
-      `             ${this.#names.length} writes acknowledged, none lost, ${this.#failed} failed; the longest pause was ${Math.round(this.#longestPauseMs)} ms`,
+      `             ${this.acknowledged.length} writes acknowledged, none lost, ${this.failures} failed; the longest pause was ${longestPauseMs(this.acknowledged)} ms`,
     );
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.#isStopped = true;
-    await this.#ended;
-  }
-
-  async #run(write: (name: string) => Promise<boolean>): Promise<void> {
-    let lastMs = performance.now();
-    for (let number = 0; !this.#isStopped; number += 1) {
-      const name = `load-${number}`;
-      if (await write(name)) {
-        this.#names.push(name);
-        this.#longestPauseMs = Math.max(this.#longestPauseMs, performance.now() - lastMs);
-        lastMs = performance.now();
-      } else {
-        this.#failed += 1;
-      }
-      await sleep(PAUSE_MS);
-    }
   }
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { KV } from "../../../src/gen/methods.ts";
+import { LedgerWriter, type Outcome } from "../../support/ledger-writer.ts";
 import { SecretClient } from "../../support/secret-client.ts";
 import { check } from "./scenario.ts";
 
@@ -31,17 +32,17 @@ export class SteadyLoad implements Disposable {
   async during(perSecond: number, work: () => Promise<unknown>): Promise<number> {
     const [startMs, first] = [Date.now(), this.#count];
     const stop = new AbortController();
-    const workers = Array.from({ length: WORKERS }, async () => {
-      while (!stop.signal.aborted) {
-        const number = (this.#count += 1);
-        await sleep(Math.max(0, startMs + ((number - first) * 1000) / perSecond - Date.now()));
-        const [key, value] = [`key-${number % KEYS}`, String(number)];
-        const request = { key: Buffer.from(key), value: Buffer.from(value) };
-        const { header } = await this.#client.call(KV.Put, request);
-        this.writes.push({ key, value, revision: header?.revision ?? 0, atMs: Date.now() });
-      }
-    });
-    await Promise.all([...workers, work().finally(() => stop.abort())]);
+    const write = async (): Promise<Outcome> => {
+      const number = (this.#count += 1);
+      await sleep(Math.max(0, startMs + ((number - first) * 1000) / perSecond - Date.now()));
+      const [key, value] = [`key-${number % KEYS}`, String(number)];
+      const request = { key: Buffer.from(key), value: Buffer.from(value) };
+      const { header } = await this.#client.call(KV.Put, request);
+      this.writes.push({ key, value, revision: header?.revision ?? 0, atMs: Date.now() });
+      return "acknowledged";
+    };
+    const writer = new LedgerWriter(write, { loops: WORKERS, pauseMs: 0, signal: stop.signal });
+    await Promise.all([writer.ended(), work().finally(() => stop.abort())]);
     return ((this.#count - first) * 1000) / (Date.now() - startMs);
   }
 

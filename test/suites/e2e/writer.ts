@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import {
   TOKEN_KEY,
   tlsSecretName,
@@ -47,7 +47,6 @@ export interface WriterResult {
 
 interface Progress {
   readonly acknowledged: number;
-  readonly sinceMs: number;
 }
 
 /** A pod that writes to a cluster continuously and finally reads every acknowledged write back. */
@@ -74,15 +73,16 @@ export class Writer {
     const { kubernetes, images, root } = context;
     const { namespace } = cluster;
     const pod = `writer-${crypto.randomUUID().slice(0, 8)}`;
-    const program = await readFile(join(root, PROGRAM), "utf8");
+    // The package.json marks the files as modules.
+    const files = await addModule(new Map([["package.json", '{"type":"module"}']]), root, PROGRAM);
     await kubernetes.apply({
       apiVersion: "v1",
       kind: "ConfigMap",
       metadata: { namespace, name: pod },
-      // The file extension marks it as a module, because there is no package.json next to it.
-      data: { "writer.mts": program },
+      data: Object.fromEntries([...files].map(([path, text]) => [keyOf(path), text])),
     });
-    await kubernetes.apply(writerPod({ pod, image: images.raft, cluster, ...options }));
+    const paths = [...files.keys()];
+    await kubernetes.apply(writerPod({ pod, paths, image: images.raft, cluster, ...options }));
     const writer = new Writer(context, cluster, pod);
     await writer.acknowledges(20, 60_000);
     return writer;
@@ -178,14 +178,37 @@ function tell(result: WriterResult): void {
   }
 }
 
+/** Adds a module and all that it imports at run time to `files`, by their paths below `root`. */
+async function addModule(
+  files: Map<string, string>,
+  root: string,
+  path: string,
+): Promise<Map<string, string>> {
+  if (!files.has(path)) {
+    const text = await readFile(join(root, path), "utf8");
+    files.set(path, text);
+    for (const [, imported = ""] of text.matchAll(/^import (?!type )[^;]*"(\.[^"]+)";/gm)) {
+      await addModule(files, root, join(dirname(path), imported));
+    }
+  }
+  return files;
+}
+
+/** The keys of a ConfigMap cannot contain slashes. */
+function keyOf(path: string): string {
+  return path.replaceAll("/", "_");
+}
+
 function writerPod(facts: {
   readonly pod: string;
+  /** The files of the program in the ConfigMap. */
+  readonly paths: readonly string[];
   readonly image: string;
   readonly cluster: ClusterRef;
   readonly machine?: string;
   readonly user?: string;
 }): unknown {
-  const { pod, image, cluster, machine, user = "nobody" } = facts;
+  const { pod, paths, image, cluster, machine, user = "nobody" } = facts;
   const { namespace, name } = cluster;
   const environment = {
     CLUSTER: name,
@@ -218,7 +241,7 @@ function writerPod(facts: {
           name: "writer",
           image,
           imagePullPolicy: "IfNotPresent",
-          command: ["node", "/program/writer.mts"],
+          command: ["node", `/program/${PROGRAM}`],
           env: Object.entries(environment).map(([name, value]) => ({ name, value })),
           securityContext: {
             allowPrivilegeEscalation: false,
@@ -235,7 +258,10 @@ function writerPod(facts: {
         },
       ],
       volumes: [
-        { name: "program", configMap: { name: pod } },
+        {
+          name: "program",
+          configMap: { name: pod, items: paths.map((path) => ({ key: keyOf(path), path })) },
+        },
         { name: "token", secret: { secretName: tokenSecretName(name), optional: true } },
         { name: "tls", secret: { secretName: tlsSecretName(name), optional: true } },
         { name: "user", secret: { secretName: userSecretName(name, user), optional: true } },

@@ -43,7 +43,6 @@ const WRITES_PER_STEP = 50;
  */
 export async function rollUnderWrites(parts: RollParts): Promise<void> {
   const { cluster, writers, random, report, isShort } = parts;
-  writers.start();
   if (!isShort) {
     await roll(parts, "present");
     await roll(parts, "released");

@@ -1,8 +1,9 @@
-import { setTimeout as pause } from "node:timers/promises";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { LARGE_VALUE_BYTES } from "../../../src/model/key-value.ts";
-import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
+import { GrpcChannel } from "../../support/grpc-channel.ts";
+import { LedgerWriter, type Outcome, outcomeOfAnswer } from "../../support/ledger-writer.ts";
+import { poll } from "../../support/poll.ts";
 import type { Random } from "../../support/random.ts";
 
 const REQUEST_TIMEOUT_MS = 5000;
@@ -10,8 +11,7 @@ const KEYS_PER_WRITER = 40;
 const CALLERS = 3;
 /** The share of the values that are large enough for a value file. */
 const LARGE_PERCENT = 15;
-/** Codes with which a member says that a write certainly did not happen. */
-const CERTAINLY_NOT: ReadonlySet<number> = new Set([3, 8, 9, 14]);
+const RETRY_MS = 20;
 
 /**
  * What one key may hold: the last acknowledged value, or that of a write whose outcome is unknown.
@@ -20,6 +20,14 @@ const CERTAINLY_NOT: ReadonlySet<number> = new Set([3, 8, 9, 14]);
 interface Expected {
   acknowledged: string | null;
   unknown: string | null | undefined;
+}
+
+/** The state of one loop that writes keys. */
+interface Caller {
+  readonly random: Random;
+  /** The keys whose values are certain. Only these are written again. */
+  readonly keys: string[];
+  channel: GrpcChannel | null;
 }
 
 export interface WritersDependencies {
@@ -37,41 +45,48 @@ export class Writers {
   readonly #expected = new Map<string, Expected>();
   /** Of the session's writer: how often each key was written. */
   readonly #sessionWrites = new Map<string, number>();
-  #acknowledgedCount = 0;
-  #unknownCount = 0;
+  readonly #callers: readonly Caller[];
+  readonly #keyWriter: LedgerWriter;
+  readonly #sessionWriter: LedgerWriter;
+  #clientId: number | null = null;
   #repeatedCount = 0;
-  #isStopping = false;
-  #running: Promise<unknown> | null = null;
-  #failure: Error | null = null;
 
+  /** Starts to write at once. */
   constructor(dependencies: WritersDependencies) {
     this.#dependencies = dependencies;
+    this.#callers = Array.from({ length: CALLERS }, (_, caller) => ({
+      random: dependencies.random.fork(`caller ${caller}`),
+      keys: Array.from({ length: KEYS_PER_WRITER }, (_, name) => `roll/${caller}/${name}`),
+      channel: null,
+    }));
+    this.#keyWriter = new LedgerWriter(
+      ({ loop, number }) => this.#writeKey(this.#callers[loop]!, number),
+      { loops: CALLERS, pauseMs: ({ outcome }) => (outcome === "acknowledged" ? 0 : RETRY_MS) },
+    );
+    const random = dependencies.random.fork("session");
+    this.#sessionWriter = new LedgerWriter(
+      ({ number }) => this.#writeInSession(random, number + 1),
+      { pauseMs: 0 },
+    );
   }
 
-  /** @throws what a writer ended with before its time. */
+  /** @throws the error with which a writer has ended early. */
   get acknowledgedCount(): number {
-    if (this.#failure !== null) {
-      throw this.#failure;
-    }
-    return this.#acknowledgedCount;
+    this.#keyWriter.checkNoError();
+    this.#sessionWriter.checkNoError();
+    return this.#keyWriter.acknowledged.length + this.#sessionWriter.acknowledged.length;
   }
 
   get summary(): string {
-    return `${this.#acknowledgedCount} writes acknowledged, ${this.#unknownCount} of unknown outcome, ${this.#repeatedCount} of a session repeated and applied once`;
-  }
-
-  start(): void {
-    const callers = Array.from({ length: CALLERS }, (_, caller) => this.#writeKeys(caller));
-    this.#running = Promise.all([...callers, this.#writeInSession()]);
-    this.#running.catch((error: unknown) => {
-      this.#failure = error instanceof Error ? error : new Error(String(error));
-    });
+    return `${this.acknowledgedCount} writes acknowledged, ${this.#keyWriter.unknown.length} of unknown outcome, ${this.#repeatedCount} of a session repeated and applied once`;
   }
 
   /** Resolves when every write has its end. */
   async stop(): Promise<void> {
-    this.#isStopping = true;
-    await this.#running;
+    await Promise.all([this.#keyWriter.stop(), this.#sessionWriter.stop()]);
+    for (const { channel } of this.#callers) {
+      channel?.close();
+    }
   }
 
   /** @returns a sentence for each key that does not hold what it must. */
@@ -98,102 +113,81 @@ export class Writers {
     return problems;
   }
 
-  async #writeKeys(caller: number): Promise<void> {
-    const random = this.#dependencies.random.fork(`caller ${caller}`);
-    const keys: string[] = [];
-    let names = 0;
-    let writes = 0;
-    let channel: GrpcChannel | null = null;
-    while (!this.#isStopping) {
-      while (keys.length < KEYS_PER_WRITER) {
-        names += 1;
-        keys.push(`roll/${caller}/${names}`);
-      }
-      const at = random.below(keys.length);
-      const key = keys[at] ?? "";
-      writes += 1;
-      const bytes = random.chance(LARGE_PERCENT)
-        ? random.between(LARGE_VALUE_BYTES, 4 * LARGE_VALUE_BYTES)
-        : random.below(200);
-      const value = random.chance(10) ? null : `${writes}-`.padEnd(bytes, `${writes}.`);
-      channel ??= this.#connect(random);
-      const answer = await channel.unary(...toRequest(key, value, random.chance(30)), {
-        timeoutMs: REQUEST_TIMEOUT_MS,
-      });
-      if (answer.kind === "answered") {
-        this.#acknowledgedCount += 1;
-        this.#expected.set(key, { acknowledged: value, unknown: undefined });
-        if (random.chance(2)) {
-          channel.close();
-          channel = null;
-        }
-        continue;
-      }
-      if (!isCertainlyNot(answer)) {
-        // The key is left as it is: what it may hold stays a choice of two.
-        this.#unknownCount += 1;
-        const before = this.#expected.get(key)?.acknowledged ?? null;
-        this.#expected.set(key, { acknowledged: before, unknown: value });
-        keys.splice(at, 1);
-      }
-      channel.close();
-      channel = null;
-      await pause(20);
+  async #writeKey(caller: Caller, number: number): Promise<Outcome> {
+    const { random, keys } = caller;
+    const at = random.below(keys.length);
+    const key = keys[at] ?? "";
+    const bytes = random.chance(LARGE_PERCENT)
+      ? random.between(LARGE_VALUE_BYTES, 4 * LARGE_VALUE_BYTES)
+      : random.below(200);
+    const value = random.chance(10) ? null : `${number}-`.padEnd(bytes, `${number}.`);
+    const channel = (caller.channel ??= this.#connect(random));
+    const request = toRequest(key, value, random.chance(30));
+    const outcome = outcomeOfAnswer(
+      await channel.unary(...request, { timeoutMs: REQUEST_TIMEOUT_MS }),
+    );
+    if (outcome === "acknowledged") {
+      this.#expected.set(key, { acknowledged: value, unknown: undefined });
+    } else if (outcome === "unknown") {
+      // A new key takes the place of this one, so that it can only hold one of two values.
+      const before = this.#expected.get(key)?.acknowledged ?? null;
+      this.#expected.set(key, { acknowledged: before, unknown: value });
+      keys[at] = `roll/after-unknown/${number}`;
     }
-    channel?.close();
+    if (outcome !== "acknowledged" || random.chance(2)) {
+      channel.close();
+      caller.channel = null;
+    }
+    return outcome;
   }
 
   /**
-   * Each proposal until it is answered, at whatever member, and one in four once more after that:
-   * applied once all the same.
+   * Sends a proposal to any member until it is answered, and one in four once more after that. It
+   * must still be applied only once.
    */
-  async #writeInSession(): Promise<void> {
-    const random = this.#dependencies.random.fork("session");
-    const opened = await this.#untilAnswered(random, "OpenSession", new Uint8Array(0));
-    const clientId = raft.v1.OpenSessionResponse.decode(opened).clientId;
-    for (let sequence = 1; !this.#isStopping; sequence += 1) {
-      const key = `roll/session/${random.below(20)}`;
-      const data = encodeKvCommand({
-        type: "put",
-        key: Buffer.from(key),
-        value: Buffer.from(String(sequence)),
-        lease: 0,
-        prevKv: true,
-        ignoreValue: false,
-        ignoreLease: false,
-      });
-      const request = raft.v1.ProposeRequest.encode({
-        sequence,
-        clientId,
-        acknowledged: sequence - 1,
-        data,
-      }).finish();
-      const first = await this.#untilAnswered(random, "Propose", request);
-      this.#acknowledgedCount += 1;
-      this.#sessionWrites.set(key, (this.#sessionWrites.get(key) ?? 0) + 1);
-      if (random.chance(25)) {
-        const again = await this.#untilAnswered(random, "Propose", request);
-        const results = [first, again].map((bytes) => raft.v1.ProposeResponse.decode(bytes).result);
-        if (!Buffer.from(results[0] ?? []).equals(Buffer.from(results[1] ?? []))) {
-          throw new Error(`sequence ${sequence} of the session was answered in two ways`);
-        }
-        this.#repeatedCount += 1;
+  async #writeInSession(random: Random, sequence: number): Promise<Outcome> {
+    this.#clientId ??= raft.v1.OpenSessionResponse.decode(
+      await this.#untilAnswered(random, "OpenSession", new Uint8Array(0)),
+    ).clientId;
+    const key = `roll/session/${random.below(20)}`;
+    const data = encodeKvCommand({
+      type: "put",
+      key: Buffer.from(key),
+      value: Buffer.from(String(sequence)),
+      lease: 0,
+      prevKv: true,
+      ignoreValue: false,
+      ignoreLease: false,
+    });
+    const request = raft.v1.ProposeRequest.encode({
+      sequence,
+      clientId: this.#clientId,
+      acknowledged: sequence - 1,
+      data,
+    }).finish();
+    const first = await this.#untilAnswered(random, "Propose", request);
+    this.#sessionWrites.set(key, (this.#sessionWrites.get(key) ?? 0) + 1);
+    if (random.chance(25)) {
+      const again = await this.#untilAnswered(random, "Propose", request);
+      const results = [first, again].map((bytes) => raft.v1.ProposeResponse.decode(bytes).result);
+      if (!Buffer.from(results[0] ?? []).equals(Buffer.from(results[1] ?? []))) {
+        throw new Error(`sequence ${sequence} of the session was answered in two ways`);
       }
+      this.#repeatedCount += 1;
     }
+    return "acknowledged";
   }
 
   async #untilAnswered(random: Random, method: string, request: Uint8Array): Promise<Buffer> {
-    for (;;) {
+    const ask = async (): Promise<Buffer | null> => {
       const channel = this.#connect(random);
       const answer = await channel.unary(`/raft.v1.Client/${method}`, request, {
         timeoutMs: REQUEST_TIMEOUT_MS,
       });
       channel.close();
-      if (answer.kind === "answered") {
-        return answer.message;
-      }
-      await pause(20);
-    }
+      return answer.kind === "answered" ? answer.message : null;
+    };
+    return await poll(`${method} is answered`, ask, { everyMs: RETRY_MS });
   }
 
   #connect(random: Random): GrpcChannel {
@@ -203,10 +197,6 @@ export class Writers {
 
 function shown(value: string | null): string {
   return value === null ? "nothing" : `${value.slice(0, 20)} (${value.length} bytes)`;
-}
-
-function isCertainlyNot(answer: Exclude<GrpcAnswer, { readonly kind: "answered" }>): boolean {
-  return answer.kind === "lost" ? !answer.mayBeSent : CERTAINLY_NOT.has(answer.code);
 }
 
 /** Null deletes the key. A put may come as a transaction, which is a record of another kind. */

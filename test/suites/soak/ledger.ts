@@ -31,16 +31,9 @@ export class Ledger {
     return count;
   }
 
-  begin(key: string, value: string): void {
-    this.#writes.set(key, { value, outcome: "unknown" });
+  add(key: string, value: string, outcome: "acknowledged" | "unknown"): void {
+    this.#writes.set(key, { value, outcome });
     this.#recent.push(key);
-  }
-
-  acknowledge(key: string): void {
-    const write = this.#writes.get(key);
-    if (write !== undefined) {
-      write.outcome = "acknowledged";
-    }
   }
 
   get recentKeys(): readonly string[] {

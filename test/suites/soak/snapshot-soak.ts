@@ -157,7 +157,6 @@ export class SnapshotSoak {
       return firstIndexes.every((firstIndex) => firstIndex > lastIndex + 1);
     });
     const seconds = (performance.now() - startedMs) / 1000;
-    this.#writers.takeFigures();
     this.#dependencies.report(
       `${toMib(stateBytes)} MiB written in ${seconds.toFixed(1)} s; node ${away} has been away since index ${lastIndex}, and the log is cut`,
     );
@@ -171,8 +170,7 @@ export class SnapshotSoak {
 
   async #catchUp(receiver: number, who: string, begin: () => Promise<void>): Promise<void> {
     this.#takePeaks();
-    this.#writers.takeFigures();
-    const startedMs = performance.now();
+    const startedMs = Date.now();
     await begin();
     await this.#cluster.until(
       `node ${receiver} has caught up`,
@@ -183,7 +181,7 @@ export class SnapshotSoak {
       },
       CATCH_UP_MS_MAX,
     );
-    const seconds = (performance.now() - startedMs) / 1000;
+    const seconds = (Date.now() - startedMs) / 1000;
     const received = await this.#snapshotsReceived(receiver);
     const leader = await this.#cluster.leader();
     const caughtUp = {
@@ -193,7 +191,7 @@ export class SnapshotSoak {
       peakMib: this.#takePeaks(),
       leader,
       receiver,
-      writes: this.#writers.takeFigures(),
+      writes: this.#writers.figuresSince(startedMs),
     };
     this.#dependencies.caughtUp(caughtUp);
     if (received.snapshotBytes < this.#options.stateBytes) {

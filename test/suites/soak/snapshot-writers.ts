@@ -1,6 +1,11 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { LargeValueClient } from "../../support/large-value-client.ts";
+import {
+  type Attempt,
+  LedgerWriter,
+  longestPauseMs,
+  type Outcome,
+} from "../../support/ledger-writer.ts";
 import { keyOf, valueOf } from "./snapshot-data.ts";
 
 const RECONNECT_PAUSE_MS = 50;
@@ -17,12 +22,9 @@ export interface WriteFigures {
 export class SnapshotWriters {
   readonly #valueBytes: number;
   readonly #cluster: RaftCluster;
-  /** By number: every one below is acknowledged, but for those whose outcome nobody knows. */
-  readonly #unknown = new Set<number>();
+  /** The writer of each call of `run`, and the number of its first key. */
+  readonly #runs: { readonly writer: LedgerWriter; readonly first: number }[] = [];
   #next = 0;
-  #acknowledged = 0;
-  #lastMs = performance.now();
-  #longestPauseMs = 0;
 
   constructor(
     options: { readonly valueBytes: number },
@@ -33,18 +35,19 @@ export class SnapshotWriters {
   }
 
   get acknowledgedNumbers(): readonly number[] {
-    return Array.from({ length: this.#next }, (_, number) => number).filter(
-      (number) => !this.#unknown.has(number),
+    return this.#runs.flatMap(({ writer, first }) =>
+      writer.acknowledged.map(({ number }) => first + number),
     );
   }
 
-  /** What was done since the last call of this. */
-  takeFigures(): WriteFigures {
-    this.#notePause();
-    const figures = { acknowledged: this.#acknowledged, longestPauseMs: this.#longestPauseMs };
-    this.#acknowledged = 0;
-    this.#longestPauseMs = 0;
-    return figures;
+  /** Describes the writes of the current run from a time of `Date.now()` until now. */
+  figuresSince(sinceMs: number): WriteFigures {
+    const writes =
+      this.#runs.at(-1)?.writer.acknowledged.filter(({ atMs }) => atMs >= sinceMs) ?? [];
+    return {
+      acknowledged: writes.length,
+      longestPauseMs: longestPauseMs([{ atMs: sinceMs }, ...writes, { atMs: Date.now() }]),
+    };
   }
 
   /** Until `bytes` were written in all, or the signal is aborted. */
@@ -55,56 +58,33 @@ export class SnapshotWriters {
     readonly pauseMs: number;
     readonly signal: AbortSignal;
   }): Promise<void> {
-    this.#lastMs = performance.now();
-    const countMax = Math.ceil(options.bytesMax / this.#valueBytes);
-    await Promise.all(
-      Array.from({ length: options.clients }, async () => {
-        let client: LargeValueClient | null = null;
-        while (this.#next < countMax && !options.signal.aborted) {
-          const number = this.#next++;
-          client = await this.#write(number, { client, signal: options.signal });
-          if (options.pauseMs > 0) {
-            await sleep(options.pauseMs);
-          }
-        }
-        client?.close();
-      }),
-    );
-  }
-
-  /**
-   * Again, at whoever leads then, until it is acknowledged: the same key and value twice are one.
-   */
-  async #write(
-    number: number,
-    { client, signal }: { readonly client: LargeValueClient | null; readonly signal: AbortSignal },
-  ): Promise<LargeValueClient | null> {
-    const value = valueOf(number, this.#valueBytes);
-    let open = client;
-    this.#unknown.add(number);
-    while (!signal.aborted) {
-      open ??= await this.#connect();
-      if (await open.put(keyOf(number), value)) {
-        this.#unknown.delete(number);
-        this.#acknowledged += 1;
-        this.#notePause();
-        return open;
+    const first = this.#next;
+    const clients = new Map<number, LargeValueClient>();
+    const write = async ({ loop, number }: Attempt): Promise<Outcome> => {
+      this.#next = Math.max(this.#next, first + number + 1);
+      const client = clients.get(loop) ?? (await this.#connect());
+      clients.set(loop, client);
+      if (await client.put(keyOf(first + number), valueOf(first + number, this.#valueBytes))) {
+        return "acknowledged";
       }
-      open.close();
-      open = null;
-      await sleep(RECONNECT_PAUSE_MS);
-    }
-    return open;
+      // The next attempt goes to the member that leads then.
+      client.close();
+      clients.delete(loop);
+      return "unknown";
+    };
+    const writer = new LedgerWriter(write, {
+      loops: options.clients,
+      repeats: true,
+      keysMax: Math.ceil(options.bytesMax / this.#valueBytes) - first,
+      pauseMs: ({ outcome }) => (outcome === "acknowledged" ? options.pauseMs : RECONNECT_PAUSE_MS),
+      signal: options.signal,
+    });
+    this.#runs.push({ writer, first });
+    await writer.ended().finally(() => clients.forEach((client) => client.close()));
   }
 
   async #connect(): Promise<LargeValueClient> {
     const leader = await this.#cluster.leader();
     return new LargeValueClient({ address: this.#cluster.node(leader).addresses.client });
-  }
-
-  #notePause(): void {
-    const nowMs = performance.now();
-    this.#longestPauseMs = Math.max(this.#longestPauseMs, nowMs - this.#lastMs);
-    this.#lastMs = nowMs;
   }
 }

@@ -1,6 +1,8 @@
 import type { etcdserverpb } from "../../../src/gen/proto.js";
 import { SERVER_CRASH_POINTS } from "../../../src/process/crash-points.ts";
 import type { H2Connection } from "../../support/h2-client.ts";
+import { type Attempt, LedgerWriter, type Outcome } from "../../support/ledger-writer.ts";
+import { poll } from "../../support/poll.ts";
 import {
   RaftNodeProcess,
   createNodeFolder,
@@ -62,12 +64,6 @@ function elapse(ms: number): Promise<"elapsed"> {
   });
 }
 
-function nextIteration(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
-}
-
 /** One node that is killed and started again under writes, for as long as the options say. */
 export class SoakLane {
   readonly #options: SoakOptions;
@@ -76,7 +72,6 @@ export class SoakLane {
   readonly #pointKills = new Map<string, number>();
   #kills = 0;
   #randomKills = 0;
-  #keys = 0;
   #folder = "";
 
   constructor(options: SoakOptions) {
@@ -139,6 +134,8 @@ export class SoakLane {
   async #start(point: string | null): Promise<RaftNodeProcess> {
     const node = await RaftNodeProcess.spawn({
       folder: this.#folder,
+      // Choosing the tick keeps the real timers.
+      tickMs: 10,
       args: ["--log-retain-entries=64"],
       environment: point === null ? {} : { RAFT_CRASH_AT: `${point}@${this.#occurrence(point)}` },
     });
@@ -183,22 +180,21 @@ export class SoakLane {
     const life = new AbortController();
     const end = (): void => life.abort();
     node.exited.then(end, end);
-    const write = async (): Promise<void> => {
-      while (!life.signal.aborted) {
-        const key = `lane-${this.#options.lane}-${this.#keys++}`;
-        const lengthMax = this.#random(8) === 0 ? LARGE_BYTES_MAX : SMALL_BYTES_MAX;
-        const value = `${key}=${this.#random(2 ** 31)}${"x".repeat(this.#random(lengthMax))}`;
-        this.#ledger.begin(key, value);
-        const answer = await putKey(connection, { key, value }).catch(() => null);
-        if (answer === null) {
-          // A dead connection answers at once: the news of the exit must come in between.
-          await nextIteration();
-        } else {
-          this.#ledger.acknowledge(key);
-        }
-      }
+    const write = async ({ key }: Attempt): Promise<Outcome> => {
+      const lengthMax = this.#random(8) === 0 ? LARGE_BYTES_MAX : SMALL_BYTES_MAX;
+      const value = `${key}=${this.#random(2 ** 31)}${"x".repeat(this.#random(lengthMax))}`;
+      const answer = await putKey(connection, { key, value }).catch(() => null);
+      const outcome = answer === null ? "unknown" : "acknowledged";
+      this.#ledger.add(key, value, outcome);
+      return outcome;
     };
-    await Promise.all(Array.from({ length: WRITERS }, write));
+    const prefix = `lane-${this.#options.lane}-${this.#kills}`;
+    await new LedgerWriter(write, {
+      loops: WRITERS,
+      prefix,
+      pauseMs: 0,
+      signal: life.signal,
+    }).ended();
     connection.close();
   }
 
@@ -242,18 +238,12 @@ export class SoakLane {
    * Linearizable: what it does not show was not applied. Asks again while the node elects itself.
    */
   async #readOnceLed(connection: H2Connection, key: string): Promise<etcdserverpb.RangeResponse> {
-    const deadline = Date.now() + READ_DEADLINE_MS;
-    for (;;) {
-      const answer = await range(connection, { key: Buffer.from(key) });
-      if (answer !== null) {
-        return answer;
-      }
-      if (Date.now() > deadline) {
-        throw new SoakViolation(
-          `no linearizable read within ${READ_DEADLINE_MS} ms after a restart`,
-        );
-      }
-      await elapse(10);
-    }
+    const read = (): Promise<etcdserverpb.RangeResponse | null> =>
+      range(connection, { key: Buffer.from(key) });
+    // A check reads many thousands of keys, and nearly all of them need no wait.
+    return (
+      (await read()) ??
+      (await poll("a linearizable read after a restart", read, { waitMs: READ_DEADLINE_MS }))
+    );
   }
 }

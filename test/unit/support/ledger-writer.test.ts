@@ -3,6 +3,7 @@ import {
   LedgerWriter,
   longestPauseMs,
   type Outcome,
+  outcomeOfAnswer,
   pausesBetween,
   type Write,
 } from "../../support/ledger-writer.ts";
@@ -98,6 +99,18 @@ describe("LedgerWriter", () => {
     });
     await poll("the write function is called", () => wasCalled);
     await expect(writer[Symbol.asyncDispose]()).rejects.toThrow("broken");
+  });
+});
+
+describe("the outcome of a gRPC call", () => {
+  it.each([
+    [{ kind: "answered", message: Buffer.alloc(0) }, "acknowledged"],
+    [{ kind: "failed", code: 14, message: "no leader" }, "refused"],
+    [{ kind: "failed", code: 4, message: "timed out" }, "unknown"],
+    [{ kind: "lost", mayBeSent: false }, "refused"],
+    [{ kind: "lost", mayBeSent: true }, "unknown"],
+  ] as const)("%j is %s", (answer, outcome) => {
+    expect(outcomeOfAnswer(answer)).toBe(outcome);
   });
 });
 

@@ -11,11 +11,14 @@ import { createRequire } from "node:module";
 import type * as Grpc from "@grpc/grpc-js";
 import type { ChannelCredentials, Client, Metadata } from "@grpc/grpc-js";
 import type { etcdserverpb, mvccpb, raft } from "../../../../src/gen/proto.js";
+import { LedgerWriter, type Outcome, pausesBetween } from "../../../support/ledger-writer.ts";
+import { poll } from "../../../support/poll.ts";
 import type { SeenConfiguration, WriterResult } from "../writer.ts";
 
 const APP = "/app";
 const WORKERS = 4;
 const PAUSE_MS = 15;
+const RETRY_MS = 50;
 const ATTEMPT_MS = 2000;
 const SAMPLE_MS = 250;
 /** Only longer pauses between two acknowledged writes are listed. */
@@ -100,127 +103,82 @@ function call(
 }
 
 const errorCounts = new Map<string, number>();
-const pauses: { readonly endedAtMs: number; readonly ms: number }[] = [];
-let acknowledged = 0;
-let lastAcknowledgedAt = performance.now();
+/** The connection of each loop of the writer. */
+const clients = new Map<number, Client>();
 
-function countAcknowledged(): void {
-  const now = performance.now();
-  const ms = Math.round(now - lastAcknowledgedAt);
-  if (acknowledged > 0 && ms > PAUSE_TOLD_MS) {
-    pauses.push({ endedAtMs: Date.now(), ms });
+/** Returns null if the call has failed. */
+async function callKv(
+  loop: number,
+  request: Parameters<typeof call>[1],
+): Promise<Uint8Array | null> {
+  const client = clients.get(loop) ?? open(`${cluster}-client:2379`);
+  clients.set(loop, client);
+  try {
+    return await call(client, request);
+  } catch (error) {
+    const text = error instanceof Error ? error.message.slice(0, 120) : String(error);
+    errorCounts.set(text, (errorCounts.get(text) ?? 0) + 1);
+    // A new connection through the Service reaches a pod that is ready.
+    client.close();
+    clients.delete(loop);
+    return null;
   }
-  lastAcknowledgedAt = now;
-  acknowledged += 1;
 }
 
-function countError(error: unknown): void {
-  const text = error instanceof Error ? error.message.slice(0, 120) : String(error);
-  errorCounts.set(text, (errorCounts.get(text) ?? 0) + 1);
+/** Pads the number, so that a range of keys is a range of numbers. */
+function keyOf(number: number): string {
+  return `${prefix}/${String(number).padStart(8, "0")}`;
 }
 
-/**
- * Writes its own keys 0, 1, 2, ... A key with an unknown outcome is written again with the same
- * value until it is acknowledged.
- */
-class Worker {
-  /** For keys that were sent more than once: the number of attempts. */
-  readonly attempts = new Map<number, number>();
-  readonly #id: number;
-  next = 0;
-  #client: Client;
-
-  constructor(id: number) {
-    this.#id = id;
-    this.#client = open(`${cluster}-client:2379`);
+async function put(loop: number, number: number): Promise<Outcome> {
+  const row = { key: Buffer.from(keyOf(number)), value: Buffer.from(String(number)) };
+  const bytes = PutRequest.encode(row).finish();
+  const path = "/etcdserverpb.KV/Put";
+  const answer = await callKv(loop, { path, bytes, deadlineMs: ATTEMPT_MS });
+  if (answer === null) {
+    return "unknown";
   }
+  PutResponse.decode(answer);
+  return "acknowledged";
+}
 
-  key(sequence: number): string {
-    return `${prefix}/${this.#id}/${String(sequence).padStart(8, "0")}`;
-  }
-
-  async run(): Promise<void> {
-    while (!existsSync(stopFile)) {
-      if (await this.#putOnce(this.next)) {
-        countAcknowledged();
-        this.next += 1;
-        await pause(PAUSE_MS);
-      } else {
-        this.attempts.set(this.next, (this.attempts.get(this.next) ?? 1) + 1);
-        // A new connection through the Service reaches a pod that is ready.
-        this.#client.close();
-        await pause(50);
-        this.#client = open(`${cluster}-client:2379`);
-      }
+/** Reads the keys of all numbers below `end` linearizably. */
+async function readBack(end: number): Promise<ReadonlyMap<string, mvccpb.KeyValue.$Properties>> {
+  const found = new Map<string, mvccpb.KeyValue.$Properties>();
+  for (let from = 0; from < end; from += PAGE) {
+    const page = { key: Buffer.from(keyOf(from)), rangeEnd: Buffer.from(keyOf(from + PAGE)) };
+    const bytes = RangeRequest.encode(page).finish();
+    const answer = await poll(
+      `the keys from ${keyOf(from)} are read`,
+      () => callKv(0, { path: "/etcdserverpb.KV/Range", bytes, deadlineMs: 5000 }),
+      { waitMs: VERIFY_MS, everyMs: 200, explain: () => `; ${[...errorCounts.keys()].join("; ")}` },
+    );
+    for (const row of RangeResponse.decode(answer).kvs) {
+      found.set(Buffer.from(row.key ?? []).toString(), row);
     }
   }
+  return found;
+}
 
-  async #putOnce(sequence: number): Promise<boolean> {
-    const bytes = PutRequest.encode({
-      key: Buffer.from(this.key(sequence)),
-      value: Buffer.from(String(sequence)),
-    }).finish();
-    try {
-      const answer = await call(this.#client, {
-        path: "/etcdserverpb.KV/Put",
-        bytes,
-        deadlineMs: ATTEMPT_MS,
-      });
-      PutResponse.decode(answer);
-      return true;
-    } catch (error) {
-      countError(error);
-      return false;
-    }
+/** Describes each acknowledged write that is missing, or was applied more often than it was sent. */
+async function findWrong({ acknowledged, unknown }: LedgerWriter): Promise<readonly string[]> {
+  const found = await readBack(
+    acknowledged.reduce((end, { number }) => Math.max(end, number + 1), 0),
+  );
+  const attempts = new Map<number, number>();
+  for (const { number } of unknown) {
+    attempts.set(number, (attempts.get(number) ?? 1) + 1);
   }
-
-  /** Reads all keys back by linearizable reads and returns those with a wrong value. */
-  async verify(): Promise<readonly string[]> {
-    const wrong: string[] = [];
-    for (let from = 0; from < this.next; from += PAGE) {
-      const to = Math.min(from + PAGE, this.next);
-      const rows = await this.#range(this.key(from), this.key(to));
-      const found = new Map(rows.map((row) => [Buffer.from(row.key ?? []).toString(), row]));
-      for (let sequence = from; sequence < to; sequence += 1) {
-        const row = found.get(this.key(sequence));
-        const value = row === undefined ? null : Buffer.from(row.value ?? []).toString();
-        const version = row?.version ?? 0;
-        const sent = this.attempts.get(sequence) ?? 1;
-        if (value !== String(sequence)) {
-          wrong.push(`${this.key(sequence)} holds ${value ?? "nothing"}`);
-        } else if (version > sent) {
-          wrong.push(`${this.key(sequence)} was sent ${sent} times and applied ${version} times`);
-        }
-      }
+  return acknowledged.flatMap(({ number }) => {
+    const key = keyOf(number);
+    const row = found.get(key);
+    const value = row === undefined ? null : Buffer.from(row.value ?? []).toString();
+    if (value !== String(number)) {
+      return [`${key} holds ${value ?? "nothing"}`];
     }
-    return wrong;
-  }
-
-  async #range(from: string, to: string): Promise<readonly mvccpb.KeyValue.$Properties[]> {
-    const bytes = RangeRequest.encode({
-      key: Buffer.from(from),
-      rangeEnd: Buffer.from(to),
-    }).finish();
-    const end = performance.now() + VERIFY_MS;
-    for (;;) {
-      try {
-        const answer = await call(this.#client, {
-          path: "/etcdserverpb.KV/Range",
-          bytes,
-          deadlineMs: 5000,
-        });
-        return RangeResponse.decode(answer).kvs;
-      } catch (error) {
-        countError(error);
-        if (performance.now() > end) {
-          throw error;
-        }
-        this.#client.close();
-        await pause(200);
-        this.#client = open(`${cluster}-client:2379`);
-      }
-    }
-  }
+    const [version, sent] = [row?.version ?? 0, attempts.get(number) ?? 1];
+    return version > sent ? [`${key} was sent ${sent} times and applied ${version} times`] : [];
+  });
 }
 
 /**
@@ -288,23 +246,29 @@ async function sampleAll(): Promise<void> {
 }
 
 const startedAtMs = Date.now();
+const writer = new LedgerWriter(({ loop, number }) => put(loop, number), {
+  loops: WORKERS,
+  repeats: true,
+  pauseMs: ({ outcome }) => (outcome === "acknowledged" ? PAUSE_MS : RETRY_MS),
+});
+const { acknowledged } = writer;
 const progress = setInterval(() => {
-  const sinceMs = Math.round(performance.now() - lastAcknowledgedAt);
-  console.log(`PROGRESS ${JSON.stringify({ acknowledged, sinceMs })}`);
+  writer.checkNoError();
+  console.log(`PROGRESS ${JSON.stringify({ acknowledged: acknowledged.length })}`);
 }, 1000);
-const workers = Array.from({ length: WORKERS }, (_, id) => new Worker(id));
 const sampling = sampleAll();
-await Promise.all(workers.map((worker) => worker.run()));
+await poll("the stop file appears", () => existsSync(stopFile), { waitMs: Infinity, everyMs: 20 });
+await writer.stop();
 clearInterval(progress);
 await sampling;
 const seconds = (Date.now() - startedAtMs) / 1000;
-const wrong = (await Promise.all(workers.map((worker) => worker.verify()))).flat();
+const wrong = await findWrong(writer);
 const result: WriterResult = {
-  acknowledged,
+  acknowledged: acknowledged.length,
   seconds,
   wrong: wrong.slice(0, 20),
   wrongCount: wrong.length,
-  pauses,
+  pauses: pausesBetween(acknowledged).filter(({ ms }) => ms > PAUSE_TOLD_MS),
   errors: [...errorCounts].map(([text, count]) => `${count} x ${text}`),
   configurations: [...configurations.values()].sort((a, b) => a.index - b.index),
   conflicts: conflicts.slice(0, 5),
