@@ -2,12 +2,13 @@ import { describe, expect, it } from "vitest";
 import { type ChaosOptions, type ChaosResult, runChaos } from "../suites/chaos/chaos.ts";
 import { fullOnly } from "../support/full-only.ts";
 import { note } from "../support/note.ts";
+import { sized } from "../support/test-size.ts";
 
 const SECONDS = 15;
 
 /** Few clients: this runs beside other tests. */
 async function run(options: Pick<ChaosOptions, "members" | "rows">): Promise<ChaosResult> {
-  const seed = Date.now() % 1_000_000;
+  const seed = sized({ short: 1, full: 1 + (Date.now() % 1_000_000) });
   const lines: string[] = [];
   const result = await runChaos(
     // A full disk takes longer than all of it, and has a test of its own.

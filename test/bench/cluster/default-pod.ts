@@ -87,15 +87,6 @@ function withoutPlace(args: readonly string[]): readonly string[] {
   return args.filter((argument) => !names.has(nameOf(argument)));
 }
 
-/** A node takes each option once: the later ones of a name replace the earlier ones. */
-export function withOverrides(
-  args: readonly string[],
-  overrides: readonly string[],
-): readonly string[] {
-  const names = new Set(overrides.map(nameOf));
-  return [...args.filter((argument) => !names.has(nameOf(argument))), ...overrides];
-}
-
 function nameOf(argument: string): string {
   return argument.split("=", 1)[0] ?? "";
 }

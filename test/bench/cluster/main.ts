@@ -64,7 +64,8 @@ import { findEtcd } from "../../support/etcd-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { type Operation, OPERATIONS } from "./calls.ts";
 import { formatControlPlane, measureControlPlane } from "./control-plane.ts";
-import { defaultPod, withOverrides } from "./default-pod.ts";
+import { withDefaults } from "../../support/raft-node-process.ts";
+import { defaultPod } from "./default-pod.ts";
 import { AUTHORITY_VARIABLE } from "./endpoint.ts";
 import { EtcdCluster } from "./etcd.ts";
 import { runFailovers } from "./failover.ts";
@@ -181,7 +182,7 @@ function sayConditions({ options, say }: Bench): void {
     `${isSingle ? "one member" : "three members"} each${hasTls ? " with TLS" : ""}, clients at ${target === "leader" ? "the leader" : "all members"}, medians of ${rounds} rounds of ${seconds} s; ${cpus().length} cores, Node.js ${process.version}`,
   );
   say(
-    `ours, as in a pod: ${withOverrides(args, nodeArgs).join(" ")}; NODE_OPTIONS=${environment["NODE_OPTIONS"]}`,
+    `ours, as in a pod: ${withDefaults(args, nodeArgs).join(" ")}; NODE_OPTIONS=${environment["NODE_OPTIONS"]}`,
   );
   say(LEGEND);
 }

@@ -1,12 +1,12 @@
-import { randomUUID } from "node:crypto";
-import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ConnectionOptions } from "node:tls";
 import { raft } from "../../../src/gen/proto.js";
-import { RaftNodeProcess, createNodeFolder } from "../../support/raft-node-process.ts";
-import { freeAddress } from "../../support/free-port.ts";
+import { promoteRequest } from "../../support/joining.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
+import { type RaftNodeProcess, withDefaults } from "../../support/raft-node-process.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
-import { type DefaultPod, defaultPod, withOverrides } from "./default-pod.ts";
+import { type DefaultPod, defaultPod } from "./default-pod.ts";
 import { TLS_SCHEME } from "./endpoint.ts";
 import {
   type Probe,
@@ -16,12 +16,6 @@ import {
   type SubjectMember,
   waitForPut,
 } from "./subject.ts";
-import {
-  addLearnerRequest,
-  assignToCluster,
-  latestLeader,
-  promoteRequest,
-} from "../../support/joining.ts";
 
 const CLUSTER_ID = "bench";
 const UPSET = /"msg":"(?:this member cannot serve|the leader changed)"/;
@@ -47,47 +41,42 @@ export interface OurOptions {
   readonly onUpset?: (sentence: string) => void;
 }
 
-interface Place {
-  readonly nodeId: number;
-  readonly folder: string;
-  readonly peer: string;
-  readonly client: string;
-  node: RaftNodeProcess | null;
-}
-
-interface OurStatus {
-  readonly node: RaftNodeProcess;
-  readonly status: raft.v1.StatusResponse;
-}
-
 /** `raft-node` as in the pods that the operator makes by default, but on ports of loopback. */
 export class OurCluster implements Subject {
   readonly #options: OurOptions;
-  readonly #folder: string;
-  readonly #places: Place[];
   readonly #pod: DefaultPod;
-  /** Members take nobody in who has another one. */
-  readonly #token: string = randomUUID();
+  readonly #cluster: RaftCluster;
+  /** The number of members, including killed ones. Their ids count from 1. */
+  #size = 1;
   /** How many log lines each member had when the cluster was complete. */
   readonly #calmFrom = new Map<RaftNodeProcess, number>();
 
-  private constructor(options: OurOptions, parts: { folder: string; places: Place[] }) {
-    this.#pod = defaultPod(options.spec);
+  private constructor(options: OurOptions, pod: DefaultPod, cluster: RaftCluster) {
     this.#options = options;
-    this.#folder = parts.folder;
-    this.#places = parts.places;
+    this.#pod = pod;
+    this.#cluster = cluster;
   }
 
   static async start(options: OurOptions): Promise<OurCluster> {
-    const folder = await createNodeFolder();
-    const places: Place[] = [];
-    for (let nodeId = 1; nodeId <= options.members; nodeId += 1) {
-      places.push(await createPlace(folder, nodeId));
-    }
-    const cluster = new OurCluster(options, { folder, places });
+    const { args, program, runtimeFlags, tlsDir, wrapper = [] } = options;
+    const pod = defaultPod(options.spec);
+    const first = await RaftCluster.bootstrap({
+      clusterId: CLUSTER_ID,
+      isDirect: true,
+      keepsClientPorts: true,
+      elections: [],
+      args: [...withDefaults(pod.args, args), ...(tlsDir === null ? [] : [`--tls-dir=${tlsDir}`])],
+      environment: pod.environment,
+      programs: new Map(program === null ? [] : [[1, program]]),
+      wrapperOf: () => [...wrapper, ...(runtimeFlags.length === 0 ? [] : wrapperFor(runtimeFlags))],
+    });
+    const cluster = new OurCluster(options, pod, first);
     try {
-      await cluster.#startStopped();
-      await cluster.#bringTogether();
+      await cluster.#prepare(first.node(1));
+      await waitForPut(memberOf(first.node(1)).endpoint, options.probe);
+      while (cluster.#size < options.members) {
+        await cluster.#add(SETTLE_MS_MAX);
+      }
       if (options.tlsDir !== null) {
         await cluster.#requireTls();
       }
@@ -109,71 +98,47 @@ export class OurCluster implements Subject {
   }
 
   members(): readonly SubjectMember[] {
-    return this.#running().map(({ node }) => memberOf(node));
+    return this.nodes().map(memberOf);
   }
 
-  /** All that run. */
+  /** All that run, in the order of their ids. */
   nodes(): readonly RaftNodeProcess[] {
-    return this.#running().map(({ node }) => node);
+    return [...this.#cluster.nodes].sort(([left], [right]) => left - right).map(([, node]) => node);
   }
 
-  dataFolderOf({ pid }: SubjectMember): string {
-    const place = this.#running().find(({ node }) => node.pid === pid);
-    if (place === undefined) {
-      throw new Error(`no member runs as process ${pid}`);
-    }
-    return join(place.folder, "data");
+  dataFolderOf(member: SubjectMember): string {
+    return this.#cluster.dataFolder(this.#idOf(member));
   }
 
   async leader(): Promise<SubjectMember> {
-    return await settle("a leader of ours", async () => {
-      const leading = await this.#leading();
-      return leading === null ? null : memberOf(leading.node);
-    });
+    return memberOf(this.#cluster.node(await this.#cluster.leader()));
   }
 
   async kill(member: SubjectMember): Promise<void> {
-    const place = this.#places.find(({ node }) => node?.pid === member.pid);
-    if (place?.node === null || place === undefined) {
-      throw new Error(`no member runs as process ${member.pid}`);
-    }
     this.#reportUpsets();
-    place.node.kill("SIGKILL");
-    await place.node.exited;
-    place.node = null;
+    await this.#cluster.kill(this.#idOf(member));
   }
 
   async restartKilled(): Promise<void> {
-    await this.#startStopped();
-    await settle("all members of ours caught up", async () => {
-      const statuses = await this.#statuses();
-      const lead = statuses.find(({ status }) => status.role === raft.v1.Role.LEADER);
-      const isLevel =
-        statuses.length === this.#places.length &&
-        statuses.every(({ status }) => status.appliedIndex >= (lead?.status.commitIndex ?? 0));
-      return isLevel && lead !== undefined ? true : null;
-    });
+    for (let nodeId = 1; nodeId <= this.#size; nodeId += 1) {
+      if (!this.#cluster.nodes.has(nodeId)) {
+        await this.#prepare(await this.#cluster.start(nodeId));
+      }
+    }
+    await this.#cluster.allApplied();
   }
 
   async grow(): Promise<SubjectMember> {
-    const nodeId = this.#places.length + 1;
-    this.#places.push(await createPlace(this.#folder, nodeId));
-    await this.#startStopped();
-    const added = this.#running().find((place) => place.nodeId === nodeId);
-    if (added === undefined) {
-      throw new Error(`node ${nodeId} does not run`);
-    }
-    await this.#join(added, Infinity);
-    return memberOf(added.node);
+    return memberOf(await this.#add(Infinity));
   }
 
   async stop(): Promise<void> {
     this.#reportUpsets();
-    for (const { node } of this.#running()) {
-      node.kill("SIGTERM");
-    }
-    await Promise.all(this.#running().map(async ({ node }) => await node.exited));
-    await rm(this.#folder, { recursive: true, force: true });
+    // A member writes its profile only if it ends in an orderly way.
+    await Promise.all(
+      [...this.#cluster.nodes.keys()].map((id) => this.#cluster.kill(id, "SIGTERM")),
+    );
+    await this.#cluster.close();
   }
 
   /** Covers the time up to the first member that is stopped, because upsets are expected then. */
@@ -187,114 +152,54 @@ export class OurCluster implements Subject {
     }
   }
 
-  async #startStopped(): Promise<void> {
-    const { args, program, runtimeFlags, tlsDir, wrapper = [] } = this.#options;
-    const { environment, historyBounds } = this.#pod;
-    for (const place of this.#places.filter(({ node }) => node === null)) {
-      await mkdir(place.folder, { recursive: true });
-      await writeFile(join(place.folder, "token"), this.#token, { mode: 0o600 });
-      const node = await RaftNodeProcess.spawn({
-        folder: place.folder,
-        peerAddress: place.peer,
-        listen: { peer: place.peer, client: place.client },
-        args: [
-          ...withOverrides(this.#pod.args, args),
-          ...(tlsDir === null ? [] : [`--tls-dir=${tlsDir}`]),
-        ],
-        environment,
-        ...(program === null ? {} : { program }),
-        wrapper: [...wrapper, ...(runtimeFlags.length === 0 ? [] : wrapperFor(runtimeFlags))],
-      });
-      if (!(await node.listening())) {
-        throw new Error(`raft-node did not start:\n${node.logLines.join("\n")}`);
-      }
-      place.node = node;
-      node.tls = tlsDir === null ? undefined : await readTlsDir(tlsDir);
-      const told = raft.v1.StatusRequest.encode({ historyBounds }).finish();
-      if ((await node.admin("Status", told, () => true)) === null) {
-        throw new Error("raft-node did not take the operator's bounds of the history");
-      }
+  /** Does what the operator does for a member that has just started. */
+  async #prepare(node: RaftNodeProcess): Promise<void> {
+    const { tlsDir } = this.#options;
+    node.tls = tlsDir === null ? undefined : await readTlsDir(tlsDir);
+    const told = raft.v1.StatusRequest.encode({ historyBounds: this.#pod.historyBounds }).finish();
+    if ((await node.admin("Status", told, () => true)) === null) {
+      throw new Error("raft-node did not take the operator's bounds of the history");
     }
   }
 
-  async #bringTogether(): Promise<void> {
-    const [first, ...others] = this.#running();
-    if (first === undefined || !(await first.node.bootstrap({ clusterId: CLUSTER_ID }))) {
-      throw new Error("Bootstrap was refused");
+  /** Unlike `RaftCluster.add`, this asks at a steady pace, because a join is measured. */
+  async #add(waitMs: number): Promise<RaftNodeProcess> {
+    const nodeId = (this.#size += 1);
+    if (this.#options.program !== null) {
+      this.#cluster.programs.set(nodeId, this.#options.program);
     }
-    await waitForPut(memberOf(first.node).endpoint, this.#options.probe);
-    for (const other of others) {
-      await this.#join(other, SETTLE_MS_MAX);
-    }
-  }
-
-  async #join(
-    { nodeId, node, peer }: Place & { readonly node: RaftNodeProcess },
-    waitMs: number,
-  ): Promise<void> {
-    const added = await assignToCluster(node, { clusterId: CLUSTER_ID, nodeId, peerAddress: peer });
-    await settle(
-      `node ${nodeId} a voter`,
-      async () => {
-        const leader = (await this.#leading())?.node;
-        const status = await leader?.status();
-        if (leader === undefined || status === undefined) {
-          return null;
-        }
-        const { members, configurationIndex } = status;
-        const member = members.find((candidate) => candidate.nodeId === nodeId);
-        if (member?.voter === true) {
-          return true;
-        }
-        // A refusal is read back and tried again.
-        await (member === undefined
-          ? leader.admin("AddLearnerNode", addLearnerRequest(added, configurationIndex), Boolean)
-          : leader.admin("AddNode", promoteRequest(nodeId, configurationIndex), Boolean));
-        return null;
-      },
-      waitMs,
-    );
+    const node = await this.#cluster.joinAsLearner(nodeId);
+    await this.#prepare(node);
+    const isVoter = async (): Promise<true | null> => {
+      const leader = this.#cluster.node(await this.#cluster.leader());
+      const { members, configurationIndex } = await leader.status();
+      if (members.some((member) => member.nodeId === nodeId && member.voter === true)) {
+        return true;
+      }
+      await leader.admin("AddNode", promoteRequest(nodeId, configurationIndex), Boolean);
+      return null;
+    };
+    await settle(`node ${nodeId} a voter`, isVoter, waitMs);
+    return node;
   }
 
   /** In two steps, as the operator: members that connect by TLS still accept plaintext. */
   async #requireTls(): Promise<void> {
     for (const peers of ["Prefer", "Require"] as const) {
-      for (const { nodeId, node } of this.#running()) {
+      for (const [nodeId, node] of this.#cluster.nodes) {
         const policy = { client: "Require", clientCertificates: "None", peers } as const;
         await settle(`TLS at node ${nodeId}`, async () => (await tellPolicy(node, policy)) || null);
       }
     }
   }
 
-  async #leading(): Promise<OurStatus | null> {
-    return latestLeader(await this.#statuses());
+  #idOf({ pid }: SubjectMember): number {
+    const [nodeId] = [...this.#cluster.nodes].find(([, node]) => node.pid === pid) ?? [];
+    if (nodeId === undefined) {
+      throw new Error(`no member runs as process ${pid}`);
+    }
+    return nodeId;
   }
-
-  #running(): readonly (Place & { readonly node: RaftNodeProcess })[] {
-    return this.#places.flatMap((place) =>
-      place.node === null ? [] : [{ ...place, node: place.node }],
-    );
-  }
-
-  async #statuses(): Promise<readonly OurStatus[]> {
-    const answers = await Promise.all(
-      this.#running().map(async ({ node }) => {
-        const status = await node.status().catch(() => null);
-        return status === null ? [] : [{ node, status }];
-      }),
-    );
-    return answers.flat();
-  }
-}
-
-async function createPlace(folder: string, nodeId: number): Promise<Place> {
-  return {
-    nodeId,
-    folder: join(folder, `node-${nodeId}`),
-    peer: await freeAddress(),
-    client: await freeAddress(),
-    node: null,
-  };
 }
 
 function memberOf(node: RaftNodeProcess): SubjectMember {

@@ -4,9 +4,9 @@
  * a build and Go, and takes about five minutes.
  */
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { raft } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
+import { poll } from "../../support/poll.ts";
 import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { type Phase, runPhase } from "./objects.ts";
 import { OurCluster } from "./ours.ts";
@@ -29,13 +29,11 @@ async function startScrub(node: RaftNodeProcess): Promise<void> {
 
 /** Returns the bytes that the running scrub has read when it ends. */
 async function awaitScrub(node: RaftNodeProcess): Promise<number> {
-  for (;;) {
+  const bytesRead = async (): Promise<number | null> => {
     const { integrity } = await node.status();
-    if (!integrity?.runningScrub) {
-      return integrity?.lastScrub?.bytesRead ?? 0;
-    }
-    await sleep(500);
-  }
+    return integrity?.runningScrub ? null : (integrity?.lastScrub?.bytesRead ?? 0);
+  };
+  return await poll("the scrub ends", bytesRead, { waitMs: Infinity, everyMs: 500 });
 }
 
 const cluster = await OurCluster.start({

@@ -19,6 +19,7 @@ import { parseArgs } from "node:util";
 import { cpuSeconds, memoryMib } from "../cluster/process-usage.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { enterOwnNetwork } from "../../support/own-network.ts";
+import { poll } from "../../support/poll.ts";
 import { IdleClusters } from "./clusters.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -66,13 +67,19 @@ async function pause(ms: number): Promise<void> {
 
 async function untilReady(clusters: IdleClusters, operator: ChildProcess): Promise<number> {
   const startMs = performance.now();
-  while (clusters.readyCount < count) {
-    const lastedMs = performance.now() - startMs;
-    if (operator.exitCode !== null || lastedMs > READY_TIMEOUT_MS) {
-      throw new Error(`only ${clusters.readyCount} of ${count} clusters got ready`);
+  const explain = (): string => `; only ${clusters.readyCount} of ${count} clusters got ready`;
+  const areReady = (): boolean => {
+    interrupted.signal.throwIfAborted();
+    if (operator.exitCode !== null) {
+      throw new Error(`the operator has exited${explain()}`);
     }
-    await pause(1000);
-  }
+    return clusters.readyCount >= count;
+  };
+  await poll("all clusters are ready", areReady, {
+    waitMs: READY_TIMEOUT_MS,
+    everyMs: 1000,
+    explain,
+  });
   return (performance.now() - startMs) / 1000;
 }
 

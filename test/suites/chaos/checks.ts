@@ -1,6 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import { raft } from "../../../src/gen/proto.js";
 import { checkLinearizable } from "../../support/linearizability.ts";
+import { type PollOptions, poll } from "../../support/poll.ts";
 import { REGISTER_MODEL } from "../../support/register-model.ts";
 import type { ChaosCluster } from "./members.ts";
 import type { MembershipKeeper } from "./membership.ts";
@@ -28,26 +29,38 @@ export async function areAllReady(cluster: ChaosCluster): Promise<boolean> {
   );
 }
 
-/** Waits until every place is a voter that has caught up, and nobody else is a member. */
-export async function untilWhole(cluster: ChaosCluster, keeper: MembershipKeeper): Promise<void> {
-  const untilMs = performance.now() + WHOLE_WITHIN_MS;
-  while (performance.now() < untilMs) {
-    checkNodes(cluster);
-    if ((await keeper.step()) && (await areAllReady(cluster))) {
-      return;
+/**
+ * Waits for something that the cluster must bring about by itself. The time limit is only there to
+ * end a run that is stuck, so it is long enough for a very busy machine.
+ *
+ * @returns the first result of `look` that is neither null nor false.
+ * @throws ChaosViolation with the status of all members if the wait fails.
+ */
+export async function untilCluster<T>(
+  cluster: ChaosCluster,
+  what: string,
+  look: () => Promise<T | null | false>,
+  options: PollOptions = {},
+): Promise<T> {
+  try {
+    return await poll(what, look, { waitMs: WHOLE_WITHIN_MS, everyMs: POLL_MS, ...options });
+  } catch (error) {
+    if (error instanceof ChaosViolation) {
+      throw error;
     }
-    await sleep(POLL_MS);
+    const statuses = [...(await cluster.statuses())].map(
+      ([place, status]) => `place ${place}: ${JSON.stringify(status)}`,
+    );
+    throw new ChaosViolation([inspect(error), ...statuses].join("\n"));
   }
-  throw new ChaosViolation(
-    `the members did not come together within ${WHOLE_WITHIN_MS / 1000} s:\n${await describeMembers(cluster)}`,
-  );
 }
 
-/** The status of each node that answers, a line each. */
-export async function describeMembers(cluster: ChaosCluster): Promise<string> {
-  return [...(await cluster.statuses())]
-    .map(([place, status]) => `place ${place}: ${JSON.stringify(status)}`)
-    .join("\n");
+/** Waits until every place is a voter that has caught up, and nobody else is a member. */
+export async function untilWhole(cluster: ChaosCluster, keeper: MembershipKeeper): Promise<void> {
+  await untilCluster(cluster, "the members come together", async () => {
+    checkNodes(cluster);
+    return (await keeper.step()) && (await areAllReady(cluster));
+  });
 }
 
 interface StateHash {
@@ -60,24 +73,21 @@ interface StateHash {
 export async function compareStates(
   cluster: ChaosCluster,
 ): Promise<{ readonly index: number; readonly hash: string }> {
-  const untilMs = performance.now() + WHOLE_WITHIN_MS;
   let seen: readonly StateHash[] = [];
-  while (performance.now() < untilMs) {
+  const look = async (): Promise<StateHash | null> => {
     seen = await hashStates(cluster);
     const [first] = seen;
     const isComplete =
       first !== undefined &&
       seen.length === cluster.places.length &&
       seen.every(({ index }) => index === first.index);
-    if (isComplete) {
-      if (seen.some(({ hash }) => hash !== first.hash)) {
-        throw new ChaosViolation(`the states differ at one index: ${JSON.stringify(seen)}`);
-      }
-      return first;
+    if (isComplete && seen.some(({ hash }) => hash !== first.hash)) {
+      throw new ChaosViolation(`the states differ at one index: ${JSON.stringify(seen)}`);
     }
-    await sleep(POLL_MS);
-  }
-  throw new ChaosViolation(`the members do not come to one index: ${JSON.stringify(seen)}`);
+    return isComplete ? first : null;
+  };
+  const explain = (): string => `; last: ${JSON.stringify(seen)}`;
+  return await untilCluster(cluster, "the members come to one index", look, { explain });
 }
 
 async function hashStates(cluster: ChaosCluster): Promise<readonly StateHash[]> {

@@ -428,7 +428,7 @@ export async function createDiskFullFault(
         if (!cluster.isRunning(place)) {
           return null;
         }
-        cluster.expectExit([STORAGE_EXIT_CODE]);
+        cluster.expectExit(place, STORAGE_EXIT_CODE);
         const filler = join(folder, "filler");
         await fillDisk(filler);
         const fullUntilMs = performance.now() + FULL_MS_MAX;

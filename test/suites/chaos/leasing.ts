@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { etcdserverpb } from "../../../src/gen/proto.js";
+import { poll } from "../../support/poll.ts";
 import type { GrpcAnswer } from "../../support/grpc-channel.ts";
 import { pause } from "./faults.ts";
 import type { LeaseHistory, LeaseRecord } from "./lease-check.ts";
@@ -98,7 +99,7 @@ export class LeasingClients {
     this.#untilMs = performance.now() + withinMs;
     this.#lettingEnd.abort();
     const client = this.#connect();
-    for (;;) {
+    const isDone = async (): Promise<boolean> => {
       const sentMs = performance.now();
       const left = await this.#list(client);
       const isOver = sentMs > this.#untilMs;
@@ -107,11 +108,14 @@ export class LeasingClients {
           const { revision } = left!;
           this.#leases.get(id)?.records.push({ kind: "alive", sentMs, revision });
         }
-        break;
+        return true;
       }
-      await sleep(LOOK_MS);
-    }
-    client.close();
+      return false;
+    };
+    // The time limit is `#untilMs`, because the check of the histories names the leases left.
+    await poll("all leases end", isDone, { waitMs: Infinity, everyMs: LOOK_MS }).finally(() =>
+      client.close(),
+    );
   }
 
   stop(): void {

@@ -202,11 +202,11 @@ async function main(settings: Settings): Promise<number> {
     console.error(shortfall === null ? "chaos: passed" : `chaos: FAILED: ${shortfall}`);
     return shortfall === null ? 0 : 1;
   } catch (error) {
-    if (error instanceof ChaosViolation) {
-      console.error(`chaos: FAILED with seed ${seed}: ${error.message}`);
-      return 1;
-    }
-    throw error;
+    console.error(
+      `chaos: FAILED with seed ${seed}:`,
+      error instanceof ChaosViolation ? error.message : error,
+    );
+    return 1;
   }
 }
 

@@ -5,7 +5,8 @@ import { raft } from "../../../src/gen/proto.js";
 import { freeAddress } from "../../support/free-port.ts";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 import { LinkNetwork } from "../../support/link-network.ts";
-import { RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { type Exit, RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { reportUnexpectedExit } from "../../support/unexpected-exits.ts";
 import { ChaosViolation } from "./violation.ts";
 import { latestLeader } from "../../support/joining.ts";
 
@@ -34,6 +35,8 @@ interface Place {
   /** Chosen before the first start, and kept by all later ones. */
   listen: Readonly<Record<"client" | "peer" | "http" | "admin", string>> | null;
   isPaused: boolean;
+  /** The exit code that a fault has provoked here. */
+  expectedCode: number | null;
 }
 
 export type AdminPortService = "Admin" | "Checks" | "ManagedUsers";
@@ -46,7 +49,11 @@ export class ChaosCluster {
   readonly #token: string = randomUUID();
   readonly #places: readonly Place[];
   readonly #admin = new Map<number, GrpcChannel>();
+  readonly #killed = new WeakSet<RaftNodeProcess>();
+  readonly #exitReports: Disposable[] = [];
   #network: LinkNetwork | null = null;
+  /** Describes each exit that no fault has asked for. One is enough to fail a run. */
+  readonly unexpectedEnds: string[] = [];
 
   constructor(options: ChaosClusterOptions) {
     this.#options = options;
@@ -57,6 +64,7 @@ export class ChaosCluster {
       processes: [],
       listen: null,
       isPaused: false,
+      expectedCode: null,
     }));
   }
 
@@ -76,20 +84,9 @@ export class ChaosCluster {
       },
     );
     await Promise.all(this.#places.map((place) => this.startNode(place.index)));
-    const first = await this.expectStatus(0);
-    this.#expectDone(
-      "Bootstrap",
-      await this.call(
-        0,
-        "Bootstrap",
-        raft.v1.BootstrapRequest.encode({
-          clusterId: CLUSTER_ID,
-          nodeId: 1,
-          storeId: first.storeId,
-          peerAddress: this.network.address(0),
-        }).finish(),
-      ),
-    );
+    if ((await this.#place(0).node?.bootstrap({ clusterId: CLUSTER_ID })) !== true) {
+      throw new ChaosViolation("Bootstrap failed", this.logLines(0));
+    }
   }
 
   get network(): LinkNetwork {
@@ -151,32 +148,25 @@ export class ChaosCluster {
     });
     at.node = node;
     at.processes.push(node);
+    // Whether an exit is expected depends on its code here, so `#ended` reports it.
+    node.expectExit();
     node.exited.then(
-      ({ code, signal }) => this.#ended(at, { node, code, signal }),
-      () => this.#ended(at, { node, code: null, signal: null }),
+      (exit) => this.#ended(at, node, exit),
+      () => this.#ended(at, node, { code: null, signal: null }),
     );
     await node.listening();
   }
 
-  /**
-   * A process that ended by itself is a failure of the run, whatever else was done to it, but where
-   * a fault has asked for it.
-   */
-  readonly unexpectedEnds: string[] = [];
-  readonly #expectedExits = new Set<number>();
-
-  /** The next exit of the node with one of these codes is the fault's own doing. */
-  expectExit(codes: readonly number[]): void {
-    for (const code of codes) {
-      this.#expectedExits.add(code);
-    }
+  /** Announces that a fault can make the nodes of this place exit with this code. */
+  expectExit(place: number, code: number): void {
+    this.#place(place).expectedCode = code;
   }
 
   async kill(place: number): Promise<void> {
     const { node } = this.#place(place);
     if (node !== null) {
-      node.kill("SIGKILL");
-      await node.exited;
+      this.#killed.add(node);
+      await node.stop();
     }
   }
 
@@ -290,6 +280,9 @@ export class ChaosCluster {
     for (const channel of this.#admin.values()) {
       channel.close();
     }
+    for (const report of this.#exitReports) {
+      report[Symbol.dispose]();
+    }
     await this.#network?.close();
   }
 
@@ -318,32 +311,19 @@ export class ChaosCluster {
     return place;
   }
 
-  #ended(
-    place: Place,
-    exit: {
-      readonly node: RaftNodeProcess;
-      readonly code: number | null;
-      readonly signal: string | null;
-    },
-  ): void {
-    if (place.node === exit.node) {
+  #ended(place: Place, node: RaftNodeProcess, { code, signal }: Exit): void {
+    if (place.node === node) {
       place.node = null;
       place.isPaused = false;
     }
     this.#admin.get(place.index)?.close();
     this.#admin.delete(place.index);
     const isExpected =
-      exit.signal === "SIGKILL" || (exit.code !== null && this.#expectedExits.has(exit.code));
+      code === null ? signal === "SIGKILL" && this.#killed.has(node) : code === place.expectedCode;
     if (!isExpected) {
-      this.unexpectedEnds.push(
-        `place ${place.index} ended by itself (${exit.code ?? exit.signal}):\n${exit.node.logLines.slice(-15).join("\n")}`,
-      );
-    }
-  }
-
-  #expectDone(method: string, answer: GrpcAnswer): void {
-    if (answer.kind !== "answered") {
-      throw new ChaosViolation(`${method} failed: ${JSON.stringify(answer)}`, this.logLines(0));
+      const description = `place ${place.index} ended by itself (${code ?? signal}):\n${node.logTail}`;
+      this.unexpectedEnds.push(description);
+      this.#exitReports.push(reportUnexpectedExit(description));
     }
   }
 }

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { type etcdserverpb, mvccpb } from "../../../src/gen/proto.js";
+import { poll } from "../../support/poll.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import type { ClientDependencies } from "./roaming-client.ts";
-import { ChaosViolation } from "./violation.ts";
 import type { WatchHistory, WatchRecord } from "./watch-check.ts";
 
 const { DELETE } = mvccpb.Event.EventType;
@@ -90,24 +90,21 @@ export class WatchingClients {
   /**
    * Resolves when every watch was told all up to this revision, which is the last one.
    *
-   * @throws ChaosViolation when one is not told in time.
+   * @throws Error when one is not told in time.
    */
   async finish(lastRevision: number, options: { readonly withinMs: number }): Promise<void> {
-    const untilMs = performance.now() + options.withinMs;
-    for (;;) {
-      const late = this.#clients
+    const late = (): readonly string[] =>
+      this.#clients
         .flatMap(({ watches }) => watches)
-        .find(({ nextRevision }) => nextRevision <= lastRevision);
-      if (late === undefined) {
-        break;
-      }
-      if (performance.now() > untilMs) {
-        throw new ChaosViolation(
-          `${late.name} of [${late.from}, ${late.to}) is not reliable: it was told of all up to revision ${late.nextRevision - 1}, and of no later one for ${options.withinMs / 1000} s after all faults were over; the last is ${lastRevision}`,
+        .filter(({ nextRevision }) => nextRevision <= lastRevision)
+        .map(
+          ({ name, from, to, nextRevision }) =>
+            `\n${name} of [${from}, ${to}) is not reliable: it was only told of all up to revision ${nextRevision - 1}`,
         );
-      }
-      await pause(ASK_PROGRESS_MS);
-    }
+    await poll(`every watch reaches revision ${lastRevision}`, () => late().length === 0, {
+      waitMs: options.withinMs,
+      explain: () => late().join(""),
+    });
     await this.stop();
   }
 

@@ -4,12 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  RaftNodeProcess,
-  createNodeFolder,
-  putKey,
-  range,
-} from "../../support/raft-node-process.ts";
+import { RaftNodeProcess, putKey, range } from "../../support/raft-node-process.ts";
 import { failedSyncStopsTheMember } from "./member-sync.ts";
 import {
   isOwnSync,
@@ -42,44 +37,37 @@ async function lead(node: RaftNodeProcess): Promise<void> {
     throw new Error(`the node did not start:\n${node.logLines.join("\n")}`);
   }
   const connection = await node.connectClient();
-  const deadline = Date.now() + 60_000;
-  while ((await range(connection, { key: Buffer.from("k") })) === null) {
-    if (Date.now() > deadline) {
-      throw new Error(`no leader within 60 s:\n${node.logLines.join("\n")}`);
-    }
-  }
+  await node.until("the node leads", () => range(connection, { key: Buffer.from("k") }));
   connection.close();
 }
 
 async function prepare(): Promise<string> {
-  const folder = await createNodeFolder();
-  const node = await RaftNodeProcess.spawn({ folder });
-  await node.listening();
-  if (!(await node.bootstrap())) {
-    throw new Error(`bootstrap failed:\n${node.logLines.join("\n")}`);
-  }
-  await lead(node);
-  node.kill("SIGTERM");
-  await node.exited;
-  return folder;
+  const node = await RaftNodeProcess.start();
+  await node.lead();
+  await node.stop("SIGTERM");
+  return node.folder;
 }
 
 /**
  * Under strace, with every system call in the trace that tells when bytes were logged, synced or
  * sent.
  */
-function spawnTraced(
+async function spawnTraced(
   subject: Subject,
   run: { readonly folder: string; readonly trace: string; readonly inject?: string },
 ): Promise<RaftNodeProcess> {
   const calls = "trace=openat,write,writev,pwrite64,pwritev,sendmsg,sendto,fsync,fdatasync";
   const inject = run.inject === undefined ? [] : ["-e", `inject=${run.inject}`];
-  return RaftNodeProcess.spawn({
+  const node = await RaftNodeProcess.spawn({
     folder: run.folder,
     program: subject.program,
     args: [`--persist-mode=${subject.persistMode}`],
     wrapper: ["strace", "-f", "-yy", "-s", "8192", "-e", calls, ...inject, "-o", run.trace],
   });
+  if (run.inject !== undefined) {
+    node.expectExit();
+  }
+  return node;
 }
 
 /**
@@ -102,8 +90,7 @@ async function answersWaitForTheirSync(subject: Subject, valueBytes = 0): Promis
     }
   }
   connection.close();
-  node.kill("SIGTERM");
-  await node.exited;
+  await node.stop("SIGTERM");
   const calls = parseStrace(readFileSync(trace, "utf8"));
   const isLarge = valueBytes >= LARGE_BYTES;
   const find = (is: (call: SystemCall) => boolean, i: number): SystemCall => {
@@ -183,8 +170,7 @@ async function failedSyncStopsTheNode(subject: Subject): Promise<string> {
     isFailed = answers.includes(null);
   }
   if (!isFailed) {
-    node.kill("SIGTERM");
-    await node.exited;
+    await node.stop("SIGTERM");
     throw new Error("no sync failed during 2000 puts: the node does not sync what it acknowledges");
   }
   const exit = await node.exited;
@@ -261,8 +247,7 @@ async function checkAllPresent(
     }
   }
   reader.close();
-  again.kill("SIGTERM");
-  await again.exited;
+  await again.stop("SIGTERM");
 }
 
 type Gate = readonly [RegExp, string];

@@ -142,11 +142,11 @@ async function isReady({ readinessUrl }: Member): Promise<boolean> {
 /** Returns how long it took until the condition held, or null if it did not hold in time. */
 async function timeUntil(condition: () => Promise<boolean>, msMax: number): Promise<number | null> {
   const startMs = performance.now();
-  while (performance.now() - startMs < msMax) {
-    if (await condition()) {
-      return performance.now() - startMs;
+  const probe = async (): Promise<{ readonly ms: number | null } | null> => {
+    if (performance.now() - startMs >= msMax) {
+      return { ms: null };
     }
-    await sleep(PROBE_EVERY_MS);
-  }
-  return null;
+    return (await condition()) ? { ms: performance.now() - startMs } : null;
+  };
+  return (await poll("a probe has its result", probe, { everyMs: PROBE_EVERY_MS })).ms;
 }

@@ -420,7 +420,7 @@ export class RollingCluster {
   }
 
   async until(what: string, condition: () => Promise<boolean>): Promise<void> {
-    await this.#cluster.until(what, async () => await condition(), WAIT_MS);
+    await this.#cluster.until(what, condition, WAIT_MS);
   }
 
   async close(): Promise<void> {

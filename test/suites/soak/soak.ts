@@ -105,8 +105,7 @@ export class SoakLane {
       report(this.#kills);
     }
     await this.#check(node, "all");
-    node.kill("SIGTERM");
-    const exit = await node.exited;
+    const exit = await node.stop("SIGTERM");
     if (exit.code !== 0) {
       throw new SoakViolation(
         `SIGTERM ended with ${exit.code ?? exit.signal}, not 0:\n${node.logLines.join("\n")}`,

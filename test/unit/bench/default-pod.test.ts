@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { defaultPod, heapFlagsIn, withOverrides } from "../../bench/cluster/default-pod.ts";
+import { defaultPod, heapFlagsIn } from "../../bench/cluster/default-pod.ts";
+import { withDefaults } from "../../support/raft-node-process.ts";
 import { parseNodeOptions } from "../../../src/process/options.ts";
 
 const PLACE = ["--data-dir=/data", "--admin-token-file=/token"];
@@ -41,7 +42,7 @@ describe("the pod that the bench measures", () => {
   });
 
   it("gives each option once where one is overridden", () => {
-    expect(withOverrides(["--a=1", "--b=2"], ["--a=3", "--c=4"])).toEqual([
+    expect(withDefaults(["--a=1", "--b=2"], ["--a=3", "--c=4"])).toEqual([
       "--b=2",
       "--a=3",
       "--c=4",

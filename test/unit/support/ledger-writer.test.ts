@@ -105,8 +105,8 @@ describe("LedgerWriter", () => {
 describe("the outcome of a gRPC call", () => {
   it.each([
     [{ kind: "answered", message: Buffer.alloc(0) }, "acknowledged"],
-    [{ kind: "failed", code: 14, message: "no leader" }, "refused"],
-    [{ kind: "failed", code: 4, message: "timed out" }, "unknown"],
+    [{ kind: "failed", code: 14, message: "no leader", trailers: {} }, "refused"],
+    [{ kind: "failed", code: 4, message: "timed out", trailers: {} }, "unknown"],
     [{ kind: "lost", mayBeSent: false }, "refused"],
     [{ kind: "lost", mayBeSent: true }, "unknown"],
   ] as const)("%j is %s", (answer, outcome) => {

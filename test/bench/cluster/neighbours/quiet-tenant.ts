@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { poll } from "../../../support/poll.ts";
 import type { etcdserverpb as pb } from "../../../../src/gen/proto.js";
 import { quantile } from "../statistics.ts";
 import { type Access, Client, failedCall } from "./client.ts";
@@ -76,9 +77,11 @@ class QuietTenant {
     }
     const endMs = performance.now() + DEADLINE.timeoutMs;
     await Promise.all(calls);
-    while (this.#awaited.size > 0 && performance.now() < endMs) {
-      await delay(EVERY_MS);
-    }
+    await poll(
+      "all events have arrived or are overdue",
+      () => this.#awaited.size === 0 || performance.now() >= endMs,
+      { everyMs: EVERY_MS },
+    );
     for (const sentMs of this.#awaited.values()) {
       this.#latencies.event.push(performance.now() - sentMs);
       this.#errors.push("an event did not arrive");

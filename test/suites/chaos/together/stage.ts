@@ -1,12 +1,10 @@
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../../support/random.ts";
 import type { RaftctlOptions } from "../../../support/raftctl-child.ts";
-import { describeMembers, WHOLE_WITHIN_MS } from "../checks.ts";
+import { untilCluster } from "../checks.ts";
 import type { ChaosCluster } from "../members.ts";
 import { MembershipKeeper } from "../membership.ts";
 import type { ClientDependencies } from "../roaming-client.ts";
-import { ChaosViolation } from "../violation.ts";
 import { WriteLog } from "../write-log.ts";
 import { Chronicle, type State } from "./chronicle.ts";
 import { Tally } from "./tally.ts";
@@ -85,28 +83,13 @@ export class Stage {
     this.#dependencies.report(`${seconds.toFixed(1).padStart(6)} s  ${line}`);
   }
 
-  /**
-   * Waits for something that the cluster must bring about by itself. The time limit is only there
-   * to end a run that is stuck, so it is long enough for a very busy machine.
-   *
-   * @returns the first result of `look` that is neither null nor false.
-   * @throws ChaosViolation with the status of all members if there is none in time.
-   */
+  /** Like `untilCluster`, but it also ends when another feature has failed. */
   async until<T>(what: string, look: () => Promise<T | null | false>): Promise<T> {
-    const untilMs = performance.now() + WHOLE_WITHIN_MS;
-    for (;;) {
+    const lookUnlessFailed = async (): Promise<T | null | false> => {
       this.#dependencies.failed.throwIfAborted();
-      const found = await look();
-      if (found !== null && found !== false) {
-        return found;
-      }
-      if (performance.now() > untilMs) {
-        throw new ChaosViolation(
-          `waited ${WHOLE_WITHIN_MS / 1000} s in vain until ${what}:\n${await describeMembers(this.cluster)}`,
-        );
-      }
-      await sleep(POLL_MS);
-    }
+      return await look();
+    };
+    return await untilCluster(this.cluster, what, lookUnlessFailed, { everyMs: POLL_MS });
   }
 
   /**

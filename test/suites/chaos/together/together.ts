@@ -1,11 +1,11 @@
 import { cp, mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { generateIdentity } from "age-encryption";
+import { poll } from "../../../support/poll.ts";
 import { Random } from "../../../support/random.ts";
 import { pause } from "../faults.ts";
 import { ChaosCluster } from "../members.ts";
 import { mountSmallDisk, type SmallDisk } from "../small-disk.ts";
-import { ChaosViolation } from "../violation.ts";
 import type { Feature } from "./feature.ts";
 import { BASIC_FEATURES, FEATURES } from "./features.ts";
 import { untilWhole } from "./operator.ts";
@@ -43,7 +43,7 @@ export interface TogetherOptions {
  *
  * @param dependencies.signal ends the run early, as a failure.
  * @returns how often each thing happened.
- * @throws ChaosViolation. The volumes, logs and histories are kept then.
+ * @throws Error if a check or a wait fails. The volumes, logs and histories are kept then.
  */
 export async function runTogether(
   options: TogetherOptions,
@@ -162,9 +162,8 @@ async function endOnceExercised(
   { seconds, failed }: { readonly seconds: number; readonly failed: AbortSignal },
 ): Promise<void> {
   await pause(seconds * 1000, failed);
-  const untilMs = performance.now() + EXTRA_SECONDS_MAX * 1000;
   let reportAtMs = 0;
-  while (!failed.aborted) {
+  const isOver = (): boolean => {
     const { missing } = stage.tally;
     for (const { feature, counters, over } of parts) {
       const isDone = !counters.some((name) => missing.includes(name));
@@ -172,16 +171,18 @@ async function endOnceExercised(
         over.abort();
       }
     }
-    if (missing.length === 0) {
-      return;
-    }
-    if (performance.now() > untilMs) {
-      throw new ChaosViolation(`the run had none of these: ${missing.join("; ")}`);
+    if (missing.length === 0 || failed.aborted) {
+      return true;
     }
     if (performance.now() > reportAtMs) {
       reportAtMs = performance.now() + REPORT_MISSING_MS;
       stage.say(`the run goes on until it has had: ${missing.join("; ")}`);
     }
-    await pause(LOOK_MS, failed);
-  }
+    return false;
+  };
+  await poll("every feature was exercised", isOver, {
+    waitMs: EXTRA_SECONDS_MAX * 1000,
+    everyMs: LOOK_MS,
+    explain: () => `; the run had none of these: ${stage.tally.missing.join("; ")}`,
+  });
 }
