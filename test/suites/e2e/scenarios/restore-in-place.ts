@@ -27,6 +27,13 @@ interface Scene {
   readonly run: (script: string) => Promise<string>;
 }
 
+interface Write {
+  readonly name: string;
+  readonly revision: number;
+  /** The address of the member that acknowledged the write. */
+  readonly host: string;
+}
+
 export const RESTORE_IN_PLACE: Scenario = {
   name: "restore in place: under writes, and back again from the old cluster's archive",
   unable: unableToReachS3,
@@ -64,7 +71,7 @@ async function restoreTwice(scene: Scene): Promise<void> {
   const { context, cluster, run } = scene;
   const before = await statusOf(scene);
   const hosts: string[] = [];
-  const acknowledged: { readonly name: string; readonly revision: number }[] = [];
+  const acknowledged: Write[] = [];
   await using writes = new AcknowledgedWrites(async (name) => {
     // The writes go round all pods, ready or not, so that any old member that serves gets some.
     if (hosts.length === 0) {
@@ -77,7 +84,7 @@ async function restoreTwice(scene: Scene): Promise<void> {
     using client = new SecretClient(`${host}:${CLIENT_PORT}`, {});
     const [put] = await Promise.allSettled([client.call(KV.Put, { key: Buffer.from(name) })]);
     if (put.status === "fulfilled") {
-      acknowledged.push({ name, revision: put.value.header?.revision ?? 0 });
+      acknowledged.push({ name, revision: put.value.header?.revision ?? 0, host });
     }
     return put.status === "fulfilled";
   });
@@ -130,9 +137,7 @@ async function restoreTwice(scene: Scene): Promise<void> {
     );
     const found = await names();
     const old = acknowledged.filter(({ revision }) => revision < (restore?.report?.revision ?? 0));
-    // The members may stop between acknowledging the very last write and sending it to the archive.
-    const lost = old.slice(0, -1).filter(({ name }) => !found.has(name));
-    check(lost.length === 0, `the archive lacks ${lost.length} of ${old.length} writes`);
+    checkArchived(old, { found, targetRevision: restore?.targetRevision ?? Infinity });
     const password = await run(
       "kubectl get secret admin -o jsonpath='{.data.password}' | base64 -d",
     );
@@ -140,6 +145,28 @@ async function restoreTwice(scene: Scene): Promise<void> {
       `kubectl raft kv put user works --login '${cluster.namespace}/admin:${password.trim()}'`,
     );
   });
+}
+
+/**
+ * The old members stop one by one, and the archive may read from the first, while the other two
+ * still form a majority. It must have every write from the time when all of them served, and no
+ * write may be missing between others.
+ */
+function checkArchived(
+  old: readonly Write[],
+  {
+    found,
+    targetRevision,
+  }: { readonly found: ReadonlySet<string>; readonly targetRevision: number },
+): void {
+  const lastByHost = new Map(old.map(({ host, revision }) => [host, revision]));
+  // A member may stop between acknowledging its very last write and sending it to the archive.
+  const promised = Math.max(targetRevision, Math.min(...lastByHost.values()) - 1);
+  const newest = old.findLast(({ name }) => found.has(name))?.revision ?? 0;
+  const lost = old.filter(
+    ({ name, revision }) => revision <= Math.max(promised, newest) && !found.has(name),
+  );
+  check(lost.length === 0, `of ${old.length} writes, the archive lacks ${JSON.stringify(lost)}`);
 }
 
 async function memberHosts({ context, cluster }: Scene): Promise<readonly string[]> {
