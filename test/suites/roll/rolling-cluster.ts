@@ -354,7 +354,8 @@ export class RollingCluster {
     const args = this.#args.get(nodeId) ?? [];
     this.#args.delete(nodeId);
     const said = await this.#startAs(nodeId, "released").then(
-      () => "",
+      // A member that was not refused would hold the volume, and outlive the run.
+      () => this.#cluster.kill(nodeId).then(() => "it has started"),
       (error: unknown) => String(error),
     );
     this.#args.set(nodeId, args);

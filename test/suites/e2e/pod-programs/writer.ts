@@ -160,7 +160,7 @@ async function readBack(end: number): Promise<ReadonlyMap<string, mvccpb.KeyValu
   return found;
 }
 
-/** Describes each acknowledged write that is missing, or was applied more often than it was sent. */
+/** Describes each acknowledged write that is missing, or was applied more often than sent. */
 async function findWrong({ acknowledged, unknown }: LedgerWriter): Promise<readonly string[]> {
   const found = await readBack(
     acknowledged.reduce((end, { number }) => Math.max(end, number + 1), 0),
