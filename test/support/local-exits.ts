@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { listClusters } from "../../src/cli/raftctl/clusters/local-clusters.ts";
 import { logFolder } from "../../src/operator/local-host/local-host.ts";
+import { findByArgument } from "../../src/operator/local-host/process-identity.ts";
 import { errorCode } from "../../src/utils/thrown.ts";
 import { reportUnexpectedExit } from "./unexpected-exits.ts";
 
@@ -25,13 +26,12 @@ function logOf(folder: string, name: string): string {
 export class LocalExits implements AsyncDisposable {
   /** The names of the members that may exit, such as `it-0`. */
   readonly allowedMembers: Set<string> = new Set();
-  /** The pids of the supervisors whose exits somebody else judges. */
-  readonly ownedSupervisors: Set<number> = new Set([process.pid]);
   readonly #root: string;
   readonly #timer: NodeJS.Timeout;
   readonly #reports = new Map<string, Disposable>();
-  /** The pid of each cluster's supervisor at the last look, by the cluster's folder. */
-  #supervisors = new Map<string, number | null>();
+  /** The pid of each cluster's detached supervisor at the last look, by the cluster's folder. */
+  #supervisors = new Map<string, number>();
+  readonly #holders = new Map<number, boolean>();
   #stopsRunning = 0;
   #looking: Promise<void> | null = null;
 
@@ -73,6 +73,7 @@ export class LocalExits implements AsyncDisposable {
       }
       throw error;
     });
+    const supervisors = new Map<string, number>();
     for (const { key, folder, state, runBy } of clusters) {
       for (const { ordinal, failure } of state.pods) {
         const name = `${key.name}-${ordinal}`;
@@ -80,15 +81,26 @@ export class LocalExits implements AsyncDisposable {
           this.report(`member ${name}`, `${failure.problem}\n${logOf(folder, name)}`);
         }
       }
-      const before = this.#supervisors.get(folder) ?? null;
-      const isGone = before !== null && before !== runBy;
-      if (isGone && this.#stopsRunning === 0 && !this.ownedSupervisors.has(before)) {
+      const before = this.#supervisors.get(folder);
+      if (before !== undefined && before !== runBy && this.#stopsRunning === 0) {
         this.report(
           `raftctl local up (pid ${before})`,
           `its log ends\n${logOf(folder, "raftctl")}`,
         );
       }
+      if (runBy !== null && this.#isDetached(runBy)) {
+        supervisors.set(folder, runBy);
+      }
     }
-    this.#supervisors = new Map(clusters.map(({ folder, runBy }) => [folder, runBy]));
+    this.#supervisors = supervisors;
+  }
+
+  /** Short commands hold a cluster's lock too, but only a detached supervisor names the folder. */
+  #isDetached(pid: number): boolean {
+    // The search reads the command lines of all processes, so it is made only once for each.
+    const isDetached =
+      this.#holders.get(pid) ?? findByArgument(this.#root).some((found) => found.pid === pid);
+    this.#holders.set(pid, isDetached);
+    return isDetached;
   }
 }

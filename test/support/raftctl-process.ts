@@ -134,7 +134,6 @@ export class RaftctlProcess implements AsyncDisposable {
   ): Running {
     const running = this.start(["local", "up", ...args], environment, program);
     const { child } = running;
-    this.#exits.ownedSupervisors.add(child.pid ?? 0);
     void running.finished.then(({ code, stderr }) => {
       const hasCrashed = code === null && "RAFT_CRASH_AT" in environment;
       if (code !== 0 && !child.killed && !hasCrashed) {

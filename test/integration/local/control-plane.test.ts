@@ -14,12 +14,6 @@ const SPEC = `  replicas: 2
 `;
 const MAPS = "/api/v1/namespaces/default/configmaps";
 
-async function done(raftctl: RaftctlProcess, ...args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await raftctl.run(...args);
-  expect(code, stderr).toBe(0);
-  return stdout;
-}
-
 async function create(server: KubeApiServer, name: string): Promise<void> {
   await eventually(async () => {
     const { status, body } = await server.call("POST", MAPS, { metadata: { name } });
@@ -43,9 +37,9 @@ async function expectShown(
 it.skipIf(!existsSync(PROGRAM))(
   "a running kube-apiserver shows the right objects after a recovery and two restores (needs kube-apiserver)",
   async () => {
-    const raftctl = await RaftctlProcess.create(SPEC);
+    const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
     const up = ["local", "up", "-f", raftctl.manifest, "--detach"];
-    await done(raftctl, ...up, "--timeout=600");
+    await raftctl.succeed(...up, "--timeout=600");
     const { folder, endpoint } = await raftctl.ready();
     const files = { "ca.crt": await readFile(join(folder, "tls", "ca.crt"), "utf8") };
     await using server = await KubeApiServer.start(PROGRAM, { address: endpoint, files });
@@ -56,20 +50,20 @@ it.skipIf(!existsSync(PROGRAM))(
     // An earlier copy of its volume makes it-0 a survivor that lagged.
     const volume = (name: string): string => join(folder, "volumes", name);
     const lagging = join(raftctl.root, "lagging");
-    await done(raftctl, "local", "stop", "it");
+    await raftctl.succeed("local", "stop", "it");
     await cp(volume("0"), lagging, { recursive: true });
-    await done(raftctl, ...up, "--timeout=600");
+    await raftctl.succeed(...up, "--timeout=600");
     await create(server, "lost");
     await expectShown(plane, ["kept", "lost"]);
-    await done(raftctl, "local", "stop", "it");
+    await raftctl.succeed("local", "stop", "it");
     await Promise.all(["0", "1"].map((name) => rm(volume(name), { recursive: true })));
     await rename(lagging, volume("0"));
     expect((await raftctl.run(...up, "--timeout=1")).code).toBe(69);
     await eventually(async () =>
-      expect(await done(raftctl, "recover", "it")).toMatch(/^it-0 +\d/m),
+      expect(await raftctl.succeed("recover", "it")).toMatch(/^it-0 +\d/m),
     );
 
-    const recovered = await done(raftctl, "recover", "it", "--from=it-0", "--yes", "--json");
+    const recovered = await raftctl.succeed("recover", "it", "--from=it-0", "--yes", "--json");
 
     await create(server, "new");
     await expectShown(plane, ["kept", "new"]);
@@ -77,11 +71,11 @@ it.skipIf(!existsSync(PROGRAM))(
 
     // Both restores begin with the same backup, so only a raised revision tells them apart.
     const backup = join(raftctl.root, "it.snapshot");
-    await done(raftctl, "snapshot", "save", backup);
+    await raftctl.succeed("snapshot", "save", backup);
     await create(server, "mistake");
     await expectShown(plane, ["kept", "mistake", "new"]);
     for (const name of ["once", "twice"]) {
-      await done(raftctl, "restore", "it", "--from", backup, "--yes");
+      await raftctl.succeed("restore", "it", "--from", backup, "--yes");
       await create(server, name);
       await expectShown(plane, ["kept", "new", name]);
     }

@@ -21,7 +21,7 @@ export const query = (_request, rows) => rows.get("list");
 }
 
 async function shellWithModules(): Promise<SnapshotShell> {
-  const shell = await SnapshotShell.create();
+  const shell = await SnapshotShell.create({ elections: "restarting" });
   for (const version of [1, 2, 3]) {
     await writeFile(shell.path(`list-${version}.mjs`), listModule(version));
   }

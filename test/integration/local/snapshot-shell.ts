@@ -5,7 +5,11 @@ import { generateIdentity, identityToRecipient } from "age-encryption";
 import { expect } from "vitest";
 import { quoteWord } from "../../../src/cli/raftctl/shell/invocation.ts";
 import { commandOf } from "../../support/programs.ts";
-import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
+import {
+  type Finished,
+  RaftctlProcess,
+  type RaftctlProcessOptions,
+} from "../../support/raftctl-process.ts";
 
 export function hasProgram(name: string): boolean {
   return spawnSync("sh", ["-c", `command -v ${name}`]).status === 0;
@@ -20,7 +24,7 @@ export class SnapshotShell {
     this.raftctl = raftctl;
   }
 
-  static async create(options: { readonly diskMib?: number } = {}): Promise<SnapshotShell> {
+  static async create(options: RaftctlProcessOptions = {}): Promise<SnapshotShell> {
     return new SnapshotShell(await RaftctlProcess.create("  replicas: 1\n", options));
   }
 

@@ -67,13 +67,13 @@ async function sitOutPause(pid) {
   let hasStopped = false;
   const endMs = performance.now() + PAUSE_MS;
   while (performance.now() < endMs) {
-    await sleep(10);
+    await sleep(100);
     const { state, isStopPending } = statusOf(pid);
     // A second SIGSTOP stays pending for as long as the process is stopped.
-    if (hasStopped && (state !== "T" || isStopPending)) {
+    if (state === "T" ? isStopPending : hasStopped) {
       return false;
     }
-    hasStopped = state === "T" && !isStopPending;
+    hasStopped = state === "T";
     if (isOver) {
       break;
     }
