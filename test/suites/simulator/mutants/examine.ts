@@ -4,7 +4,8 @@ import { type ChildOutcome, describeEnd, lastLine, runChild } from "./child.ts";
 import type { PrivateCopy } from "./private-copy.ts";
 import type { JudgeReport, SeedBudget, Verdict } from "./verdict.ts";
 
-const COMPILE_TIMEOUT_MS = 120_000;
+/** The compiler needs about 15 seconds of processor time, and far longer on a busy machine. */
+const COMPILE_TIMEOUT_MS = 600_000;
 /** Of a suite: one that hangs has noticed nothing that it could name. */
 const SUITE_TIMEOUT_MS = 240_000;
 /** Whole nodes on RocksDB behind real sockets: what the simulator replaces by its own. */
@@ -138,6 +139,9 @@ async function runVitest(
 ): Promise<SuiteOutcome> {
   const output = join(copy.path, "vitest.json");
   rmSync(output, { force: true });
+  // The unbroken program runs the suites of all mutants at once.
+  const timeoutMs =
+    SUITE_TIMEOUT_MS * Math.max(1, args.filter((arg) => arg.startsWith("test/")).length);
   const outcome = await runChild(
     {
       file: join(copy.path, "node_modules", ".bin", "vitest"),
@@ -152,10 +156,10 @@ async function runVitest(
       ],
       folder: copy.path,
     },
-    { timeoutMs: SUITE_TIMEOUT_MS, signal },
+    { timeoutMs, signal },
   );
   if (outcome.isLate) {
-    return { kind: "broken", first: `${args[0]} did not end within ${SUITE_TIMEOUT_MS / 1000} s` };
+    return { kind: "broken", first: `${args[0]} did not end within ${timeoutMs / 1000} s` };
   }
   if (!existsSync(output)) {
     return { kind: "broken", first: `${args[0]} gave no result, and ${describeEnd(outcome)}` };
