@@ -50,6 +50,7 @@ export function damagedTables(stage: Stage): Feature {
       await restart(place);
       return;
     }
+    const flippedAtSeconds = Math.floor(Date.now() / 1000);
     stage.say(`a bit is flipped in ${basename(path)} at place ${place}`);
     if (!hasPermanentDamage(await scrub(stage, place))) {
       if ((await unlessDeleted(stat(path))) === null) {
@@ -61,6 +62,16 @@ export function damagedTables(stage: Stage): Feature {
     await restart(place);
     await untilOthersPassScrub(stage, place);
     const status = await stage.until("the damaged member answers", () => cluster.status(place));
+    // Other features start scrubs too, and one that passes rightly clears the damage.
+    const lastScrub = status.integrity?.lastScrub;
+    const isCleared =
+      !hasPermanentDamage(status) &&
+      lastScrub?.passed === true &&
+      (lastScrub.startedAtSeconds ?? 0) > flippedAtSeconds;
+    if (isCleared && (await unlessDeleted(stat(path))) === null) {
+      stage.say("RocksDB has deleted the damaged file, and the member has passed a later scrub");
+      return;
+    }
     if (status.ready || !hasPermanentDamage(status)) {
       throw new ChaosViolation(
         `place ${place} has forgotten its damage after a restart: ${JSON.stringify(status)}`,
