@@ -33,6 +33,11 @@ const IN_FLIGHT_FRAMES_MAX = 4;
  * advance which. An acknowledgement of an older frame is not measured.
  */
 const TIMED_FRAMES = 1024;
+/**
+ * The interval at which a stream is checked for outdated credentials. It must not grow with the
+ * election timeout, because a rotation may accept both credentials for only a second or two.
+ */
+const RENEWAL_CHECK_MS = 500;
 /** The gRPC status code with which a peer refuses a handshake that it will never accept. */
 const GRPC_FAILED_PRECONDITION = 9;
 const GRPC_UNIMPLEMENTED = 12;
@@ -139,6 +144,7 @@ export class PeerLink {
   readonly #dependencies: PeerLinkDependencies;
   readonly #queue: OutgoingQueue;
   readonly #watch: Disposable;
+  readonly #renewal: Disposable;
   #state: LinkState = { name: "closed" };
   #isFlushScheduled = false;
   #frameNumber = 0;
@@ -170,6 +176,7 @@ export class PeerLink {
       itemsMax: options.queueMessagesMax,
       bytesMax: options.queueBytesMax,
     });
+    this.#renewal = dependencies.clock.every(RENEWAL_CHECK_MS, () => this.#endIfOutdated());
     this.#watch = startSilenceChecks(dependencies.clock, options.pingIntervalMs, (wasPaused) =>
       this.#watchPeer(wasPaused),
     );
@@ -266,6 +273,7 @@ export class PeerLink {
     const state = this.#state;
     this.#state = { name: "closed" };
     this.#watch[Symbol.dispose]();
+    this.#renewal[Symbol.dispose]();
     this.#reportTimer?.[Symbol.dispose]();
     this.#giveBack(this.#queue.clear().proposals);
     if (state.name === "waiting") {
@@ -526,19 +534,19 @@ export class PeerLink {
       );
       return;
     }
-    if (state.name === "open" && state.isEnding !== true) {
-      this.#keepUsable(state);
+    const isIdle = !this.#isSentSinceWatch && this.#framesInFlight === 0;
+    if (state.name === "open" && state.isEnding !== true && isIdle) {
+      this.#sendFrame(state.call, []);
     }
     this.#isSentSinceWatch = false;
   }
 
-  #keepUsable(state: Extract<LinkState, { name: "open" }>): void {
-    if (state.call.isOutdated?.() === true) {
+  #endIfOutdated(): void {
+    const state = this.#state;
+    if (state.name === "open" && state.isEnding !== true && state.call.isOutdated?.() === true) {
       // The peer would cut this stream at the end of the rotation, and forwarded writes would fail.
       this.#state = { ...state, isEnding: true };
       state.call.end();
-    } else if (!this.#isSentSinceWatch && this.#framesInFlight === 0) {
-      this.#sendFrame(state.call, []);
     }
   }
 }

@@ -115,7 +115,11 @@ class FakeDialer implements PeerDialer {
 }
 
 function createLink(
-  options: { readonly queueMessagesMax?: number; readonly foundAt?: () => string | null } = {},
+  options: {
+    readonly queueMessagesMax?: number;
+    readonly foundAt?: () => string | null;
+    readonly silenceMs?: number;
+  } = {},
 ) {
   const clock = new ManualClock();
   const dialer = new FakeDialer();
@@ -130,8 +134,8 @@ function createLink(
       peer: PEER,
       queueMessagesMax: options.queueMessagesMax ?? 100,
       queueBytesMax: 8 * 1024 * 1024,
-      silenceMaxMs: SILENCE_MS,
-      pingIntervalMs: SILENCE_MS / 4,
+      silenceMaxMs: options.silenceMs ?? SILENCE_MS,
+      pingIntervalMs: (options.silenceMs ?? SILENCE_MS) / 4,
       reportIntervalMs: TICK_MS,
     },
     {
@@ -199,8 +203,9 @@ function propose(command: string): PeerMessage {
 }
 
 describe("the link to a peer", () => {
-  it("moves to a stream with new credentials without losing a message", async () => {
-    const { link, clock, dialer, unsent, unreachable } = createLink();
+  it("moves to a stream with new credentials soon, without losing a message", async () => {
+    // Even with a long election timeout, the link must not miss the short overlap of a rotation.
+    const { link, clock, dialer, unsent, unreachable } = createLink({ silenceMs: 40_000 });
     const old = dialer.last;
     old.accept();
     old.isOutdated = () => true;
