@@ -1,7 +1,7 @@
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 import { BriefReporter } from "./test/support/brief-reporter.ts";
 import { LongestFirst } from "./test/support/longest-first.ts";
-import { HANGS_AFTER_MS, WAIT_MAX_MS } from "./test/support/patience.ts";
+import { HANGS_AFTER_MS } from "./test/support/patience.ts";
 import { createProjects } from "./test/support/test-selection.ts";
 
 const config: ViteUserConfig = defineConfig({
@@ -19,7 +19,6 @@ const config: ViteUserConfig = defineConfig({
     sequence: { sequencer: LongestFirst },
     testTimeout: HANGS_AFTER_MS,
     hookTimeout: HANGS_AFTER_MS,
-    expect: { poll: { timeout: WAIT_MAX_MS, interval: 20 } },
   },
 });
 

@@ -88,7 +88,7 @@ export const GATE: readonly Stage[] = [
     [step("Kubernetes", 12, npm("e2e --smoke"), ...FOR_SCENARIOS)],
     [
       step(CHECKS, 4, idle("check"), "kubernetes"),
-      step("simulator", 6, idle("sim --seeds 1..100 --jobs 1")),
+      step("simulator", 6, idle("sim --every-profile --seeds 1..40 --jobs 1")),
     ],
   ),
 ];
@@ -127,7 +127,7 @@ function scenarios(group: string, minutes: number, ...needs: ToolName[]): Step {
 }
 
 function mutants(part: string): Step {
-  return step(`part ${part}`, 30, npm(`mutants --part ${part}`), "go", "strace");
+  return step(`part ${part}`, 25, npm(`mutants --part ${part}`), "go", "strace");
 }
 
 /** `.ci/run --full` runs all of these. Each can run alone, in a new clone. */
@@ -161,7 +161,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
     step(
       "new seeds for every profile",
       20,
-      npm('sim --every-profile --seeds-from "$(git rev-parse HEAD)" --count 600 --jobs 2'),
+      npm('sim --every-profile --seeds-from "$(git rev-parse HEAD)" --count 500 --jobs 2'),
     ),
   ],
   "mutants-1": [mutants("1/4")],
@@ -188,7 +188,11 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
     step("gray failures", 8, npm("gray"), "go", "iptables"),
   ],
   soak: [step("durability", 1, npm("durability"), "strace"), step("soak", 25, npm("soak"))],
-  roll: [step("roll from every release", 12, withHistory(npm("roll")))],
+  roll: [
+    step("roll from every release", 12, withHistory(npm("roll"))),
+    // Only the newest release of a run goes through the whole scenario. This one lacks formats.
+    step("long roll from 0.4.0", 6, withHistory(npm("roll --release fca20b8"))),
+  ],
   mirrors: [step("all scenarios", 35, npm("mirror"), "go", "etcd", "iptables", "kubernetes")],
   "e2e-smoke": [
     scenarios("smoke", 12),

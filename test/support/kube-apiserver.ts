@@ -15,7 +15,7 @@ import { createTempFolder } from "./temp-folder.ts";
 const TOKEN = "admin";
 const LOG_PIECES_MAX = 50;
 
-/** Returns the program that KUBE_APISERVER_BIN names, or else the test cluster's, if it is built. */
+/** Returns the program that KUBE_APISERVER_BIN names, or else that of the test cluster. */
 export function findKubeApiServer(): string | null {
   return process.env["KUBE_APISERVER_BIN"] ?? findTool("kube-apiserver");
 }

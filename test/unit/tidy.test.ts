@@ -160,6 +160,8 @@ const allowedInOperator: Readonly<Record<string, readonly string[]>> = {
 const LINES_MAX = 700;
 const COMMENT_LINE = /^\s*(\/\/|\/\*\*?( |$)|\*( |\/|$))/;
 const COLUMNS_MAX = 100;
+/** Unlike `poll`, these count the time of a stall, and go on after a member has exited. */
+const WAIT_OF_VITEST = /\bexpect\s*\.poll\b|\bvi\s*\.wait(?:For|Until)\b/;
 /** Time, randomness, I/O, other iterations of the event loop, and what only Node.js has. */
 const builtinInRaft =
   /\b(Date|Intl|setTimeout|setInterval|setImmediate|queueMicrotask|Promise|process|performance|console|crypto|fetch|globalThis|Buffer|WeakRef|FinalizationRegistry|Atomics|require)\b|Math\.random|import\.meta|\.then\(|\basync\b|\bawait\b/;
@@ -387,6 +389,15 @@ describe("the sources", () => {
       .filter((file) => readFileSync(path.join("test", file), "utf8").includes("RAFTCTL_DIR"));
 
     expect(setting).toEqual(["support/local-environment.ts"]);
+  });
+
+  it("has no test that waits with Vitest's functions instead of poll or eventually", () => {
+    const waiting = readdirSync("test", { recursive: true, encoding: "utf8" })
+      .filter((file) => /\.tsx?$/.test(file))
+      .map((file) => path.join("test", file))
+      .filter((file) => WAIT_OF_VITEST.test(withoutComments(readFileSync(file, "utf8"))));
+
+    expect(waiting).toEqual([]);
   });
 
   it("keeps tests of every module in npm test", () => {

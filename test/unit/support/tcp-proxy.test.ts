@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 
 const closers: (() => unknown)[] = [];
@@ -36,11 +37,11 @@ describe("a wire that became a black hole", () => {
     closers.push(() => later.destroy());
     later.on("error", () => later.destroy());
     later.write("vanishes");
-    await expect.poll(() => proxy.bytes("forward")).toBe("seenvanishes".length);
+    await eventually(() => expect(proxy.bytes("forward")).toBe("seenvanishes".length));
 
     proxy.heal();
 
     expect((await reset)[0]).toMatchObject({ code: "ECONNRESET" });
-    await expect.poll(() => proxy.connections).toBe(0);
+    await eventually(() => expect(proxy.connections).toBe(0));
   });
 });
