@@ -1,3 +1,4 @@
+import { errorText } from "../../src/utils/thrown.ts";
 import { type PollOptions, poll } from "./poll.ts";
 
 /**
@@ -17,14 +18,11 @@ export async function eventually<T>(
       return null;
     }
   };
-  const explain = (): string => `; last: ${messageOf(failure)}`;
+  const explain = (): string => `; last: ${errorText(failure)}`;
   try {
     return (await poll("a check passes", attempt, { ...options, explain })).result;
   } catch (error) {
-    throw new Error(messageOf(error), { cause: failure });
+    // Vitest prints the cause with its diff and the line of the assertion.
+    throw error instanceof Error ? Object.assign(error, { cause: failure }) : error;
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

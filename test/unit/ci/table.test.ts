@@ -55,7 +55,9 @@ describe("the full run", () => {
       exported.push(...Object.values((await import(resolve(file))) as object).flat());
     }
     const names = exported.flatMap((one) =>
-      typeof one === "object" && one !== null && "run" in one && "name" in one ? [one.name] : [],
+      typeof one === "object" && one !== null && "run" in one && "name" in one
+        ? [String(one.name)]
+        : [],
     );
     const groups = inShards(/ e2e -- --group (\S+)$/);
 
