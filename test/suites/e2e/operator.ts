@@ -93,7 +93,11 @@ export class Operator {
     version = { root: this.#root, image: this.#image },
   ): Promise<string> {
     const { repository, tag } = splitImage(version.image);
-    const settings = { "image.repository": repository, "image.tag": tag, ...values };
+    const settings = Object.entries({
+      "image.repository": repository,
+      "image.tag": tag,
+      ...values,
+    });
     return this.#kubernetes.helm([
       "upgrade",
       "--install",
@@ -104,7 +108,10 @@ export class Operator {
       "--wait",
       "--timeout",
       "150s",
-      ...Object.entries(settings).flatMap(([key, value]) => ["--set", `${key}=${value}`]),
+      // Helm would read a tag such as 1 as a number.
+      ...settings.map(
+        ([key, value]) => `--set${key === "image.tag" ? "-string" : ""}=${key}=${value}`,
+      ),
     ]);
   }
 
