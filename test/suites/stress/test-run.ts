@@ -29,10 +29,13 @@ export class TestRun {
 
   constructor(options: TestRunOptions) {
     const args = [VITEST, "run", `--config=${CONFIG}`, `--sequence.seed=${options.seed}`];
-    args.push(`--maxWorkers=${options.workers}`);
     const bail = options.stopAtFailure ? ["--bail=1"] : [];
     const child = spawn(process.execPath, [...args, ...bail, ...options.files], {
-      env: { ...process.env, RAFT_PAUSES: String(options.pauses) },
+      env: {
+        ...process.env,
+        RAFT_PAUSES: String(options.pauses),
+        RAFT_STRESS_WORKERS: String(options.workers),
+      },
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     this.#child = child;

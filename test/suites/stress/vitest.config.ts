@@ -8,6 +8,8 @@ const config: ViteUserConfig = defineConfig({
   test: {
     ...base.test,
     reporters: ["default", new ProgressReporter()],
+    // The projects inherit this value, and would ignore the option --maxWorkers.
+    maxWorkers: Number(process.env["RAFT_STRESS_WORKERS"] ?? 1),
     setupFiles: [
       "test/support/fixed-seeds.ts",
       ...(process.env["RAFT_PAUSES"] === "true" ? ["test/suites/stress/pauses.ts"] : []),
