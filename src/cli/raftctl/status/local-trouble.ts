@@ -156,9 +156,15 @@ export async function untilStuck(
     const isReplaced = cluster !== null && isBeingReplaced(cluster);
     // A new module may be what ends a stall, as when a command has crashed every member.
     const isRolling = cluster !== null && isRollingOutModule(cluster.state);
+    // The status may still name the crash loop of a member that is being replaced. A new crash loop
+    // shows as the failure of its pod.
+    const stall = cluster?.resource.status?.conditions?.find(({ type }) => type === "Stalled");
+    const staleText: string | null =
+      reported !== null && stall?.reason === "MemberCrashLooping" ? stall.message : null;
     const lasting = troubles.find(
-      ({ pod, timesEnded, exitCode }) =>
+      ({ pod, text, timesEnded, exitCode }) =>
         timesEnded === 0 &&
+        text !== staleText &&
         !(isReplaced && pod !== null) &&
         !(isRolling && exitCode === EXIT_CODE.failure),
     );
