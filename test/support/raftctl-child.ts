@@ -51,15 +51,12 @@ export function startProgram(
   return { child, finished, printed: (stream = "stdout") => output[stream] };
 }
 
-export type RaftctlEnd = Finished;
-export type RaftctlChild = Running & { readonly ended: Running["finished"] };
-
 /** Starts `raftctl` as a client of members that run already. It sees no cluster of the user. */
-export function startRaftctl(args: readonly string[], options: RaftctlOptions): RaftctlChild {
+export function startRaftctl(args: readonly string[], options: RaftctlOptions): Running {
   const { folder, tokenFile = "", program, encryptionKey } = options;
   const command =
     program === undefined ? commandOf("raftctl") : ([process.execPath, program] as const);
-  const running = startProgram([...command, ...args], {
+  return startProgram([...command, ...args], {
     PATH: process.env["PATH"],
     HOME: folder,
     TMPDIR: folder,
@@ -67,7 +64,6 @@ export function startRaftctl(args: readonly string[], options: RaftctlOptions): 
     RAFT_ADMIN_TOKEN_FILE: tokenFile,
     RAFT_ENCRYPTION_KEY: encryptionKey,
   });
-  return { ...running, ended: running.finished };
 }
 
 /**

@@ -49,7 +49,8 @@ export async function restorablePeriods(
   source: string,
   options: RaftctlOptions,
 ): Promise<TimelineText["periods"]> {
-  const { code, stdout, stderr } = await startRaftctl(["backups", source, "--json"], options).ended;
+  const { code, stdout, stderr } = await startRaftctl(["backups", source, "--json"], options)
+    .finished;
   // The exit code is 1 if nothing can be restored yet.
   if (stdout === "" || (code !== 0 && code !== 1)) {
     throw new Error(`raftctl backups ${source} exited with ${code}: ${stderr.trim()}`);

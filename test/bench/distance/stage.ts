@@ -7,7 +7,7 @@ import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { poll } from "../../support/poll.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
-import { type RaftctlChild, startRaftctl } from "../../support/raftctl-child.ts";
+import { type Running, startRaftctl } from "../../support/raftctl-child.ts";
 import { type Distance, TcpProxy } from "../../support/tcp-proxy.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { memoryMib } from "../cluster/process-usage.ts";
@@ -99,11 +99,11 @@ export class Stage {
   }
 
   /** Starts a raftctl, whose failure ends the benchmark. */
-  raftctl(...args: readonly string[]): RaftctlChild {
+  raftctl(...args: readonly string[]): Running {
     const { folder } = this;
     const running = startRaftctl(args, { folder, tokenFile: join(folder, "token") });
     this.#closers.push(() => running.child.kill("SIGKILL"));
-    void running.ended.then(({ code, stdout, stderr }) => {
+    void running.finished.then(({ code, stdout, stderr }) => {
       if (code !== 0 && code !== null) {
         this.#failure ??= new Error(`raftctl ${args.join(" ")} failed: ${stdout}${stderr}`);
       }
@@ -112,7 +112,7 @@ export class Stage {
   }
 
   service(...args: readonly string[]): Service {
-    const { child, ended } = this.raftctl(...args, "--listen=127.0.0.1:0");
+    const { child, finished: ended } = this.raftctl(...args, "--listen=127.0.0.1:0");
     let printed = "";
     child.stderr?.on("data", (text: string) => (printed += text));
     return {

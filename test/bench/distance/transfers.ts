@@ -50,7 +50,7 @@ async function* fromDistantSource(
 
   const saving = stage.raftctl("snapshot", "save", join(stage.folder, "saved.db"), endpoint);
   yield ["`snapshot save`", await stage.measure({ ...download, receiver: saving.child })];
-  await saving.ended;
+  await saving.finished;
 
   const archive = ["archive", join(stage.folder, "archive/"), endpoint];
   const firstArchiver = stage.service(...archive);
@@ -65,7 +65,7 @@ async function* fromDistantSource(
   yield ["a mirror's first copy", copy];
   const checking = stage.raftctl("promote", "--dry-run", "--endpoint", target);
   yield ["a mirror's comparison", await stage.measure({ ...download, receiver: copier })];
-  await checking.ended;
+  await checking.finished;
   await copier.stop();
 
   const position = await stage.write(sender);
@@ -89,7 +89,7 @@ async function* betweenMembers(
   const [sender, receiver] = [cluster.node(1), await cluster.start(2)];
   // Without its history, the state is as large as the data.
   const compacting = stage.raftctl("kv", "compact", "--endpoint", sender.addresses.client);
-  await compacting.ended;
+  await compacting.finished;
   const link = cluster.proxies.get(2)!;
   for (const proxy of cluster.proxies.values()) {
     proxy.setDistance(stage.distance);

@@ -7,7 +7,7 @@ import { AdminClient, type AdminTarget, call } from "../../../src/operator/facts
 import { eventually } from "../../support/eventually.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
-import { type RaftctlEnd, startRaftctl } from "../../support/raftctl-child.ts";
+import { type Finished, startRaftctl } from "../../support/raftctl-child.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 import { startCluster } from "../../support/test-members.ts";
 
@@ -83,7 +83,7 @@ class Scene {
   }
 
   /** Runs `raftctl status`, and calls the members "node 1" and so on in its output. */
-  async status(...args: readonly string[]): Promise<RaftctlEnd> {
+  async status(...args: readonly string[]): Promise<Finished> {
     const nodeIds = [...this.cluster.nodes.keys()].toSorted((left, right) => left - right);
     const endpoints = nodeIds.map((nodeId) => this.admin(nodeId).address);
     const { code, stdout, stderr } = await startRaftctl(
@@ -94,7 +94,7 @@ class Scene {
         ...args,
       ],
       { folder: this.#folder },
-    ).ended;
+    ).finished;
     const named = (text: string): string =>
       endpoints.reduce((all, address, at) => all.replaceAll(address, `node ${nodeIds[at]}`), text);
     return { code, stdout: named(stdout), stderr: named(stderr) };

@@ -25,7 +25,7 @@ it("keeps the history for a dead archiver through restarts and under a new leade
   const archive = async (nodeId: number, until: () => Promise<void>): Promise<string> => {
     const { client } = cluster.node(nodeId).addresses;
     const args = ["archive", join(folder, "archive/"), `--endpoint=${client}`, "--timeout=120"];
-    const { child, ended } = startRaftctl([...args, "--listen=127.0.0.1:0"], { folder });
+    const { child, finished: ended } = startRaftctl([...args, "--listen=127.0.0.1:0"], { folder });
     onTestFinished(() => void child.kill("SIGKILL"));
     let notes = "";
     child.stderr?.on("data", (text: string) => (notes += text));

@@ -162,7 +162,7 @@ class Backups {
       return { source, ...moment };
     } finally {
       archiver.child.kill("SIGTERM");
-      await archiver.ended;
+      await archiver.finished;
     }
   }
 

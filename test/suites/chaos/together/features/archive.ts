@@ -39,7 +39,10 @@ export function archive(stage: Stage): Feature {
     serve: async (signal) => {
       while (!signal.aborted) {
         const args = ["archive", source, `--buffer-dir=${join(folder, "archive-buffer")}`];
-        const { child, ended } = startRaftctl([...args, stage.endpoints(random)], stage.raftctl);
+        const { child, finished: ended } = startRaftctl(
+          [...args, stage.endpoints(random)],
+          stage.raftctl,
+        );
         const gone = new AbortController();
         child.once("close", () => gone.abort());
         await pause(random.between(40_000, 120_000), AbortSignal.any([signal, gone.signal]));

@@ -18,7 +18,7 @@ export function backups(stage: Stage): Feature {
   const saveAndRestore = async (): Promise<boolean> => {
     const { lastRevision } = stage.acknowledged;
     const args = ["snapshot", "save", source, stage.endpoints(random), "--json"];
-    const { code, stdout, stderr } = await startRaftctl(args, stage.raftctl).ended;
+    const { code, stdout, stderr } = await startRaftctl(args, stage.raftctl).finished;
     if (code !== 0) {
       stage.tally.optional(`backups failed with exit code ${code}`).add();
       stage.say(`a backup failed: ${stderr.trim().split("\n").at(-1)}`);

@@ -33,7 +33,7 @@ export function tenantRestores(stage: Stage): Feature {
       if (verb === "restore") {
         stage.chronicle.expectOpening();
       }
-      const { code, stdout, stderr } = await startRaftctl(args, stage.raftctl).ended;
+      const { code, stdout, stderr } = await startRaftctl(args, stage.raftctl).finished;
       if (code !== 0) {
         stage.tally.optional(`tenant ${verb} failed with exit code ${code}`).add();
         stage.say(`tenant ${verb} failed: ${stderr.trim().split("\n").slice(-2).join("; ")}`);
