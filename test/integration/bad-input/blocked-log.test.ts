@@ -72,6 +72,8 @@ function openFullPipe(path: string): number {
 }
 
 describe.skipIf(process.platform !== "linux")("a log that nobody reads (needs Linux)", () => {
+  // At its exit, the program waits only a few seconds for its reader. Also, `script` stops for good
+  // when its child is paused.
   it.each([
     ["logger", "socket"],
     ["logger", "pipe"],
@@ -79,7 +81,7 @@ describe.skipIf(process.platform !== "linux")("a log that nobody reads (needs Li
     ["raftctl", "pipe"],
     ["raftctl", "terminal"],
   ] as const)(
-    "does not stop the %s on a %s, which still gets the last line",
+    "does not stop the %s on a %s, which still gets the last line (real time)",
     async (log, output) => {
       const { stdout, exited } = await logUnread(log, output);
 

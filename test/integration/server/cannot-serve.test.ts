@@ -11,7 +11,9 @@ const key = Buffer.from("key");
 const PUT = ["/etcdserverpb.KV/Put", PutRequest.encode({ key }).finish()] as const;
 const PATIENT = { timeoutMs: WAIT_MAX_MS };
 
-it("a follower that cannot dial its peers sends its clients away, and returns by itself", async () => {
+// A member refuses clients after some election timeouts, but not just after an election. A pause of
+// the leader would cause one.
+it("a follower that cannot dial its peers sends its clients away, and returns by itself (real time)", async () => {
   const cluster = await startThree();
   const place = (((await cluster.findLeader())?.place ?? 0) + 1) % 3;
   const address = cluster.clientAddress(place) ?? "";
