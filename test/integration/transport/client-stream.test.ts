@@ -105,7 +105,11 @@ describe("a client's stream on a connection of its own, beside node:http2", () =
   });
 
   it("calls back for no message that the server has not taken", async () => {
-    const { stream, heard } = await open({ initialWindowSize: 1000 }, () => undefined);
+    const { stream, heard } = await open({ initialWindowSize: 1000 }, (served) =>
+      served.respond({ ":status": 200 }),
+    );
+    // The headers follow the server's settings. Until those arrive, the window is much larger.
+    await eventually(() => expect(heard.headers).toHaveLength(1));
     const written: string[] = [];
     stream.write([Buffer.alloc(900)], () => written.push("first"));
     await eventually(() => expect(written).toEqual(["first"]));
