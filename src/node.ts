@@ -99,11 +99,11 @@ export class RaftNode {
     this.#checkServing();
     this.#checkProposal(data);
     const options = this.#withDeadline(call);
-    this.#checkNotRefused(options);
+    this.#checkProposalNotRefused(options);
     if (!this.#parts.spaceGate.isOpen(data)) {
       const checkRunning = (): void => {
         this.#checkRunning();
-        this.#checkNotRefused(options);
+        this.#checkProposalNotRefused(options);
       };
       await this.#parts.spaceGate.pass(data, { ...options, checkRunning });
     }
@@ -620,6 +620,15 @@ export class RaftNode {
   #checkNotRefused({ failsFast }: RequestOptions): void {
     if (failsFast === true && this.#parts.serving.isRefusing) {
       throw this.#parts.serving.createRefusal();
+    }
+  }
+
+  #checkProposalNotRefused(options: RequestOptions): void {
+    try {
+      this.#checkNotRefused(options);
+    } catch (error) {
+      this.#parts.proposals.countRefused();
+      throw error;
     }
   }
 

@@ -72,7 +72,7 @@ export class NodeMetrics {
     const registers = [dependencies.registry];
     this.proposalsTotal = new TalliedCounter({
       name: "raft_proposals_total",
-      help: "Proposed writes by outcome: applied, rejected, dropped (the queue was full), failed or unknown",
+      help: "Proposed writes by outcome: applied, rejected, dropped (the queue was full, or the member cannot serve), failed or unknown",
       labelNames: ["outcome"],
       registers,
     });

@@ -355,6 +355,11 @@ export class Proposals {
     }
   }
 
+  /** Counts a proposal that this member refused at once, like a queued one that `failFast` ends. */
+  countRefused(): void {
+    this.#count("dropped");
+  }
+
   #abandon(
     waiter: ProposalWaiter,
     dropped: RaftError,

@@ -294,6 +294,14 @@ describe("etcd's metrics while members fail", () => {
       expect(grown("grpc_server_handled_total", { grpc_method: "Put" })).toBeGreaterThan(0);
       expect(grown("grpc_server_handled_total", { grpc_code: "OK" })).toBe(0);
     });
+
+    // This put waits until the member gives up, which then refuses the next one at once.
+    await expect(client.put("k", "v")).rejects.toThrow();
+    const failed = async (): Promise<number> =>
+      (await pageOf(last)).sum("etcd_server_proposals_failed_total");
+    const failedBefore = await failed();
+    await expect(client.put("k", "v")).rejects.toThrow("no leader");
+    expect(await failed()).toBe(failedBefore + 1);
     client.close();
   });
 });
