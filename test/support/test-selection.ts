@@ -66,16 +66,54 @@ export const SLOW: readonly string[] = [
 ];
 
 /**
- * The files that `npm run test:rest` only runs with `RAFT_FULL=1`. Each is a slow variant of other
- * tests or suites, which check the same feature in every run.
+ * The files that `npm run test:rest` only runs with `RAFT_FULL=1`. Each is slow, and most are variants
+ * of other tests or suites, which check the same feature in every run.
  */
 export const FULL_ONLY: readonly string[] = [
+  "test/integration/bad-input/few-descriptors.test.ts",
+  "test/integration/bad-input/foreign-volume.test.ts",
+  "test/integration/bad-input/no-inodes.test.ts",
   "test/integration/bad-input/proposal-flood.test.ts",
+  "test/integration/damage/damaged-database.test.ts",
+  "test/integration/damage/raftctl.test.ts",
+  "test/integration/interrupted-run/interrupted-run.test.ts",
+  "test/integration/local/closed-restores.test.ts",
+  "test/integration/local/control-plane.test.ts",
+  "test/integration/local/custom-backups.test.ts",
+  "test/integration/local/damaged-member.test.ts",
+  "test/integration/local/everyday.test.ts",
+  "test/integration/local/failed-start.test.ts",
+  "test/integration/local/local-commands.test.ts",
   "test/integration/local/recovery-crashes.test.ts",
+  "test/integration/local/released-folder.test.ts",
   "test/integration/local/scaling-after-deletion.test.ts",
+  "test/integration/local/scaling.test.ts",
+  "test/integration/local/snapshot-files.test.ts",
+  "test/integration/local/snapshot-s3.test.ts",
   "test/integration/local/users.test.ts",
+  "test/integration/member/observed-machine.test.ts",
+  "test/integration/mirror/history.test.ts",
+  "test/integration/mirror/promotions.test.ts",
+  "test/integration/mirror/saved-standby.test.ts",
+  "test/integration/operator/user-hosts.test.ts",
+  "test/integration/samples/job-queue.test.ts",
+  "test/integration/server/archive-etcd-differential.test.ts",
+  "test/integration/server/clients-on-any-member.test.ts",
+  "test/integration/server/cramped-member.test.ts",
+  "test/integration/server/etcd-client-leaderless.test.ts",
+  "test/integration/server/etcd3-client.test.ts",
+  "test/integration/server/etcdctl-tls.test.ts",
   "test/integration/server/full-cluster.test.ts",
+  "test/integration/server/full-collections.test.ts",
+  "test/integration/server/gateway-differential.test.ts",
+  "test/integration/server/hanging-disk.test.ts",
+  "test/integration/server/node-process-clients.test.ts",
+  "test/integration/server/old-cluster.test.ts",
+  "test/integration/server/returning-members.test.ts",
   "test/integration/server/tls-reconnects.test.ts",
+  "test/integration/server/usable-volume.test.ts",
+  "test/integration/server/watch-compacted.test.ts",
+  "test/integration/server/watch-large-revisions.test.ts",
   "test/integration/soak.test.ts",
 ];
 
