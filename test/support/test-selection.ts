@@ -66,8 +66,8 @@ export const SLOW: readonly string[] = [
 ];
 
 /**
- * The files that `npm run test:rest` only runs with `RAFT_FULL=1`. Each is slow, and most are variants
- * of other tests or suites, which check the same feature in every run.
+ * The files that `npm run test:rest` only runs with `RAFT_FULL=1`. Each is slow, and most are
+ * variants of other tests or suites, which check the same feature in every run.
  */
 export const FULL_ONLY: readonly string[] = [
   "test/integration/bad-input/few-descriptors.test.ts",
