@@ -6,13 +6,17 @@ import { TOOLS } from "./tools.ts";
 
 const USAGE = `usage: .ci/run [--quick | --full [SHARD...] | --list [--json]]
 
-  (nothing)          runs the gate, which needs root on Debian and installs the programs that it lacks
+  (nothing)          runs the gate, which needs root on Debian and installs what it lacks
   --quick            runs npm test and the static checks, which need only Node.js
   --full [SHARD...]  runs the named shards of the full run, or all of them
   --list             prints what runs when; with --json, it prints the names of the shards
 
 The last line is "N passed, N failed, N skipped". It counts steps, and the tests that they skipped.
 Exit codes: 0 all steps passed, 1 a step failed or the run was interrupted, 64 wrong option.`;
+
+/** The caller's variables must neither shrink the run nor aim it at another build or cluster. */
+const SELECTING_VARIABLES =
+  /^RAFT_(?!CONFORMANCE_DIR$)|_(SEEDS?|RUNS|STEPS|REQUESTS)$|^KUBECONFIG$/;
 
 interface Plan {
   readonly stages: readonly Stage[];
@@ -21,7 +25,7 @@ interface Plan {
 }
 
 function shardStage(shard: string): Stage {
-  const steps = SHARDS[shard];
+  const steps = Object.hasOwn(SHARDS, shard) ? SHARDS[shard] : undefined;
   if (steps === undefined) {
     throw new Error(`there is no shard ${shard}: the shards are ${Object.keys(SHARDS).join(", ")}`);
   }
@@ -73,13 +77,12 @@ function readPlan(): Plan | string {
 }
 
 async function carryOut({ stages, environment, isStrict }: Plan): Promise<number> {
-  // The caller's variables must neither shrink the run nor aim it at another Kubernetes cluster.
-  for (const name of ["RAFT_FULL", "RAFT_NEWEST_RELEASES", "KUBECONFIG", "RAFT_IMAGE"]) {
+  for (const name of Object.keys(process.env).filter((one) => SELECTING_VARIABLES.test(one))) {
     Reflect.deleteProperty(process.env, name);
   }
   Object.assign(process.env, environment, { RAFT_NAME_SKIPS: "1" });
   const interrupted = new AbortController();
-  for (const name of ["SIGINT", "SIGTERM"] as const) {
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(name, () => interrupted.abort());
   }
   const { signal } = interrupted;

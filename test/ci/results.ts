@@ -1,5 +1,3 @@
-import { TOOLS, type Tool } from "./tools.ts";
-
 export interface StepResult {
   readonly name: string;
   readonly minutes: number;
@@ -18,16 +16,18 @@ export function isSkip(line: string): boolean {
   return /\bSKIPPED\b/.test(line);
 }
 
-/**
- * Returns why a step fails although its command succeeded, or null. A test must not be skipped for
- * lack of a tool that the run can install, because then the table has forgotten that tool.
- */
+/** The reasons to skip that no installation could remove. Other shards cover the last two. */
+const EXCUSES = [
+  /needs etcd's Raft scripts/,
+  /needs the (repository's history|history of the repository)/,
+  /needs (a )?Node\.js|this release of Node\.js/,
+  /needs the prebuilt RocksDB/,
+];
+
+/** Returns why a step fails although its command succeeded, or null. */
 export function whyNotComplete(skips: readonly string[]): string | null {
-  const installable = Object.values<Tool>(TOOLS).flatMap(({ provides = [] }) => provides);
-  const lacking = installable.filter((name) =>
-    skips.some((line) => [...line.matchAll(/\(needs ([^)]+)\)/g)].at(-1)?.[1] === name),
-  );
-  return lacking.length === 0 ? null : `it skipped tests for lack of ${lacking.join(" and ")}`;
+  const count = skips.filter((line) => !EXCUSES.some((excuse) => excuse.test(line))).length;
+  return count === 0 ? null : `it skipped ${count} of the tests that it must run`;
 }
 
 export function describeResult({ name, minutes, usualMinutes, failure }: StepResult): string {

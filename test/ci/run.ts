@@ -1,7 +1,8 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
+import { errorCode } from "../../src/utils/thrown.ts";
 import { describeResult, isSkip, type StepResult, whyNotComplete } from "./results.ts";
 import type { Stage, Step } from "./table.ts";
 import { TOOLS_FOLDER, type Tool, type ToolName } from "./tools.ts";
@@ -12,11 +13,10 @@ const PATIENCE = 3;
 const COLD_MINUTES = 12;
 const INSTALL_MINUTES_MAX = 45;
 const EXIT_TIMED_OUT = 124;
-const CLUSTER_LOCK = "/run/lock/raft-test-cluster";
 
 export interface RunOptions {
   readonly tools: Readonly<Record<ToolName, Tool>>;
-  /** Whether a step fails if it skips tests for lack of a tool. */
+  /** Whether a step fails if it skips tests that it could have run. */
   readonly isStrict: boolean;
   readonly print: (line: string) => void;
   /** Ends the running steps, and starts no more. */
@@ -26,7 +26,7 @@ export interface RunOptions {
 interface Job {
   readonly name: string;
   readonly usualMinutes: number | null;
-  readonly command: readonly string[];
+  readonly command: string;
 }
 
 /** Runs stages, after installing what they need, and collects the results. */
@@ -71,8 +71,8 @@ export class Run {
     }
     const { probe, install } = this.#options.tools[name];
     const script =
-      probe === undefined ? install : `{ ${probe}; } 2>/dev/null || { (${install}) && ${probe}; }`;
-    const job = { name: `install ${name}`, usualMinutes: null, command: bash(script) };
+      probe === undefined ? install : `(${probe}) 2>/dev/null || { (${install}) && (${probe}); }`;
+    const job = { name: `install ${name}`, usualMinutes: null, command: script };
     const result = await this.#execute(job, () => undefined);
     // An installer that gives up says so, but may exit with 0 for the sake of other callers.
     const failure = result.failure ?? result.skips[0] ?? null;
@@ -97,11 +97,12 @@ export class Run {
       return;
     }
     print(`\n== ${name}: ${command}`);
-    // A killed run leaves its cluster behind, and the lock shows that nobody uses that one.
-    const line = needs.includes("cluster")
-      ? ["flock", "--close", CLUSTER_LOCK, ...bash(`test/cluster/cluster down && ${command}`)]
-      : bash(command);
-    const result = await this.#execute({ name, usualMinutes: minutes, command: line }, print);
+    const job = { name, usualMinutes: minutes, command };
+    const result = await this.#execute(job, print);
+    if (needs.includes("cluster")) {
+      // The cluster is outside the step's process group, so a killed step leaves it behind.
+      spawnSync("test/cluster/cluster", ["reap"], { stdio: "inherit" });
+    }
     const failure =
       result.failure ?? (this.#options.isStrict ? whyNotComplete(result.skips) : null);
     this.#record({ ...result, failure }, print);
@@ -114,7 +115,9 @@ export class Run {
       usualMinutes === null ? INSTALL_MINUTES_MAX : usualMinutes * PATIENCE + COLD_MINUTES;
     const startMs = performance.now();
     // `timeout` passes its signals on to the whole process group of the step.
-    const child = spawn("timeout", ["--kill-after=60", `${limit}m`, ...command], {
+    const script = `mkdir -p "${TOOLS_FOLDER}"; PATH=${TOOLS_FOLDER}:$PATH\n${command}`;
+    const child = spawn("timeout", ["--kill-after=60", `${limit}m`, "bash", "-c", script], {
+      detached: true,
       stdio: ["ignore", "pipe", "pipe"],
     });
     const stop = (): void => void child.kill("SIGTERM");
@@ -139,6 +142,7 @@ export class Run {
       }, 10_000).unref();
     });
     await once(child, "close");
+    killGroup(child.pid);
     signal.removeEventListener("abort", stop);
     const failure = signal.aborted ? "interrupted" : describeExit(child, limit);
     const minutes = (performance.now() - startMs) / 60_000;
@@ -151,8 +155,17 @@ export class Run {
   }
 }
 
-function bash(script: string): readonly string[] {
-  return ["bash", "-c", `mkdir -p "${TOOLS_FOLDER}"; PATH=$PATH:${TOOLS_FOLDER}\n${script}`];
+/** Ends what has outlived the command of a step, for example by ignoring SIGTERM. */
+function killGroup(leader: number | undefined): void {
+  try {
+    if (leader !== undefined) {
+      process.kill(-leader, "SIGKILL");
+    }
+  } catch (error) {
+    if (errorCode(error) !== "ESRCH") {
+      throw error;
+    }
+  }
 }
 
 function describeExit(

@@ -7,7 +7,7 @@ export interface Step {
   readonly minutes: number;
   /** A command for bash, which runs in the repository's folder on Node.js 24. */
   readonly command: string;
-  /** These tools are installed first. A step that needs `cluster` gets it for itself. */
+  /** These tools are installed first, in this order. */
   readonly needs: readonly ToolName[];
 }
 
@@ -35,7 +35,7 @@ function idle(line: string): string {
 
 /** For steps that build released versions, which a shallow clone cannot do. */
 function withHistory(command: string): string {
-  const skip = "SKIPPED: this clone lacks the history of the releases: run git fetch --unshallow";
+  const skip = "SKIPPED: the roll needs the history of the repository: git fetch --unshallow";
   return `if git cat-file -e '38dc959^{commit}'; then ${command}; else echo '${skip}'; fi`;
 }
 
@@ -50,6 +50,7 @@ function stage(...lanes: (readonly Step[])[]): Stage {
 const README_TEST = "npm ci && npm test";
 const CHECKS = "types, lint, format and generated files";
 const FOR_TESTS: ToolName[] = [
+  "go",
   "age",
   "etcd",
   "iptables",
@@ -60,8 +61,8 @@ const FOR_TESTS: ToolName[] = [
   "strace",
   "zsh",
 ];
-const FOR_SCENARIOS: ToolName[] = ["age", "cluster", "python", "s3"];
-const FOR_CLIENTS: ToolName[] = ["go", "java", "protoc", "python"];
+const FOR_SCENARIOS: ToolName[] = ["go", "age", "cluster", "python", "s3"];
+const FOR_CLIENTS: ToolName[] = ["go", "curl", "java", "protoc", "python"];
 
 /** `.ci/run --quick` needs nothing but Node.js, so it may skip the tests of the chart. */
 export const QUICK: readonly Stage[] = [
@@ -139,6 +140,13 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   ...Object.fromEntries(
     Object.entries(TEST_FOLDERS).map(([shard, folders]) => [shard, [tests(folders)]]),
   ),
+  "crash-points": [
+    step(
+      "the operator killed before and after every step",
+      20,
+      `RAFT_EVERY_CRASH_POINT=1 ${npm("test:all local/scaling local/recovery-crashes")}`,
+    ),
+  ],
   pauses: [step("the gate's tests under pauses", 25, npm("test:stress --pauses"), ...FOR_TESTS)],
   "node-20": [
     step("npm test", 3, ".ci/node 20 npm test", "go", "kubernetes", "openssl"),
@@ -178,14 +186,14 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
     step("client libraries with TLS", 8, npm("clients --tls"), ...FOR_CLIENTS),
   ],
   monitoring: [
-    step("alerts", 4, npm("alerts"), "go", "prometheus"),
+    step("alerts", 4, npm("alerts"), ...FOR_TESTS, "prometheus"),
     step("live page", 3, npm("page-test"), "chromium"),
   ],
   chaos: [
-    step("faults", 4, npm("chaos --minutes 2")),
-    step("faults with rows", 3, npm("chaos --rows")),
+    step("faults", 4, npm("chaos --minutes 2"), "strace"),
+    step("faults with rows", 3, npm("chaos --rows"), "strace"),
     step("all features together", 8, npm("chaos --profile together --minutes 5")),
-    step("gray failures", 8, npm("gray"), "go", "iptables"),
+    step("gray failures", 8, npm("gray"), "go", "iptables", "strace"),
   ],
   soak: [step("durability", 1, npm("durability"), "strace"), step("soak", 25, npm("soak"))],
   roll: [
@@ -207,10 +215,10 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   "e2e-backups": [scenarios("backups", 25)],
   "e2e-volumes": [scenarios("volumes", 25)],
   "e2e-operator": [scenarios("operator", 25)],
-  "e2e-installation": [scenarios("installation", 25, "go", "argocd")],
-  "processors-x64": [step("x86-64", 35, npm("processors x64"), "compiler")],
-  "processors-arm64": [step("arm64", 45, npm("processors arm64"), "compiler", "arm64")],
+  "e2e-installation": [scenarios("installation", 25, "argocd")],
+  "processors-x64": [step("x86-64", 35, npm("processors x64"), "compiler", "strace")],
+  "processors-arm64": [step("arm64", 45, npm("processors arm64"), "compiler", "arm64", "strace")],
   release: [
-    step("release", 45, npm("release-test --kubernetes"), "cluster", "python", "registry", "syft"),
+    step("release", 45, npm("release-test --kubernetes"), ...FOR_SCENARIOS, "registry", "syft"),
   ],
 };

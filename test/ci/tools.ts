@@ -3,8 +3,6 @@ export interface Tool {
   /** Succeeds if the tool is ready. Without it, `install` always runs, and must be quick then. */
   readonly probe?: string;
   readonly install: string;
-  /** How tests that lack the tool name it, as in "the chart (needs helm)". */
-  readonly provides?: readonly string[];
 }
 
 /** Holds the programs that are installed without a package manager. Steps have it in `PATH`. */
@@ -18,7 +16,7 @@ function apt(packages: string): string {
 }
 
 function debian(programs: string, packages: string = programs): Tool {
-  return { probe: `hash ${programs}`, install: apt(packages), provides: programs.split(" ") };
+  return { probe: `hash ${programs}`, install: apt(packages) };
 }
 
 function goProgram(program: string, module: string): Tool {
@@ -33,6 +31,7 @@ export type ToolName =
   | "chromium"
   | "cluster"
   | "compiler"
+  | "curl"
   | "etcd"
   | "go"
   | "iptables"
@@ -54,7 +53,7 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   // Its module replaces other modules, which `go install` refuses.
   argocd: {
     probe: "hash argocd redis-server",
-    install: `${apt("redis-server")} && cd "$(mktemp -d)" &&
+    install: `${apt("redis-server")} && cd / &&
       cd "$(go mod download -json github.com/argoproj/argo-cd/v3@v3.1.9 | sed -n 's/.*"Dir": "\\(.*\\)",/\\1/p')" &&
       go build -o ${TOOLS_FOLDER}/argocd ./cmd`,
   },
@@ -71,11 +70,17 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
     probe: "hash g++ make && test -e /usr/include/zstd.h",
     install: apt("g++ make libzstd-dev"),
   },
-  etcd: { install: "npm run --silent etcd", provides: ["etcd"] },
-  go: debian("go", "golang-go"),
+  curl: debian("curl"),
+  etcd: { install: "npm run --silent etcd" },
+  go: {
+    // From 1.21 on, Go fetches the toolchain that a module asks for.
+    probe: `go version | grep -E 'go1\\.(2[1-9]|[3-9][0-9])' ||
+      { echo "Go 1.21 or newer is needed, and Debian has it from release 13 on" >&2; false; }`,
+    install: apt("golang-go"),
+  },
   iptables: debian("iptables ip", "iptables iproute2"),
   java: debian("javac mvn", "default-jdk-headless maven"),
-  kubernetes: { install: `${CLUSTER} build`, provides: ["helm", "kube-apiserver", "kubectl"] },
+  kubernetes: { install: `${CLUSTER} build` },
   openssl: debian("openssl"),
   prometheus: {
     probe: "hash prometheus promtool",
@@ -86,13 +91,11 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   python: {
     probe: "python3 -c 'import ensurepip, pip'",
     install: apt("python3-pip python3-venv"),
-    provides: ["python3"],
   },
   registry: debian("docker-registry skopeo"),
   s3: {
     install: `node --import tsx --eval 'import("./test/support/s3-server.ts")
       .then(({ installS3Server }) => process.exit(installS3Server() === null ? 1 : 0))'`,
-    provides: ["pip"],
   },
   strace: debian("strace"),
   syft: {

@@ -233,12 +233,12 @@ export class RaftCluster {
     });
   }
 
-  /** Reads linearizably through this member. Null if there is no such key, or if it refuses. */
+  /** Reads linearizably through this member. Null if there is no such key. */
   async get(nodeId: number, key: string): Promise<string | null> {
     return await this.#read(nodeId, { key: Buffer.from(key) });
   }
 
-  /** Like `get`, but from the member's own state, which may be behind. */
+  /** Like `get`, but from the member's own state, which may be behind. A refusal gives null. */
   async getStale(nodeId: number, key: string): Promise<string | null> {
     return await this.#read(nodeId, { key: Buffer.from(key), serializable: true });
   }
@@ -257,6 +257,9 @@ export class RaftCluster {
     const connection = await this.node(nodeId).connectClient();
     try {
       const answer = await range(connection, request);
+      if (answer === null && request.serializable !== true) {
+        throw new Error(`node ${nodeId} refused the read`);
+      }
       const value = answer?.kvs?.[0]?.value;
       return value === null || value === undefined ? null : Buffer.from(value).toString();
     } finally {

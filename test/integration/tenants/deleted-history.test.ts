@@ -3,7 +3,7 @@ import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
 import { AUTH_ITEMS_MAX } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { eventually } from "../../support/eventually.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
-import { isFullRun } from "../../support/test-size.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { clusterLogin, latin1, UserClient, UserManager } from "../../support/user-client.ts";
 
 const DENIED = { message: expect.stringContaining("etcdserver: permission denied") };
@@ -98,7 +98,7 @@ it("hides nothing after a restart if the cluster never had tenants", async () =>
 });
 
 // Adding that many roles takes minutes.
-it.runIf(isFullRun)("deletes and hides a tenant even at the limit of users and roles", async () => {
+fullOnly?.it("deletes and hides a tenant even at the limit of users and roles", async () => {
   const addRole = async (name: string): Promise<unknown> =>
     await root.exchange(
       "etcdserverpb.Auth/RoleAdd",

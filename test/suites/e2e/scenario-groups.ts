@@ -178,7 +178,7 @@ export interface ScenarioChoice {
 export function chooseScenarios({ groups, only }: ScenarioChoice): readonly Scenario[] {
   const all = [INSTALL_BY_HELM, ...Object.values(SCENARIO_GROUPS).flat()];
   const ofGroups = groups.flatMap((group) => {
-    const scenarios = SCENARIO_GROUPS[group];
+    const scenarios = Object.hasOwn(SCENARIO_GROUPS, group) ? SCENARIO_GROUPS[group] : undefined;
     if (scenarios === undefined) {
       const names = Object.keys(SCENARIO_GROUPS).join(", ");
       throw new Error(`--group is ${JSON.stringify(group)}: it must be one of ${names}`);

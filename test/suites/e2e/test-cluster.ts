@@ -22,7 +22,7 @@ export class TestCluster {
       program: CLUSTER_SCRIPT,
       args: ["up", "3"],
       timeoutMs: 60 * 60_000,
-      environment: storeCommand === null ? {} : { CLUSTER_STORE: storeCommand },
+      environment: { CLUSTER_OWNER: `${process.pid}`, CLUSTER_STORE: storeCommand ?? "" },
     });
     const down = async (): Promise<void> => void (await this.#call(["down"], 300_000));
     if (code !== 0) {

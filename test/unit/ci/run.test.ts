@@ -4,6 +4,7 @@ import { summarize } from "../../ci/results.ts";
 import { Run } from "../../ci/run.ts";
 import type { Stage, Step } from "../../ci/table.ts";
 import { TOOLS, type Tool } from "../../ci/tools.ts";
+import { eventually } from "../../support/eventually.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 
 function step(name: string, command: string, ...needs: Step["needs"]): Step {
@@ -66,21 +67,32 @@ describe("a run", () => {
     });
   });
 
-  it("names what was skipped, and fails for a skip that an installation would avoid", async () => {
+  it("names what was skipped, and fails for a skip without an accepted reason", async () => {
     const result = await run([
       stage([
-        step("scripts", "echo 'SKIPPED a.test.ts > plays (needs some scripts)'"),
-        step("chart", "echo 'SKIPPED b.test.ts > the chart (needs helm) > installs' >&2"),
+        step("scripts", "echo 'SKIPPED a.test.ts > plays (needs Node.js 22)'"),
+        step(
+          "chart",
+          "echo 'SKIPPED b.test.ts > the chart (needs helm) > installs' >&2; echo '== gitops: SKIPPED: no argocd'",
+        ),
       ]),
     ]);
     const summary = summarize(result.results, 1);
 
     expect(failuresOf(result)).toEqual({
       scripts: null,
-      chart: "it skipped tests for lack of helm",
+      chart: "it skipped 2 of the tests that it must run",
     });
-    expect(summary).toContain("scripts: SKIPPED a.test.ts > plays (needs some scripts)");
-    expect(summary.split("\n").at(-1)).toBe("1 passed, 1 failed, 2 skipped");
+    expect(summary).toContain("scripts: SKIPPED a.test.ts > plays (needs Node.js 22)");
+    expect(summary.split("\n").at(-1)).toBe("1 passed, 1 failed, 3 skipped");
+  });
+
+  it("kills what a step leaves behind", async () => {
+    const result = await run([stage([step("leaves", "sleep 3600 >/dev/null 2>&1 & echo $!")])]);
+    const pid = Number(result.results.at(-1)?.tail);
+
+    expect(pid).toBeGreaterThan(0);
+    await eventually(() => expect(() => process.kill(pid, 0)).toThrow("ESRCH"));
   });
 
   it("ends the running step when it is interrupted, and starts no other", async () => {
