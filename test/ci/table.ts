@@ -75,7 +75,7 @@ export const GATE: readonly Stage[] = [
   essential(step("npm test", 3, README_TEST, "go", "kubernetes", "openssl")),
   stage(
     // The tests wait for much of their time, so two workers would leave the cores idle.
-    [step("integration tests", 11, `VITEST_MAX_WORKERS=3 ${npm("test:rest")}`, ...FOR_TESTS)],
+    [step("integration tests", 13, `VITEST_MAX_WORKERS=3 ${npm("test:rest")}`, ...FOR_TESTS)],
     [step("workflows", 1, "actionlint -shellcheck= -pyflakes=", "go", "actionlint")],
   ),
   stage(
@@ -88,8 +88,8 @@ export const GATE: readonly Stage[] = [
   stage(
     [step("Kubernetes", 12, npm("e2e --smoke"), ...FOR_SCENARIOS)],
     [
-      step(CHECKS, 4, idle("check"), "kubernetes"),
-      step("simulator", 6, idle("sim --every-profile --seeds 1..40 --jobs 1")),
+      step(CHECKS, 2, idle("check"), "kubernetes"),
+      step("simulator", 4, idle("sim --every-profile --seeds 1..40 --jobs 1")),
     ],
   ),
 ];
