@@ -2,6 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
+import { CLUSTER_SCRIPT } from "../../scripts/tools.mjs";
 import { errorCode } from "../../src/utils/thrown.ts";
 import { describeResult, isSkip, type StepResult, whyNotComplete } from "./results.ts";
 import type { Stage, Step } from "./table.ts";
@@ -101,7 +102,7 @@ export class Run {
     const result = await this.#execute(job, print);
     if (needs.includes("cluster")) {
       // The cluster is outside the step's process group, so a killed step leaves it behind.
-      spawnSync("test/cluster/cluster", ["reap"], { stdio: "inherit" });
+      spawnSync(CLUSTER_SCRIPT, ["reap"], { stdio: "inherit" });
     }
     const failure =
       result.failure ?? (this.#options.isStrict ? whyNotComplete(result.skips) : null);

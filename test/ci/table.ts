@@ -75,7 +75,7 @@ export const GATE: readonly Stage[] = [
   essential(step("npm test", 3, README_TEST, "go", "kubernetes", "openssl")),
   stage(
     // The tests wait for much of their time, so two workers would leave the cores idle.
-    [step("integration tests", 13, `VITEST_MAX_WORKERS=3 ${npm("test:rest")}`, ...FOR_TESTS)],
+    [step("integration tests", 14, `VITEST_MAX_WORKERS=3 ${npm("test:rest")}`, ...FOR_TESTS)],
     [step("workflows", 1, "actionlint -shellcheck= -pyflakes=", "go", "actionlint")],
   ),
   stage(
