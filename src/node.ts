@@ -26,6 +26,7 @@ import { EMPTY_BYTES, type EntryId, type LogIndex, type NodeId } from "./raft/in
 import { StorageError } from "./storage/types.ts";
 import type { SnapshotTransfer, TransportReceiver } from "./transport/types.ts";
 import { assert } from "./utils/assert.ts";
+import { yieldToIo } from "./utils/clock.ts";
 import { toError } from "./utils/thrown.ts";
 
 /** The default timeout of `addPeer(nodeId, address)`, which includes sending a snapshot. */
@@ -126,7 +127,8 @@ export class RaftNode {
 
   /**
    * Performs a linearizable read by ReadIndex: resolves when the state machine has applied
-   * everything that was committed before the call. The default timeout is 10 seconds.
+   * everything that was committed before the call, and may be read. The default timeout is 10
+   * seconds.
    *
    * @throws RaftError NOT_LEADER if no leader was confirmed before the deadline, PROPOSAL_DROPPED
    * (expired: this node is behind with applying; queueFull, cancelled; with `failsFast` also
@@ -142,7 +144,43 @@ export class RaftNode {
       failsFast: options.failsFast,
     });
     this.#parts.router.readOpened();
-    return await readPoint;
+    const index = await readPoint;
+    if (this.#parts.queries !== null) {
+      this.#checkRunning();
+      const { deadlineMs, signal, failsFast } = options;
+      this.#leaveSoon(await this.#parts.queries.enter({ deadlineMs, signal, failsFast }));
+    }
+    return index;
+  }
+
+  /**
+   * Runs a query of the state machine between two batches. It sees what this member has applied, so
+   * call `read` first for a linearizable result.
+   *
+   * @throws RaftError PROPOSAL_DROPPED (cancelled) | STOPPED; the errors of the state machine.
+   */
+  async query(
+    ...args: Parameters<RaftNodeDependencies["stateMachine"]["query"]>
+  ): Promise<Uint8Array> {
+    const { stateMachine } = this.#dependencies;
+    if (this.#parts.queries === null) {
+      return await stateMachine.query(...args);
+    }
+    const [, { signal }] = args;
+    this.#checkRunning();
+    signal.throwIfAborted();
+    const reader = await this.#parts.queries.enter({ deadlineMs: Infinity, signal });
+    // A query of the node's store has a view, which later batches do not change.
+    if (stateMachine.keepsOwnStore !== true) {
+      this.#leaveSoon(reader);
+    }
+    using _reader = reader;
+    return await stateMachine.query(...args);
+  }
+
+  /** Lets the next batch begin once a reader's caller has run up to its first real wait. */
+  #leaveSoon(reader: Disposable): void {
+    void (this.#dependencies.yieldToIo ?? yieldToIo)().then(() => reader[Symbol.dispose]());
   }
 
   /**
@@ -455,6 +493,7 @@ export class RaftNode {
     this.#fatal = cause;
     this.#parts.proposals.stop(cause);
     this.#parts.reads.stop(cause);
+    this.#parts.queries?.stop(cause);
     this.#parts.transfers.stop(cause);
     this.#parts.jointExits.stop(cause);
     this.#parts.loopTasks.stop(cause);

@@ -13,6 +13,7 @@ export type ServedNode = Pick<
   | "position"
   | "leadership"
   | "appliedState"
+  | "query"
   | "addLearner"
   | "transferLeadership"
   | "compactLog"
@@ -32,10 +33,11 @@ export type ServedNode = Pick<
  */
 export function servedNodeOf(node: RaftNode): ServedNode {
   return {
-    propose: (data, { deadlineMs, signal, client, failsFast = true }) =>
-      node.propose(data, { deadlineMs, signal, client, failsFast }),
+    propose: (data, { deadlineMs, signal, client, failsFast = true, onLateResult }) =>
+      node.propose(data, { deadlineMs, signal, client, failsFast, onLateResult }),
     read: ({ deadlineMs, signal, failsFast = true }) =>
       node.read({ deadlineMs, signal, failsFast }),
+    query: (request, options) => node.query(request, options),
     status: () => node.status(),
     position: () => node.position(),
     leadership: () => node.leadership(),

@@ -27,6 +27,7 @@ import { updateMemberBook } from "./members/member-book.ts";
 import type { OutgoingSnapshots } from "./snapshots/outgoing-snapshots.ts";
 import type { PeerDirectory } from "./members/peer-directory.ts";
 import type { AppliedEntry } from "./requests/proposals.ts";
+import type { QueryGate } from "./requests/query-gate.ts";
 import { isPersistEmpty, type OutboundMessage, type RaftOutput } from "./raft-output.ts";
 import { LateCommits } from "./leadership/late-commits.ts";
 import type { LogSync } from "./leadership/slow-disk-handover.ts";
@@ -59,6 +60,8 @@ export interface OutputProcessorDependencies {
    * that index can be read.
    */
   readonly marks?: Pick<StateMarks, "next" | "applied">;
+  /** This is null for a state machine that may be read during a batch. */
+  readonly queries?: Pick<QueryGate, "close" | "open"> | null;
   readonly whyUntrusted?: (() => Error | null) | undefined;
   readonly applyWatch?: ApplyWatch | undefined;
   readonly onLogSynced?: (sync: LogSync) => void;
@@ -240,8 +243,12 @@ export class OutputProcessor {
   }
 
   async #applyEntries(committed: readonly Entry[]): Promise<void> {
-    const { clock, marks } = this.#dependencies;
+    const { clock, marks, queries } = this.#dependencies;
     for (let rest = committed; rest[0] !== undefined; ) {
+      const reading = queries?.close() ?? null;
+      if (reading !== null) {
+        await reading;
+      }
       const firstIndex = rest[0].index;
       const lastIndex = firstIndex <= this.#singlyThrough ? firstIndex : (marks?.next ?? Infinity);
       const offered = firstOf(rest, lastIndex - firstIndex + 1);
@@ -258,6 +265,7 @@ export class OutputProcessor {
       const entries = next === undefined ? offered : firstOf(offered, next.index - firstIndex);
       await this.#writeSlice({ entries, commands, results, stateWrites, startMs });
       marks?.applied(firstIndex + entries.length - 1);
+      queries?.open();
       rest = rest.slice(entries.length);
     }
   }

@@ -15,6 +15,7 @@ import { PeerDirectory } from "../core/members/peer-directory.ts";
 import { Proposals } from "../core/requests/proposals.ts";
 import { RaftCore } from "../core/raft-core.ts";
 import { EarlyReads } from "../core/requests/early-reads.ts";
+import { QueryGate } from "../core/requests/query-gate.ts";
 import { Reads } from "../core/requests/reads.ts";
 import { drawStartNonce } from "../core/requests/request-id.ts";
 import { ServingWatch } from "../core/serving-watch.ts";
@@ -71,6 +72,8 @@ export interface NodeParts {
   readonly loopTasks: LoopTasks;
   readonly marks: StateMarks;
   readonly serving: ServingWatch;
+  /** This is null for a state machine that may be read during a batch. */
+  readonly queries: QueryGate | null;
   readonly router: MessageRouter;
 }
 
@@ -155,6 +158,10 @@ export function createNodeParts(
     },
   );
   const marks = new StateMarks();
+  const queries =
+    stateMachine.readsFromViews === true
+      ? null
+      : new QueryGate({ deadlines: requests.deadlines, clock });
   const serving: ServingWatch = new ServingWatch(
     { ...config, tickMs: options.tickMs },
     {
@@ -163,10 +170,12 @@ export function createNodeParts(
       storage,
       diskTime: metrics.diskTime,
       peerRefusal: () => peers.refusal,
+      anyPeerServes: () => transport.anyPeerServes?.() === true,
       onRefusing: () => {
         const refusal = serving.createRefusal();
         proposals.failFast(refusal);
         reads.failFast(refusal);
+        queries?.failFast(refusal);
       },
       logger,
     },
@@ -188,6 +197,7 @@ export function createNodeParts(
   const processor = new OutputProcessor({
     onLogSynced: (sync) => slowDisk.synced(sync),
     marks,
+    queries,
     whyUntrusted: dependencies.whyUntrusted,
     applyWatch: dependencies.applyWatch,
     storage,
@@ -268,6 +278,7 @@ export function createNodeParts(
     compactor,
     marks,
     serving,
+    queries,
     leadership,
     router,
   };

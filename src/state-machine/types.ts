@@ -156,6 +156,11 @@ export interface StateMachine {
    */
   readonly keepsOwnStore?: boolean;
   /**
+   * True if `query` gives right results even during a batch, because it reads only views of the
+   * store. Reads then need not wait for batches.
+   */
+  readonly readsFromViews?: boolean;
+  /**
    * Lets the cluster agree on which version of the state machine's code interprets commands. Omit
    * it if the meaning of a command never changes.
    */
@@ -212,7 +217,11 @@ export interface StateMachine {
    * this method, and for your own state machines, the version is 1.
    */
   formatVersionOf?(data: Uint8Array): number;
-  /** Answers a read from the applied state, without using the log. */
+  /**
+   * Answers a read from the applied state, without using the log. It begins between two batches.
+   * With `keepsOwnStore`, the next batch waits for it for up to 100 ms, so a query that may take
+   * longer must first take a snapshot of its store.
+   */
   query(
     request: Uint8Array,
     options: QueryOrigin & { readonly signal: AbortSignal },

@@ -24,7 +24,7 @@ export function fakeAccess(parts: FakeAccessParts): NodeAccess {
   const { node = {}, kv = null, stateMachine = kv, leases = {}, transport = {} } = parts;
   const { application = null } = parts;
   const running = {
-    node: withAppliedState(node),
+    node: withQuery(withAppliedState(node), stateMachine),
     stateMachine,
     kv,
     leases,
@@ -39,6 +39,12 @@ function withAppliedState(node: Partial<ServedNode>): Partial<ServedNode> {
   return status === undefined || "appliedState" in node
     ? node
     : { ...node, appliedState: () => status(), leadership: () => status() };
+}
+
+function withQuery(node: Partial<ServedNode>, machine: FakeAccessParts["stateMachine"] | null) {
+  const query: ServedNode["query"] = async (...args) =>
+    await (machine as RunningNode["stateMachine"]).query(...args);
+  return "query" in node ? node : Object.assign(node, { query });
 }
 
 /** Throws the error in place of the node for as long as there is one. */

@@ -24,6 +24,7 @@ import { NEVER_MS, text, TICK_MS, nextIteration } from "./node-harness.ts";
 export const FOREVER: { readonly deadlineMs: number } = { deadlineMs: NEVER_MS };
 
 export interface ClusterMember {
+  readonly stateMachine: CheckedStateMachine;
   readonly node: RaftNode;
   readonly storage: MemoryStorage;
   readonly disk: MemoryDisk;
@@ -109,6 +110,10 @@ export class MemoryCluster {
     const transport = new OpenTransport(
       this.network.createTransport(address, formatVersion === undefined ? {} : { formatVersion }),
     );
+    const stateMachine = new CheckedStateMachine(
+      () => storage.appliedIndex(),
+      () => storage.stateView(),
+    );
     const node = new RaftNode(
       {
         nodeId,
@@ -122,10 +127,7 @@ export class MemoryCluster {
       },
       {
         storage,
-        stateMachine: new CheckedStateMachine(
-          () => storage.appliedIndex(),
-          () => storage.stateView(),
-        ),
+        stateMachine,
         transport,
         clock: this.clock,
         random: (bound) => {
@@ -137,7 +139,7 @@ export class MemoryCluster {
       },
     );
     node.run().catch(() => undefined);
-    const member = { node, storage, disk, registry, transport };
+    const member = { node, stateMachine, storage, disk, registry, transport };
     this.members.set(nodeId, member);
     return member;
   }

@@ -300,7 +300,7 @@ async function query(
       checkAnonymousAccess(() => decodeKvQuery(request.data), context, kv);
     }
     context.trace?.enter("reading");
-    const result = await stateMachine.query(
+    const result = await node.query(
       request.data,
       kv === null ? { signal: limit.signal, caller: nameOfCaller(context.caller) } : limit,
     );

@@ -113,7 +113,7 @@ export class Member {
     { timeoutMs = REQUEST_MS_MAX }: { readonly timeoutMs?: number } = {},
   ): Promise<unknown> {
     await this.node.read({ deadlineMs: performance.now() + timeoutMs });
-    const answer = await this.stateMachine.query(encodeJson(request), {
+    const answer = await this.node.query(encodeJson(request), {
       signal: timeoutMs < Infinity ? AbortSignal.timeout(timeoutMs) : new AbortController().signal,
     });
     return decodeJson(answer)?.value;

@@ -99,6 +99,7 @@ export interface ValueRepairs {
  * different result.
  */
 export class KvStateMachine implements StateMachine {
+  readonly readsFromViews = true;
   readonly repairs: ValueRepairs | null;
   /** The users and roles. Only this state machine may change them. */
   readonly auth: AuthTable;

@@ -78,6 +78,7 @@ export function rowStateMachine(
 }
 
 class RowStateMachine implements StateMachine {
+  readonly readsFromViews = true;
   readonly rulesVersions: RulesVersions;
   readonly rowInspection: RowInspection;
   readonly #rules: StampedRowRules;

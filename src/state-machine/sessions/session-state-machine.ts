@@ -100,6 +100,10 @@ export class SessionStateMachine implements StateMachine {
     this.#load();
   }
 
+  get readsFromViews(): boolean {
+    return this.#inner.readsFromViews === true;
+  }
+
   async apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]> {
     assert(
       this.#pending === null,
