@@ -118,6 +118,7 @@ export class RaftNode {
       deadlineMs: options.deadlineMs,
       signal: options.signal,
       failsFast: options.failsFast,
+      onLateResult: options.onLateResult,
     });
     this.#parts.router.wake();
     const { index, term, result } = await proposal.answer;

@@ -1,4 +1,5 @@
 import { RaftError } from "../core/errors.ts";
+import type { RequestOptions } from "../core/requests/node-requests.ts";
 import type { etcdserverpb } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { whyNotPropose } from "../state-machine/kv/commands/admission.ts";
@@ -31,7 +32,7 @@ export interface ProposedCommand {
   readonly result: KvResult;
 }
 
-export interface ProposalCall {
+export interface ProposalCall extends Pick<RequestOptions, "failsFast" | "onLateResult"> {
   readonly deadlineMs: number;
   /** The caller whose permissions every member checks, or null while authentication is off. */
   readonly caller: Caller | null;
@@ -51,7 +52,7 @@ export interface ProposalCall {
  */
 export async function proposeCommand(
   command: KvCommand,
-  { deadlineMs, caller, peer, trace }: ProposalCall,
+  { deadlineMs, caller, peer, trace, failsFast, onLateResult }: ProposalCall,
   dependencies: {
     readonly node: Pick<ServedNode, "propose" | "position">;
     readonly headers: ResponseHeaders;
@@ -66,7 +67,7 @@ export async function proposeCommand(
     try {
       // The client's abort signal is deliberately not passed to Raft, so cancelling the gRPC call
       // does not withdraw the proposal.
-      outcome = await node.propose(data, { deadlineMs, client: peer });
+      outcome = await node.propose(data, { deadlineMs, client: peer, failsFast, onLateResult });
     } catch (error) {
       if (attempt >= ATTEMPTS_MAX || !hasLostItsPlace(error)) {
         auditFailure(audited, error);

@@ -29,9 +29,9 @@ export const LEADER_ADDRESS_TRAILER = "raft-leader-address";
 
 /**
  * Trailing metadata that says that nothing was written or will be, and that a retry may succeed. It
- * is sent with every UNAVAILABLE that this server returns, and when too many proposals are pending.
- * A connection that breaks after a request also ends with UNAVAILABLE, but without this trailer. So
- * a client that sees the trailer may safely send the write to another member.
+ * is sent with UNAVAILABLE, and when too many proposals are pending. It is missing if the
+ * connection breaks, or if a call of several steps has already written (`afterWrite`). So a client
+ * that sees the trailer may safely send the write to another member.
  */
 export const NOT_DONE_TRAILER = "raft-not-done";
 
@@ -109,10 +109,24 @@ export function refusalError(refused: Extract<CommandResult, { kind: "rejected" 
  */
 export function toRpcError(error: unknown, dialect: ErrorDialect): RpcError {
   const converted = convert(error, dialect);
-  const { code, message, trailers, cause } = converted;
-  return code === RPC_CODE.UNAVAILABLE
+  const { code, message, trailers, cause, mayHaveWritten } = converted;
+  return code === RPC_CODE.UNAVAILABLE && !mayHaveWritten
     ? new RpcError(code, message, { cause, trailers: { ...trailers, [NOT_DONE_TRAILER]: "true" } })
     : converted;
+}
+
+/**
+ * Returns the status for a call that has failed after one of its steps wrote something. It keeps
+ * its code and text, so that clients still repeat the call elsewhere, and must therefore be used
+ * only if that is harmless. But it no longer says that nothing was done.
+ */
+export function afterWrite(error: unknown, dialect: ErrorDialect): RpcError {
+  const { code, message, trailers, cause } = convert(error, dialect);
+  if (message === EXPIRED_TEXT) {
+    return new RpcError(RPC_CODE.UNKNOWN, OUTCOME_UNKNOWN_TEXT, { cause });
+  }
+  const { [NOT_DONE_TRAILER]: _notDone, ...others } = trailers;
+  return new RpcError(code, message, { cause, trailers: others, mayHaveWritten: true });
 }
 
 /**

@@ -54,11 +54,16 @@ export class RpcError extends Error {
   readonly code: RpcCode;
   /** Trailing metadata, for programs to read. */
   readonly trailers: Readonly<Record<string, string>>;
+  /** True if the call may have written something, so that its status must not deny that. */
+  readonly mayHaveWritten: boolean;
 
   constructor(
     code: RpcCode,
     message: string,
-    options?: ErrorOptions & { readonly trailers?: Readonly<Record<string, string>> },
+    options?: ErrorOptions & {
+      readonly trailers?: Readonly<Record<string, string>>;
+      readonly mayHaveWritten?: boolean;
+    },
   ) {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
@@ -66,6 +71,7 @@ export class RpcError extends Error {
     Error.stackTraceLimit = stackTraceLimit;
     this.code = code;
     this.trailers = options?.trailers ?? {};
+    this.mayHaveWritten = options?.mayHaveWritten === true;
   }
 }
 

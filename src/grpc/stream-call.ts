@@ -283,7 +283,7 @@ export class StreamCall extends Http2Call {
     this.#takingLimit?.[Symbol.dispose]();
     this.#takingLimit = null;
     if (this.#isGivenUp) {
-      throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
+      throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping", { mayHaveWritten: true });
     }
     this.#checkNotClosed();
   }

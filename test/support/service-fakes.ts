@@ -3,7 +3,7 @@ import type { FairBudgetDependencies } from "../../src/fairness/fair-budget.ts";
 import { createParty, type Party } from "../../src/fairness/party.ts";
 import { toInternalError } from "../../src/grpc/rpc-error.ts";
 import type { RpcContext, RpcService } from "../../src/grpc/rpc.ts";
-import type { NodeStatus, ProposalResult } from "../../src/node.ts";
+import type { NodeStatus } from "../../src/node.ts";
 import type { NodeTlsStatus } from "../../src/tls/node-tls.ts";
 import { type Identity, INITIAL_POLICY } from "../../src/tls/policy.ts";
 import type { Caller } from "../../src/model/caller.ts";
@@ -209,17 +209,18 @@ export interface FakeNode extends Pick<ServedNode, "propose" | "read" | "status"
 
 /** A node that answers by the given functions and notes what it was asked. */
 export function fakeNode(behaviour: {
-  readonly propose?: (data: Uint8Array) => Promise<ProposalResult>;
+  readonly propose?: ServedNode["propose"];
   readonly read?: () => Promise<number>;
 }): FakeNode {
   const node: FakeNode = {
     proposed: [],
     clients: [],
     reads: 0,
-    propose: async (data, { deadlineMs, client }) => {
+    propose: async (data, options) => {
+      const { deadlineMs, client } = options;
       node.clients.push(client);
       node.proposed.push({ data, deadlineMs });
-      return await (behaviour.propose?.(data) ??
+      return await (behaviour.propose?.(data, options) ??
         Promise.resolve({ index: 5, term: 4, result: { kind: "applied", result: data } }));
     },
     read: async () => {

@@ -1,17 +1,17 @@
 import { Buffer } from "node:buffer";
 import type { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { CLUSTER } from "../../model/caller.ts";
 import { toByteString } from "../../state-machine/bytes.ts";
+import { decodeKvResult } from "../../state-machine/kv/commands/command.ts";
 import type {
   KvCommand,
   KvCompare,
-  KvDeleteRangeCommand,
-  KvPutCommand,
   KvTxnOperation,
+  KvTxnResult,
   LeaseId,
 } from "../../state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
+import type { CommandResult } from "../../state-machine/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { checkRead, checkWrite } from "../auth/key-rights.ts";
 import { grantLease } from "../lease/grant-lease.ts";
@@ -24,16 +24,19 @@ import {
 } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
+import { afterWrite } from "../status.ts";
 import { translationOf } from "../tenants/key-translation.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
 import { keyOnly } from "../watch/watch-index.ts";
+import { deletionOf, hasRevision, putWith } from "./queue-commands.ts";
 import {
   type QueueDependencies,
   QueueReader,
   queueRange,
   type ReadingCall,
 } from "./queue-reader.ts";
+import { Withdrawals } from "./withdrawals.ts";
 
 const EMPTY = new Uint8Array(0);
 /**
@@ -51,6 +54,8 @@ export interface QueueCall
   extends ReadingCall,
     Pick<ProposalCall, "deadlineMs" | "peer" | "trace"> {}
 
+type LateResult = ProposalCall["onLateResult"];
+
 type Watcher = Pick<QueueCall, "caller" | "party">;
 type Header = etcdserverpb.ResponseHeader.$Shape;
 
@@ -60,6 +65,13 @@ export interface QueueEntry {
   /** The key's creation revision, which determines its position in the queue. */
   readonly revision: number;
   readonly lease: LeaseId;
+}
+
+/** What a Lock or Campaign call asks for. */
+interface Candidate {
+  readonly name: Uint8Array;
+  readonly lease: LeaseId;
+  readonly value: Uint8Array | null;
 }
 
 /** The entry of a call that has put its key. */
@@ -84,10 +96,12 @@ export class LeaseQueue {
   readonly #options: QueueOptions;
   readonly #dependencies: QueueDependencies;
   readonly #headers = new ResponseHeaders();
+  readonly #withdrawals: Withdrawals;
 
   constructor(options: QueueOptions, dependencies: QueueDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
+    this.#withdrawals = new Withdrawals(options, dependencies);
   }
 
   /**
@@ -99,23 +113,25 @@ export class LeaseQueue {
    * reason.
    */
   async acquire(
-    request: {
-      readonly name: Uint8Array;
-      readonly lease: LeaseId;
-      readonly value: Uint8Array | null;
-    },
+    request: Candidate,
     { call, gone }: { readonly call: QueueCall; readonly gone: string },
   ): Promise<JoinedEntry & { readonly firstHeader: Header }> {
-    const { name, value } = request;
-    const range = queueRange(name);
-    const waitsFor = { type: "range", request: range } as const;
+    const waitsFor = { type: "range", request: queueRange(request.name) } as const;
     await this.#check({ type: "txn", compares: [], success: [waitsFor], failure: [] }, call);
-    const lease = await this.leaseFor(request.lease, call);
+    return await this.withLease(request.lease, call, (lease) =>
+      this.#joinAndWait({ ...request, lease }, { call, gone }),
+    );
+  }
+
+  async #joinAndWait(
+    { name, lease, value }: Candidate,
+    { call, gone }: { readonly call: QueueCall; readonly gone: string },
+  ): Promise<JoinedEntry & { readonly firstHeader: Header }> {
     const shownLease = translationOf(call).lease(lease);
-    const key = Buffer.concat([range.key, Buffer.from(shownLease.toString(16))]);
+    const key = Buffer.concat([queueRange(name).key, Buffer.from(shownLease.toString(16))]);
     using reader = new QueueReader({ name, key }, call, this.#dependencies);
     reader.throwIfRefused();
-    const entry = await this.#join({ key, lease, value }, call);
+    const entry = await this.#join({ name, key, lease, value }, call);
     let wasBehind = false;
     try {
       for (let hasWaited = false; ; hasWaited = true) {
@@ -133,16 +149,17 @@ export class LeaseQueue {
         await reader.wait();
       }
     } catch (error) {
-      // If the deletion fails too, the key disappears when its lease ends.
-      await Promise.allSettled([this.#withdraw({ ...entry, name, wasBehind }, call)]);
-      throw error;
+      const { peer, trace } = call;
+      await this.#withdrawals.withdraw({ ...entry, name, wasBehind }, { peer, trace });
+      throw afterWrite(error, "etcd");
     }
   }
 
   async #join(
-    { key, lease, value }: Pick<QueueEntry, "key" | "lease"> & { value: Uint8Array | null },
+    { name, key, lease, value }: Candidate & Pick<QueueEntry, "key">,
     call: QueueCall,
   ): Promise<JoinedEntry> {
+    const onLateResult = this.#withdrawIfLate({ name, key }, call.peer);
     const read = { ...KV_RANGE_DEFAULTS, key, keysOnly: true };
     const putAndRead = [putWith({ key, lease, value }), { type: "range", request: read }] as const;
     // Only a key that exists can keep its value. A value is sent only once, since it may be large.
@@ -153,14 +170,27 @@ export class LeaseQueue {
             success: [putWith({ key, lease, value: EMPTY })],
             failure: putAndRead,
             call,
+            onLateResult,
           }
-        : { compares: [], success: putAndRead, failure: [], call },
+        : { compares: [], success: putAndRead, failure: [], call, onLateResult },
     );
-    const [put, got] = results;
-    assert(put?.type === "put", "joining a queue puts a key");
-    const record = got?.type === "range" ? got.range.kvs[0] : undefined;
-    const revision = record?.createRevision ?? put.revision;
-    return { key, lease, revision, joinedAt: put.revision, header };
+    return { key, lease, ...joinedBy(results), header };
+  }
+
+  /**
+   * Returns what to do if a call has failed without knowing its put's outcome, and the put lands.
+   */
+  #withdrawIfLate(
+    queued: { readonly name: Uint8Array; readonly key: Uint8Array },
+    peer: string,
+  ): (late: CommandResult) => void {
+    return (late) => {
+      const result = late.kind === "applied" ? decodeKvResult(late.result) : null;
+      if (result?.type === "txn") {
+        const entry = { ...queued, ...joinedBy(result.results), wasBehind: false };
+        void this.#withdrawals.withdraw(entry, { peer });
+      }
+    };
   }
 
   /**
@@ -190,47 +220,26 @@ export class LeaseQueue {
   }
 
   /**
-   * Deletes the key of a call that has failed, so that it does not block others. The call may have
-   * ended, so the deletion has its own deadline. It runs with the cluster's root permissions,
-   * because the caller may have lost its own meanwhile.
+   * Calls `use` with `lease`, or with a new lease if `lease` is 0. The new id is given as it is
+   * stored, which differs from the id that a tenant sees.
    */
-  async #withdraw(
-    entry: JoinedEntry & { readonly name: Uint8Array; readonly wasBehind: boolean },
-    { party, peer, trace }: QueueCall,
-  ): Promise<void> {
-    const { name, key, revision, joinedAt, wasBehind } = entry;
-    const { machine } = runningKv(this.#dependencies.access);
-    const { signal } = new AbortController();
-    // An earlier call may hold the lock with a key that existed, unless another was ahead of it.
-    if (joinedAt !== revision && !wasBehind) {
-      const older = { ...queueRange(name), maxCreateRevision: revision - 1, limit: 1 };
-      const ahead = await machine.rangeInTurns(older, { signal });
-      if (ahead.kind === "rejected" || ahead.kvs.length === 0) {
-        return;
-      }
-    }
-    const caller = machine.auth.state.mode === "Off" ? null : CLUSTER;
-    await this.#txn({
-      compares: [hasRevision(key, "mod", joinedAt)],
-      success: [deletionOf(key)],
-      failure: [],
-      call: { deadlineMs: Number.POSITIVE_INFINITY, signal, caller, party, peer, trace },
-    });
-  }
-
-  /**
-   * Returns `lease` unchanged, or grants a new lease if `lease` is 0. The new id is returned as it
-   * is stored, which differs from the id that a tenant sees.
-   */
-  async leaseFor(lease: LeaseId, call: QueueCall): Promise<LeaseId> {
+  async withLease<Result>(
+    lease: LeaseId,
+    call: QueueCall,
+    use: (lease: LeaseId) => Promise<Result>,
+  ): Promise<Result> {
     if (lease !== 0) {
-      return lease;
+      return await use(lease);
     }
     const { id } = await grantLease({ id: 0, ttl: TTL }, this.#limit(call), {
       ...runningKv(this.#dependencies.access),
       headers: this.#headers,
     });
-    return translationOf(call).lease(id);
+    try {
+      return await use(translationOf(call).lease(id));
+    } catch (error) {
+      throw afterWrite(error, "etcd");
+    }
   }
 
   /**
@@ -323,22 +332,27 @@ export class LeaseQueue {
     readonly success: readonly KvTxnOperation[];
     readonly failure: readonly KvTxnOperation[];
     readonly call: QueueCall;
+    readonly onLateResult?: LateResult;
   }) {
-    const { compares, success, failure, call } = request;
+    const { compares, success, failure, call, onLateResult } = request;
     const command = { type: "txn", compares, success, failure } as const;
-    const { header, result } = await this.#propose(command, call);
+    const { header, result } = await this.#propose(command, call, onLateResult);
     assert(result.type === "txn", "a transaction is answered as one");
     return { header, succeeded: result.succeeded, results: result.results };
   }
 
-  async #propose(command: KvCommand, call: QueueCall): Promise<ProposedCommand> {
+  async #propose(
+    command: KvCommand,
+    call: QueueCall,
+    onLateResult?: LateResult,
+  ): Promise<ProposedCommand> {
     await this.#check(command, call);
     const { node, machine } = runningKv(this.#dependencies.access);
-    return await proposeWrite(command, this.#limit(call), {
-      node,
-      machine,
-      headers: this.#headers,
-    });
+    return await proposeWrite(
+      command,
+      { ...this.#limit(call), onLateResult },
+      { node, machine, headers: this.#headers },
+    );
   }
 
   async #check(command: KvCommand, call: QueueCall): Promise<void> {
@@ -364,20 +378,10 @@ export function storedRequest(
   return { name: translation.storedName(name), lease: translation.lease(lease) };
 }
 
-/** Compares a key's creation or modification revision. A key that does not exist has 0. */
-function hasRevision(key: Uint8Array, target: "create" | "mod", number: number): KvCompare {
-  return { key, rangeEnd: EMPTY, result: "equal", operand: { target, number } };
-}
-
-/** Returns a put, which keeps the key's value if `value` is null. */
-function putWith(
-  put: Pick<KvPutCommand, "key" | "lease"> & { readonly value: Uint8Array | null },
-): KvPutCommand {
-  const { key, lease, value } = put;
-  const flags = { prevKv: false, ignoreValue: value === null, ignoreLease: false };
-  return { type: "put", key, lease, value: value ?? EMPTY, ...flags };
-}
-
-function deletionOf(key: Uint8Array): KvDeleteRangeCommand {
-  return { type: "deleteRange", key, rangeEnd: EMPTY, prevKv: false };
+/** Returns what the transaction with which a call joins a queue has written. */
+function joinedBy(results: KvTxnResult["results"]): Pick<JoinedEntry, "revision" | "joinedAt"> {
+  const [put, got] = results;
+  assert(put?.type === "put", "joining a queue puts a key");
+  const record = got?.type === "range" ? got.range.kvs[0] : undefined;
+  return { revision: record?.createRevision ?? put.revision, joinedAt: put.revision };
 }

@@ -33,7 +33,7 @@ const QUEUES = new WeakMap<KvStateMachine, Map<string, SharedQueue>>();
 
 export interface QueueDependencies {
   readonly access: NodeAccess;
-  readonly clock: Pick<Clock, "now" | "every">;
+  readonly clock: Pick<Clock, "now" | "every" | "after">;
   readonly hubs: Pick<WatchHubs, "of">;
   readonly meters: Pick<UserMeters, "of">;
 }
@@ -178,9 +178,9 @@ export class QueueReader implements Disposable {
   /** Resolves when the call should `check` and look at the queue again. */
   async wait(): Promise<void> {
     // If the others go on without this member, the call would miss the lock and block the queue.
-    // Without a leader, the whole queue may be standing still, so the call keeps waiting.
-    const { leader, serving } = runningKv(this.#dependencies.access).node.status();
-    if (serving.kind === "refusing" && leader !== null) {
+    // Otherwise the whole queue may be standing still, so the call keeps waiting.
+    const { serving } = runningKv(this.#dependencies.access).node.status();
+    if (serving.kind === "refusing" && serving.othersServe === true) {
       throw new RefusalError(serving.reason, "cannotServe");
     }
     if (this.#shared === null) {

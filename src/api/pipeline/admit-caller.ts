@@ -43,7 +43,7 @@ function followMode({ setting }: MemberAuth, whyNot: () => RpcError | null): Vis
         const refusal = whyNot();
         if (refusal !== null) {
           const sentence = `the authentication mode has changed, and ${refusal.message}`;
-          throw new RpcError(RPC_CODE.UNAVAILABLE, sentence);
+          throw new RpcError(RPC_CODE.UNAVAILABLE, sentence, { mayHaveWritten: true });
         }
         checked = setting.mode;
       }

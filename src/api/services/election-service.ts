@@ -96,8 +96,9 @@ class ElectionService {
     const entry = toQueueEntry(leader, context);
     // The creation revision 0 would match a key that does not exist, and create it.
     if (entry.revision > 0) {
-      const lease = await this.#queue.leaseFor(entry.lease, context);
-      const header = await this.#queue.replace({ ...entry, lease }, { value, call: context });
+      const header = await this.#queue.withLease(entry.lease, context, (lease) =>
+        this.#queue.replace({ ...entry, lease }, { value, call: context }),
+      );
       if (header !== null) {
         return { header };
       }

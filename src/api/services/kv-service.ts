@@ -11,6 +11,7 @@ import {
   streamMethod,
   unaryMethod,
 } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { UntilStopped } from "../../grpc/until-stopped.ts";
 import { whyNotValidReadTxn } from "../../state-machine/kv/commands/command-check.ts";
 import { FUTURE_REVISION, LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
@@ -73,7 +74,7 @@ import {
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { rejectionError, toEtcdStatus } from "../status.ts";
+import { rejectionError, toEtcdStatus, toRaftStatus } from "../status.ts";
 import { type KeyTranslation, translationOf } from "../tenants/key-translation.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import { checkOpen } from "../keyspaces/closed-calls.ts";
@@ -310,14 +311,25 @@ class KvService {
     }
     const { header } = await this.#proposeStep({ type: "compact", revision }, context);
     if (request.physical) {
-      const { node, machine } = runningKv(this.#dependencies.access);
-      while (!machine.compaction().isSwept) {
-        context.signal.throwIfAborted();
-        await this.#proposeStep({ type: "sweep" }, context);
-      }
-      await node.reclaimSpace();
+      await this.#removeCompacted(context).catch((error: unknown) => {
+        const reason = toRaftStatus(error).message;
+        throw new RpcError(
+          RPC_CODE.UNKNOWN,
+          `etcdserver: the history is compacted, and the leader will remove its rows later: ${reason}`,
+          { cause: error },
+        );
+      });
     }
     return { header };
+  }
+
+  async #removeCompacted(context: RpcContext): Promise<void> {
+    const { node, machine } = runningKv(this.#dependencies.access);
+    while (!machine.compaction().isSwept) {
+      context.signal.throwIfAborted();
+      await this.#proposeStep({ type: "sweep" }, context);
+    }
+    await node.reclaimSpace();
   }
 
   /**

@@ -23,7 +23,7 @@ import { type NodeAccess, runningKv } from "../node-access.ts";
 import { type ProposedCommand, proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { rejectionError, toRaftStatus } from "../status.ts";
+import { afterWrite, rejectionError, toRaftStatus } from "../status.ts";
 import {
   checkLimits,
   checkManagedUser,
@@ -67,7 +67,12 @@ export function createManagedUsersService(dependencies: ManagedUsersDependencies
       unaryMethod(
         MANAGED_USERS.DeleteTenantData,
         async ({ keyPrefix }, context) =>
-          await service.deleteData(checkPrefix(keyPrefix, "key_prefix"), context),
+          await service
+            .deleteData(checkPrefix(keyPrefix, "key_prefix"), context)
+            .catch((error: unknown) => {
+              // The deletion has several steps, and a repeated call completes it.
+              throw afterWrite(error, "raft");
+            }),
       ),
       unaryMethod(
         MANAGED_USERS.ListUsers,

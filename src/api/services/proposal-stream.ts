@@ -1,5 +1,6 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { onSharedAbort } from "../../utils/on-abort.ts";
+import { afterWrite } from "../status.ts";
 
 const STOPPING =
   "this node is stopping: proposals answered on this stream are done, no others were accepted";
@@ -89,7 +90,8 @@ export class ProposalStream<Request, Response> {
           this.#untaken -= 1;
           this.#wake();
         } else if (this.#failure !== null) {
-          throw this.#failure.error;
+          const { error } = this.#failure;
+          throw this.#inFlight > 0 && error instanceof RpcError ? afterWrite(error, "raft") : error;
         } else if (this.#inFlight === 0 && (this.#requestsEnded || this.#isClosed())) {
           break;
         } else {

@@ -19,6 +19,12 @@ export interface RequestOptions {
    * `NodeStatus.serving` is `refusing`, instead of waiting until its deadline. Default false.
    */
   readonly failsFast?: boolean | undefined;
+  /**
+   * Is called if a proposal has failed with OUTCOME_UNKNOWN, and this node later applies it after
+   * all. The node cannot tell that if it receives the entry as part of a snapshot. The callback
+   * runs in the run loop, and must not throw.
+   */
+  readonly onLateResult?: ((result: CommandResult) => void) | undefined;
 }
 
 /** The options of a request that has a default timeout. */

@@ -7,6 +7,11 @@ import { type ProposalDropReason, RaftError, type RaftErrorDetail } from "../err
 import { RequestIds } from "./request-id.ts";
 import { type GiveUpReason, type WaitLimits, Waiter } from "./waiter.ts";
 
+/** The most failed proposals whose late results are awaited. Beyond it, the oldest is forgotten. */
+const LATE_MAX = 10_000;
+
+type LateListener = (result: CommandResult) => void;
+
 /** A committed entry together with the result of applying it. */
 export interface AppliedEntry {
   readonly entry: Entry;
@@ -48,6 +53,7 @@ interface ProposalWaiter {
   readonly proposal: PendingProposal;
   readonly sizeBytes: number;
   readonly caller: Waiter<ProposalAnswer>;
+  readonly onLateResult: LateListener | undefined;
   stage: Stage;
 }
 
@@ -99,6 +105,8 @@ export class Proposals {
   readonly #displaced = new Set<ProposalWaiter>();
   /** The proposals that were forwarded to a leader, by their sequence number. */
   readonly #forwarded = new NumberMap<ProposalWaiter>();
+  /** The proposals that have failed but may still commit, by their sequence number. */
+  readonly #late = new Map<number, { readonly term: Term; readonly listener: LateListener }>();
   #pendingBytes = 0;
   #configChangesPending = 0;
   #heldReason: ProposalDropReason = "expired";
@@ -133,6 +141,7 @@ export class Proposals {
     request: WaitLimits & {
       readonly kind: "command" | "confChange";
       readonly data: Uint8Array;
+      readonly onLateResult?: LateListener | undefined;
     },
   ): PendingProposal {
     this.#checkLimits(request);
@@ -155,6 +164,7 @@ export class Proposals {
       proposal,
       sizeBytes: request.data.length,
       caller,
+      onLateResult: request.onLateResult,
       stage: { kind: "queued" },
     };
     this.#waiters.set(sequence, waiter);
@@ -292,6 +302,9 @@ export class Proposals {
       const own = sequence === null ? undefined : this.#waiters.get(sequence);
       if (own !== undefined) {
         this.#settle(own, entry, result);
+      } else if (sequence !== null && result !== null) {
+        this.#late.get(sequence)?.listener(result);
+        this.#late.delete(sequence);
       }
       const other = this.#byIndex.get(entry.index);
       if (other !== undefined) {
@@ -414,6 +427,11 @@ export class Proposals {
    * because terms never decrease along a log (Raft section 5.3).
    */
   #dropRuledOut(committed: EntryId): void {
+    for (const [sequence, { term }] of this.#late) {
+      if (term < committed.term) {
+        this.#late.delete(sequence);
+      }
+    }
     for (const waiter of [...this.#byIndex.values(), ...this.#displaced]) {
       if (waiter.stage.kind === "appended") {
         const { index, term } = waiter.stage.entry;
@@ -497,6 +515,15 @@ export class Proposals {
   #fail(waiter: ProposalWaiter, error: RaftError, outcome: ProposalOutcome): void {
     this.#close(waiter, outcome);
     waiter.caller.reject(error);
+    const { stage, onLateResult: listener } = waiter;
+    if (outcome === "unknown" && listener !== undefined && stage.kind !== "queued") {
+      const { term } = stage.kind === "appended" ? stage.entry : stage;
+      this.#late.set(waiter.proposal.sequence, { term, listener });
+      if (this.#late.size > LATE_MAX) {
+        const [oldest = 0] = this.#late.keys();
+        this.#late.delete(oldest);
+      }
+    }
   }
 
   #close(waiter: ProposalWaiter, outcome: ProposalOutcome): void {

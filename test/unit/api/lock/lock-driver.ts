@@ -4,6 +4,7 @@ import { createLockService } from "../../../../src/api/services/lock-service.ts"
 import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import type { WatchHub } from "../../../../src/api/watch/watch-hub.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
 import { v3electionpb, v3lockpb } from "../../../../src/gen/proto.js";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
@@ -50,6 +51,10 @@ export class LockDriver {
   catchUp: (() => Promise<unknown>) | null = null;
   /** What the member applies after a proposal, before the call that made it continues. */
   afterProposal: (() => Promise<unknown>) | null = null;
+  /** Proposals fail with it, and have no effect. */
+  refusal: Error | null = null;
+  /** While this is set, proposals fail with an unknown outcome. Each function here commits one. */
+  late: (() => Promise<void>)[] | null = null;
   status: NodeStatus = FAKE_STATUS;
   readonly hub: WatchHub;
   /** The client of each proposal. */
@@ -63,7 +68,16 @@ export class LockDriver {
     let last: Promise<readonly CommandResult[]> = Promise.resolve([]);
     let batch: Uint8Array[] = [];
     const node = fakeNode({
-      propose: async (data) => {
+      propose: async (data, { onLateResult }) => {
+        if (this.refusal !== null) {
+          throw this.refusal;
+        }
+        if (this.late !== null) {
+          this.late.push(async () =>
+            onLateResult?.((await kv.applyBytes(data))[0] as CommandResult),
+          );
+          throw new RaftError("no response", { code: "OUTCOME_UNKNOWN", index: null });
+        }
         const at = batch.push(data) - 1;
         if (at === 0) {
           last = last.then(async () => {

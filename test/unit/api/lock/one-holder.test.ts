@@ -45,13 +45,13 @@ describe.each([
     const { driver, call } = await setup();
     const waiting = call();
     const serving = { kind: "refusing", reason: "the disk hangs", forMs: 0 } as const;
-    driver.status = { ...driver.status, serving, leader: null };
+    driver.status = { ...driver.status, serving };
     await driver.settle();
     driver.clock.advance(10_000);
     await driver.settle();
     expect(waiting.state.answer).toBeNull();
 
-    driver.status = { ...driver.status, leader: 3 };
+    driver.status = { ...driver.status, serving: { ...serving, othersServe: true } };
     driver.clock.advance(10_000);
 
     await expect(waiting.answer).rejects.toThrow("there is no connection available");
