@@ -513,6 +513,7 @@ export class RaftNode {
       isRemoved: (nodeId) => isRemovedMember(nodeId, this.#dependencies.storage.memberBook()),
       formatVersion: () => this.#parts.formats.used,
       tightVolumes: () => this.#parts.space.tightVolumes(),
+      serves: () => this.#parts.serving.hasJustServed,
       snapshotSent: (nodeId, outcome) => this.#parts.outgoing.report(nodeId, outcome),
       receiveSnapshot: async (snapshot, options) => await this.#receiveSnapshot(snapshot, options),
     };

@@ -12,14 +12,20 @@ import type { Reads } from "./requests/reads.ts";
  *   had committed.
  * - `waiting`: it cannot serve, but nothing shows that another member would do better, so requests
  *   keep waiting for it.
- * - `refusing`: it cannot serve, and its clients should go elsewhere. This has lasted `forMs`.
+ * - `refusing`: it cannot serve, so requests fail at once. This has lasted `forMs`. `othersServe`
+ *   is true if it hears a leader or a peer that serves, so that its clients have a place to go.
  */
 export type Serving =
   | { readonly kind: "serving" }
   | { readonly kind: "waiting"; readonly reason: string }
-  | { readonly kind: "refusing"; readonly reason: string; readonly forMs: number };
+  | {
+      readonly kind: "refusing";
+      readonly reason: string;
+      readonly forMs: number;
+      readonly othersServe?: boolean;
+    };
 
-/** The time between two probes. Like the next four limits, it is in election timeouts. */
+/** The time between two probes. Like the next five limits, it is in election timeouts. */
 const PROBE_INTERVAL_TIMEOUTS = 0.5;
 /** How long a probe may make no progress. An ordinary election takes up to two timeouts. */
 const SILENT_TIMEOUTS_MAX = 3;
@@ -35,8 +41,21 @@ const BEHIND_TIMEOUTS_MAX = 7;
 const STUCK_TIMEOUTS_MAX = 30;
 /** How long requests wait for the result of an election that a majority has agreed to hold. */
 const ELECTION_TIMEOUTS_MAX = 2;
+/**
+ * How long a leader's message shows that others serve. A leader without a majority steps down
+ * within two timeouts, so its last message is older than this when a follower begins to refuse.
+ */
+const HEARD_TIMEOUTS_MAX = 0.5;
 
 const SERVING: Serving = { kind: "serving" };
+
+/**
+ * Returns true if a member should make its clients leave. Without a majority, a client that gives
+ * up its connection loses even its serializable reads, because a Service has no ready member then.
+ */
+export function sendsClientsAway(serving: Serving): boolean {
+  return serving.kind === "refusing" && serving.othersServe === true;
+}
 
 export interface ServingWatchOptions {
   readonly tickMs: number;
@@ -51,6 +70,7 @@ export interface ServingWatchDependencies {
   readonly diskTime: Pick<BusyTime, "isBusy">;
   /** Says which peer refuses this node's connection, and why, or returns null if none does. */
   readonly peerRefusal: () => string | null;
+  readonly anyPeerServes: () => boolean;
   /** Called when the verdict has turned to `refusing`. */
   readonly onRefusing: () => void;
   readonly logger: Logger;
@@ -118,8 +138,27 @@ export class ServingWatch {
       return SERVING;
     }
     const reason = this.#reason();
-    const forMs = (this.#now - this.#refusingAt) * this.#options.tickMs;
-    return this.isRefusing ? { kind: "refusing", reason, forMs } : { kind: "waiting", reason };
+    if (!this.isRefusing) {
+      return { kind: "waiting", reason };
+    }
+    const { tickMs, heartbeatTicks } = this.#options;
+    const heardTicksMax = Math.max(2 * heartbeatTicks, this.#ticksOf(HEARD_TIMEOUTS_MAX));
+    return {
+      kind: "refusing",
+      reason,
+      forMs: (this.#now - this.#refusingAt) * tickMs,
+      othersServe:
+        this.#ticksSinceLeaderHeard <= heardTicksMax || this.#dependencies.anyPeerServes(),
+    };
+  }
+
+  /**
+   * True if a probe was answered within the last election timeout. The verdict `serving` would not
+   * do as a sign for peers, because it outlasts the loss of the majority by three timeouts.
+   */
+  get hasJustServed(): boolean {
+    const ticks = this.#now - this.#answeredAt + this.#stuckTicks;
+    return this.#verdict === "serving" && ticks <= this.#options.electionTicks;
   }
 
   get isRefusing(): boolean {

@@ -17480,6 +17480,9 @@ export namespace raft {
             /** MessagesResponse received. */
             received: number;
 
+            /** MessagesResponse serves. */
+            serves: boolean;
+
             /**
              * Encodes the specified MessagesResponse message. Does not implicitly {@link raft.v1.MessagesResponse.verify|verify} messages.
              * @param message MessagesResponse message or plain object to encode
@@ -17506,6 +17509,9 @@ export namespace raft {
 
                 /** MessagesResponse received */
                 received?: (number|null);
+
+                /** MessagesResponse serves */
+                serves?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

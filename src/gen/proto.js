@@ -43309,6 +43309,7 @@ export const raft = $root.raft = (() => {
              * Properties of a MessagesResponse.
              * @typedef {Object} raft.v1.MessagesResponse.$Properties
              * @property {number|null} [received] MessagesResponse received
+             * @property {boolean|null} [serves] MessagesResponse serves
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -43349,6 +43350,14 @@ export const raft = $root.raft = (() => {
             MessagesResponse.prototype.received = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * MessagesResponse serves.
+             * @member {boolean} serves
+             * @memberof raft.v1.MessagesResponse
+             * @instance
+             */
+            MessagesResponse.prototype.serves = false;
+
+            /**
              * Encodes the specified MessagesResponse message. Does not implicitly {@link raft.v1.MessagesResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.MessagesResponse
@@ -43366,6 +43375,8 @@ export const raft = $root.raft = (() => {
                     throw $Error("max depth exceeded");
                 if (message.received != null && $Object.hasOwnProperty.call(message, "received") && (typeof message.received === "object" ? message.received.low || message.received.high : message.received !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.received);
+                if (message.serves != null && $Object.hasOwnProperty.call(message, "serves") && message.serves !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.serves);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43417,6 +43428,15 @@ export const raft = $root.raft = (() => {
                                 message.received = value;
                             else
                                 delete message.received;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.serves = value;
+                            else
+                                delete message.serves;
                             continue;
                         }
                     }

@@ -15,8 +15,8 @@ interface Dismissible {
 }
 
 /**
- * Asks clients to reconnect while this member cannot serve, so that a load balancer can take them
- * to another member. Every connection is asked once. A Service keeps sending new connections here
+ * Asks clients to reconnect while others serve and this member cannot, so that a load balancer can
+ * take them there. Every connection is asked once. A Service keeps sending new connections here
  * until its probes have noticed, so a later connection is asked too, once a call on it has failed.
  * Clients that only make serializable reads are thus disturbed at most once.
  */

@@ -12,6 +12,7 @@ import type { OutgoingSecurity } from "../tls/secure-socket.ts";
 import type { TlsPolicy } from "../tls/policy.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
+import { sendsClientsAway } from "../core/serving-watch.ts";
 import { HistorySetting } from "./chores/history-setting.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
 import type { MemberDivergence, ProcessControl, ProcessStatus } from "../api/process-control.ts";
@@ -164,7 +165,8 @@ export class NodeProcess implements ProcessControl {
       Math.max(50, Math.floor(electionTimeoutMs / 4)),
       () => {
         this.#ports.publishReadiness();
-        this.#ports.moveClientsOn(this.#assigned?.node.status().serving.kind === "refusing");
+        const serving = this.#assigned?.node.leadership().serving;
+        this.#ports.moveClientsOn(serving !== undefined && sendsClientsAway(serving));
         void this.#followMembership();
         void this.#followAbandonment();
       },

@@ -277,6 +277,10 @@ export class GrpcTransport implements Transport {
     return this.#links.get(nodeId)?.contact ?? "none";
   }
 
+  anyPeerServes(): boolean {
+    return [...this.#links.values()].some((link) => link.peerServes);
+  }
+
   get identify(): IdentifyPeer | undefined {
     return this.#dependencies.identify;
   }
@@ -355,6 +359,7 @@ export class GrpcTransport implements Transport {
           clock: this.#dependencies.clock,
           metrics: this.#metricsOf(hello.from.nodeId),
           receive: (message) => this.#receiver?.receive(message),
+          serves: () => this.#receiver?.serves?.() === true,
           onVolumesReported: (volumes) => {
             stream.tightVolumes = volumes;
           },

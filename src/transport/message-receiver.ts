@@ -23,6 +23,7 @@ export interface MessageReceiverDependencies {
   readonly clock: Clock;
   readonly metrics: PeerMetrics;
   readonly receive: (message: PeerMessage) => void;
+  readonly serves: () => boolean;
   /**
    * Called for each frame (batch of Raft messages) with the nearly full volumes that it reports,
    * which replace those reported before.
@@ -105,7 +106,7 @@ export async function* receiveMessages(
     const now = clock.now();
     if (isAnswerDue(now)) {
       answeredAtMs = now;
-      yield encodeReceived(lastNumber);
+      yield encodeReceived(lastNumber, dependencies.serves());
     }
   }
 }

@@ -156,6 +156,7 @@ export class PeerLink {
   #framesInFlight = 0;
   #bytesInFlight = 0;
   #heardAtMs = 0;
+  #peerServes = false;
   #isSentSinceWatch = false;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
   #reportTimer: Disposable | null = null;
@@ -205,6 +206,16 @@ export class PeerLink {
 
   get contact(): PeerContact {
     return this.#state.name === "open" ? "member" : this.#isElsewhere ? "elsewhere" : "none";
+  }
+
+  /** True if the peer has said that it can serve, and its next response is not overdue. */
+  get peerServes(): boolean {
+    const silenceMs = this.#dependencies.clock.now() - this.#heardAtMs;
+    return (
+      this.#state.name === "open" &&
+      this.#peerServes &&
+      silenceMs <= 2.5 * this.#options.pingIntervalMs
+    );
   }
 
   send(message: PeerMessage): void {
@@ -343,7 +354,7 @@ export class PeerLink {
     const { clock, logger, metrics, lastHosts } = this.#dependencies;
     let frameNumber: number;
     try {
-      frameNumber = decodeReceived(bytes);
+      ({ received: frameNumber, serves: this.#peerServes } = decodeReceived(bytes));
     } catch (error) {
       if (!(error instanceof TransportError)) {
         throw error;

@@ -137,15 +137,19 @@ export function decodeSnapshotHello(bytes: Uint8Array): Hello {
 
 /**
  * Encodes the response that both gRPC methods of the transport use: the number of the message batch
- * or snapshot chunk up to which everything has arrived.
+ * or snapshot chunk up to which everything has arrived. Only a stream of messages sets `serves`.
  */
-export function encodeReceived(received: number): Uint8Array {
-  return raft.v1.MessagesResponse.encode({ received }).finish();
+export function encodeReceived(received: number, serves = false): Uint8Array {
+  return raft.v1.MessagesResponse.encode(serves ? { received, serves } : { received }).finish();
 }
 
 /** @throws TransportError MALFORMED */
-export function decodeReceived(bytes: Uint8Array): number {
-  return integer(decode(raft.v1.MessagesResponse, bytes).received, "number of what was received");
+export function decodeReceived(bytes: Uint8Array): {
+  readonly received: number;
+  readonly serves: boolean;
+} {
+  const { received, serves } = decode(raft.v1.MessagesResponse, bytes);
+  return { received: integer(received, "number of what was received"), serves };
 }
 
 /** Encodes the first response on a snapshot stream, which accepts the sender's handshake. */

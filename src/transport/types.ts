@@ -131,6 +131,8 @@ export interface TransportReceiver {
    * messages. Without this method, none are reported.
    */
   tightVolumes?(): readonly MemberVolume[];
+  /** Returns true if this node has just served a linearizable read. Its peers are told that. */
+  serves?(): boolean;
   snapshotSent(nodeId: NodeId, outcome: "finished" | "failed"): void;
   /**
    * A peer sends a snapshot. Resolves when its data is written to disk and verified and the message
@@ -189,6 +191,8 @@ export interface Transport {
    * wait.
    */
   contactOf?(nodeId: NodeId): PeerContact;
+  /** Returns true if a peer has just reported, in response to this node, that it `serves`. */
+  anyPeerServes?(): boolean;
   /**
    * How long one attempt to connect to a peer may take before the transport gives it up. If a
    * transport lacks this property, callers assume that an attempt takes no time.

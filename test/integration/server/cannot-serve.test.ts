@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
@@ -63,4 +64,47 @@ it("a follower that cannot dial its peers sends its clients away, and returns by
 
   await eventually(async () => expect((await cluster.expectStatus(place)).ready).toBe(true));
   expect(await once(...PUT)).toMatchObject({ kind: "answered" });
+});
+
+it("a member that its peers cannot dial sends its clients away, because they serve (real time)", async () => {
+  const cluster = await startThree();
+  const place = (((await cluster.findLeader())?.place ?? 0) + 1) % 3;
+  const channel = GrpcChannel.open(cluster.clientAddress(place) ?? "");
+  await eventually(async () =>
+    expect(await channel.unary(...PUT, PATIENT)).toMatchObject({ kind: "answered" }),
+  );
+
+  for (const peer of [0, 1, 2]) {
+    cluster.network.link(peer, place).pause();
+  }
+
+  await eventually(() => expect(channel.isClosed).toBe(true));
+});
+
+it("the survivor of a lost majority keeps its clients and their serializable reads", async () => {
+  const cluster = await startThree();
+  const channel = GrpcChannel.open(cluster.clientAddress(0) ?? "");
+  const put = async () => await channel.unary(...PUT, PATIENT);
+  const get = RangeRequest.encode({ key, serializable: true }).finish();
+  await eventually(async () => expect(await put()).toMatchObject({ kind: "answered" }));
+
+  for (const peer of [1, 2]) {
+    cluster.network.link(0, peer).pause();
+    cluster.network.link(peer, 0).pause();
+  }
+
+  await eventually(async () =>
+    expect(await put()).toMatchObject({ message: "etcdserver: no leader" }),
+  );
+  // A member that dismisses its clients does so four times in each election timeout.
+  for (let round = 0; round < 12; round += 1) {
+    expect(await put()).toMatchObject({ code: RPC_CODE.UNAVAILABLE });
+    const read = await channel.unary("/etcdserverpb.KV/Range", get, PATIENT);
+    expect(read).toMatchObject({ kind: "answered" });
+    await sleep(250);
+  }
+  cluster.network.heal();
+  await eventually(async () => expect(await put()).toMatchObject({ kind: "answered" }));
+  expect(channel.isClosed).toBe(false);
+  channel.close();
 });

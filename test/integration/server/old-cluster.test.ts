@@ -102,6 +102,6 @@ it.each([2 ** 31, LIMIT, Number.MAX_SAFE_INTEGER])(
   "numbers the frames of a peer stream up to %i",
   (number) => {
     expect(decodeFrame(encodeFrame({ number, messages: [] })).number).toBe(number);
-    expect(decodeReceived(encodeReceived(number))).toBe(number);
+    expect(decodeReceived(encodeReceived(number)).received).toBe(number);
   },
 );

@@ -45,6 +45,7 @@ describe("a follower whose messages are lost", () => {
 
     expect(cluster.node(2).status().applied).toBeGreaterThan(applied + 3 * TIMEOUT);
     expect(cluster.serving(2)).toMatchObject(refusing(/the leader, node 1, has not answered/));
+    expect(cluster.serving(2)).toMatchObject({ othersServe: true });
     const refused = { detail: { code: "PROPOSAL_DROPPED", reason: "cannotServe" } };
     expect(await pending).toMatchObject([refused, { code: "OUTCOME_UNKNOWN" }]);
     await expect(cluster.node(2).read(FAST)).rejects.toMatchObject(refused);
@@ -86,6 +87,60 @@ it("a member without a leader refuses calls with the reason noLeader", async () 
     detail: { reason: "noLeader" },
   });
   expect(cluster.serving(2)).toMatchObject(refusing(/^no leader for \d+ s$/));
+});
+
+describe("without a majority, no member believes that others serve", () => {
+  async function watch(cluster: GrayCluster, survivors: readonly number[], ticks: number) {
+    const beliefs = new Set<boolean | undefined>();
+    for (let tick = 0; tick < ticks; tick += 1) {
+      await cluster.write(survivors[0] ?? 0, 1);
+      for (const serving of survivors.map((id) => cluster.serving(id))) {
+        if (serving.kind === "refusing") {
+          beliefs.add(serving.othersServe);
+        }
+      }
+    }
+    return beliefs;
+  }
+
+  it.each([
+    [3, [1]],
+    [3, [2]],
+    [5, [1, 2]],
+    [5, [2, 3]],
+  ])("if of %i members only %j are left", async (size, survivors) => {
+    const cluster = await GrayCluster.of(size);
+    for (const [id, { transport }] of cluster.members) {
+      transport.loses = () => !survivors.includes(id);
+    }
+
+    expect(await watch(cluster, survivors, 10 * TIMEOUT)).toEqual(new Set([false]));
+  });
+
+  it("if all disks stall for good", async () => {
+    const cluster = await GrayCluster.of(3);
+    for (const id of [1, 2, 3]) {
+      cluster.syncTicks.set(id, Infinity);
+    }
+
+    expect(await watch(cluster, [1, 2, 3], 40 * TIMEOUT)).toEqual(new Set([false]));
+  });
+});
+
+it("reports the result of a proposal that commits after its caller has given up", async () => {
+  const cluster = await GrayCluster.of(3);
+  cluster.member(1).transport.loses = ({ type, to }) => type === "append" && to === 2;
+  const results: unknown[] = [];
+  const onLateResult = (result: unknown): void => void results.push(result);
+
+  const proposed = failure(cluster.node(2).propose(COMMAND, { ...FAST, onLateResult }));
+  expect(await cluster.during(proposed)).toMatchObject({ code: "OUTCOME_UNKNOWN" });
+  expect(results).toEqual([]);
+  cluster.member(1).transport.loses = () => false;
+  await cluster.pass(() => cluster.serving(2).kind === "serving");
+  await cluster.during(cluster.node(2).propose(COMMAND, { ...FAST, onLateResult }));
+
+  expect(results).toMatchObject([{ kind: "applied" }]);
 });
 
 it("a leader whose heartbeats arrive, but whose entries do not, is replaced", async () => {
@@ -133,6 +188,7 @@ describe("a member whose disk hangs", () => {
     await cluster.write(3, 4 * TIMEOUT);
 
     expect(cluster.serving(hung)).toMatchObject(refusing(/the disk has not finished a write/));
+    expect(cluster.serving(hung)).toMatchObject({ othersServe: true });
     expect(cluster.verdicts.get(3)).toEqual(new Set(["serving"]));
     cluster.syncTicks.clear();
     const ticks = await cluster.ticksUntil(() => cluster.serving(hung).kind === "serving");
