@@ -1967,6 +1967,18 @@ spec:
                         origin:
                           description: The cluster from which the backup comes.
                           type: string
+                        savedAt:
+                          description: When the cluster had the state of the backup, if the backup's name tells that.
+                          type: string
+                          format: date-time
+                        fileTime:
+                          description: When the backup's file was last written, if its name has no time.
+                          type: string
+                          format: date-time
+                        bytes:
+                          description: The size of the backup.
+                          type: integer
+                          format: int64
                         authMode:
                           description: The authentication mode on the new volume. One of Off, Allow and Require.
                           type: string
@@ -1991,6 +2003,44 @@ spec:
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
+                        accessWarnings:
+                          description: This many of the first warnings no longer apply once the present users are carried over.
+                          type: integer
+                    access:
+                      description: How the restore keeps the present users, roles and fences.
+                      type: object
+                      required: [state]
+                      properties:
+                        state:
+                          description: It is `NotRead` while no old member responds, and `NotSupported` with an image before 0.6.0. The backup's users and fences then apply.
+                          type: string
+                          enum: [Carried, NotRead, NotSupported]
+                        podName:
+                          description: The pod from which they were read last.
+                          type: string
+                        readAt:
+                          description: When they were read last.
+                          type: string
+                          format: date-time
+                        version:
+                          description: A text that changes whenever they do.
+                          type: string
+                        isCurrent:
+                          description: False if that pod may have missed changes.
+                          type: boolean
+                        differences:
+                          description: How they differ from those of the backup.
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: string
+                        silentSince:
+                          description: The time since which the last check before the switch waits for that pod.
+                          type: string
+                          format: date-time
+                        isFinal:
+                          description: True once the old members have stopped, and have been checked for the last time.
+                          type: boolean
                     targetRevision:
                       description: The revision that the continuous backup has to reach before the old cluster is abandoned.
                       type: integer

@@ -1415,8 +1415,8 @@ spec:
               {{ $labels.namespace }}/{{ $labels.raftcluster }} has diverged. It may have the only
               copy of acknowledged writes, so do not delete its volume. Save its keys with `kubectl
               raft member read {{ $labels.pod }} --cluster {{ $labels.raftcluster }} --namespace
-              {{ $labels.namespace }}` and write back what is missing. Only then delete its claim and
-              pod.
+              {{ $labels.namespace }}` and write back what is missing. Only then replace it with
+              `kubectl raft member replace --accept-data-loss`.
             runbook_url: docs/reference/alerts.md#raftmemberdiverged
         - alert: RaftCertificateExpired
           # Every renewal is due long before, also for certificates that are valid for only a day.

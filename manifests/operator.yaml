@@ -66,14 +66,14 @@ rules:
   - apiGroups: [raft.crabmq.io]
     resources: [raftclusters/finalizers]
     verbs: [update]
-  # create and delete: those of a schedule.
+  # create and delete: those of a schedule. patch: the annotation that keeps a copy from running again.
   - apiGroups: [raft.crabmq.io]
     resources: [raftbackups]
-    verbs: [get, list, watch, create, delete]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [raft.crabmq.io]
     resources: [raftbackups/status]
     verbs: [update]
-  # patch: only for the finalizer.
+  # patch: for the finalizer, and the annotation by which a copy is recognized.
   - apiGroups: [raft.crabmq.io]
     resources: [raftusers, raftmirrors]
     verbs: [get, list, watch, patch]

@@ -35,6 +35,10 @@ export const BACKUP_REASONS: ReasonTexts<BackupReason> = {
     "If the message shows no other cause, create another `RaftBackup` with a longer timeout.",
   ],
   JobFailed: ["The Job has failed, and Kubernetes gave no reason.", TRY_AGAIN],
+  Copied: [
+    "The resource is [a copy](../operating/namespace-restore.md) of a backup whose result was not recorded, so it does not run again. The schedule ignores it.",
+    "Its snapshot may be in the backup folder. You can delete the resource.",
+  ],
   JobDeleted: [
     "The backup has failed, because its Job was deleted before it ended.",
     "Create another `RaftBackup`.",

@@ -85,7 +85,7 @@ const SPEC_CHANGES: ReasonTexts<SpecChangeReason> = {
 
 const IdentityMismatch: ReasonText = [
   "A volume belongs to another cluster or another member. The operator changes no members while this lasts.",
-  "Put the right volume back for the pod that the message names.",
+  "Put the right volume back for the pod that the message names. If the message says that the cluster is abandoned, delete nothing, and [recover](../operating/something-is-lost.md#recover-from-a-lost-quorum) or [restore](../operating/restore.md) it.",
 ];
 const VolumeLost: ReasonText = [
   "So many voters have empty volumes that the others are not a majority. The operator therefore cannot replace them.",
@@ -97,7 +97,7 @@ const StepFailed: ReasonText = [
 ];
 const MemberDiverged: ReasonText = [
   "A member has different committed data from the majority. It may hold the only copy of acknowledged writes, so the operator does not remove it.",
-  "[Read its data](../operating/something-is-lost.md#a-member-has-diverged) before you delete its volume.",
+  "[Read its data](../operating/something-is-lost.md#a-member-has-diverged) before you replace the member.",
 ];
 const MemberDamaged: ReasonText = [
   "A member's volume is damaged beyond repair. The operator replaces the member if that is safe.",

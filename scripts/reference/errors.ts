@@ -135,6 +135,13 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "Read again at the current revision.",
     },
     {
+      text: "etcdserver: the history is compacted, and the leader will remove its rows later: …",
+      code: "UNKNOWN",
+      meaning: "A `Compact` with `physical` has taken effect, but its space is not free yet.",
+      retry: "No. The space is freed without another call.",
+      mayBeApplied: true,
+    },
+    {
       text: "etcdserver: mvcc: required revision is a future revision",
       code: "OUT_OF_RANGE",
       meaning: "The revision is higher than the member's current one.",

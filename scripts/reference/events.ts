@@ -15,6 +15,10 @@ export const EVENTS: {
         "A `RaftBackup` cannot start, or its first attempt has failed.",
         "Look up [the backup's reason](#raftbackup).",
       ],
+      BackupNotRecorded: [
+        "The operator may not patch `RaftBackup`s, so [a copy](../operating/namespace-restore.md) of this one would lose its result, and might run again. The backup itself is not affected.",
+        "Give the operator the [permissions](permissions.md) of its release.",
+      ],
       BackupFailed: [
         "A `RaftBackup` has failed. If the schedule has created it, the operator retries with a new `RaftBackup`.",
         "[Correct the cause](../operating/backups.md#when-a-backup-fails), and create another `RaftBackup`.",
@@ -87,6 +91,9 @@ export const EVENTS: {
       Restoring: "nothing",
       Adopted: [
         "The operator has found an existing cluster on the volumes and taken it over, for example after the `RaftCluster` was created again.",
+      ],
+      RestoreSkipped: [
+        "The resource was [created again](../operating/namespace-restore.md) with the `spec.bootstrap.restore` that its cluster once began with. The cluster continues on its volumes, and nothing was restored.",
       ],
       SecretsReplaced: [
         "The new cluster does not continue the data of the deleted one, so it gets new CAs and a new admin token instead of [the retained ones](../operating/something-is-lost.md#retained-secrets).",

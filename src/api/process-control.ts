@@ -3,6 +3,8 @@ import type { AuthStatus } from "./auth/auth-status.ts";
 import type { Divergence } from "../raft/index.ts";
 import type { HoldPolicy } from "../model/history-holds.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
+import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
+import type { AccessChoices } from "../state-machine/kv/auth/restored-access.ts";
 import type { StoreIdentity } from "../storage/types.ts";
 import type { PeerPlace } from "../transport/types.ts";
 import type { NodeTlsStatus } from "../tls/node-tls.ts";
@@ -22,6 +24,29 @@ export interface MemberDivergence extends Pick<Divergence, "index" | "committed"
    * data differs.
    */
   readonly stateDiffers?: true;
+}
+
+/** The users, roles, tenants and fences of a member, as of one log index. */
+export interface MemberAccess {
+  readonly state: AuthState;
+  readonly appliedIndex: number;
+  /** True once the member applies no more entries. */
+  readonly isFrozen: boolean;
+}
+
+/** The access of the old cluster that a restore in place carries to its new volume. */
+export interface CarriedAccess {
+  readonly version: string;
+  readonly appliedIndex: number;
+  readonly choices: AccessChoices;
+  /** A result of `authToText`. */
+  readonly text: string;
+}
+
+export interface CarriedAccessStatus {
+  /** It is null until the node has received any. */
+  readonly carried: Omit<CarriedAccess, "text"> | null;
+  readonly differences: readonly string[];
 }
 
 /** The process state that the admin port reports. */
@@ -77,6 +102,10 @@ export interface ProcessStatus {
   readonly isCheckingRestore?: boolean;
   /** Why the node cannot begin a cluster with its restored volume, or null. */
   readonly restoreRefusal?: string | null;
+  /** It is null unless the member has a state of the key-value store that can be trusted. */
+  readonly access?: MemberAccess | null;
+  /** It is null unless the node waits on a restored volume of the key-value store. */
+  readonly carriedAccess?: CarriedAccessStatus | null;
 }
 
 /**
@@ -113,6 +142,8 @@ export interface ProcessControl {
   noteReplaced?(clusterId: string): void;
   /** Stops keeping clients out after a restore in place, if the node is in this cluster. */
   admitClientsOf?(clusterId: string): Promise<void>;
+  /** Stores the access with which a cluster begins on the restored volume `storeId`. */
+  carryAccess?(storeId: string, access: CarriedAccess): Promise<void>;
   /** Sets the TLS policy for connections. The policy takes effect once it has been stored. */
   setTlsPolicy(policy: TlsPolicy): void;
   bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void>;

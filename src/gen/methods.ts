@@ -185,6 +185,8 @@ export const ADMIN: {
   readonly Restart: Method<"unary", typeof raft.v1.RestartRequest, typeof raft.v1.RestartResponse>;
   readonly Recover: Method<"unary", typeof raft.v1.RecoverRequest, typeof raft.v1.RecoverResponse>;
   readonly GiveUpRecovery: Method<"unary", typeof raft.v1.RecoverRequest, typeof raft.v1.RecoverResponse>;
+  readonly ReadAccess: Method<"unary", typeof raft.v1.ReadAccessRequest, typeof raft.v1.AccessPage>;
+  readonly CarryAccess: Method<"unary", typeof raft.v1.CarryAccessRequest, typeof raft.v1.CarryAccessResponse>;
   readonly AddLearnerNode: Method<"unary", typeof raft.v1.AddLearnerNodeRequest, typeof raft.v1.MembershipResponse>;
   readonly AddNode: Method<"unary", typeof raft.v1.AddNodeRequest, typeof raft.v1.MembershipResponse>;
   readonly RemoveNode: Method<"unary", typeof raft.v1.RemoveNodeRequest, typeof raft.v1.MembershipResponse>;
@@ -200,6 +202,8 @@ export const ADMIN: {
   Restart: { name: "Restart", path: "/raft.v1.Admin/Restart", shape: "unary", request: raft.v1.RestartRequest, response: raft.v1.RestartResponse },
   Recover: { name: "Recover", path: "/raft.v1.Admin/Recover", shape: "unary", request: raft.v1.RecoverRequest, response: raft.v1.RecoverResponse },
   GiveUpRecovery: { name: "GiveUpRecovery", path: "/raft.v1.Admin/GiveUpRecovery", shape: "unary", request: raft.v1.RecoverRequest, response: raft.v1.RecoverResponse },
+  ReadAccess: { name: "ReadAccess", path: "/raft.v1.Admin/ReadAccess", shape: "unary", request: raft.v1.ReadAccessRequest, response: raft.v1.AccessPage },
+  CarryAccess: { name: "CarryAccess", path: "/raft.v1.Admin/CarryAccess", shape: "unary", request: raft.v1.CarryAccessRequest, response: raft.v1.CarryAccessResponse },
   AddLearnerNode: { name: "AddLearnerNode", path: "/raft.v1.Admin/AddLearnerNode", shape: "unary", request: raft.v1.AddLearnerNodeRequest, response: raft.v1.MembershipResponse },
   AddNode: { name: "AddNode", path: "/raft.v1.Admin/AddNode", shape: "unary", request: raft.v1.AddNodeRequest, response: raft.v1.MembershipResponse },
   RemoveNode: { name: "RemoveNode", path: "/raft.v1.Admin/RemoveNode", shape: "unary", request: raft.v1.RemoveNodeRequest, response: raft.v1.MembershipResponse },

@@ -9930,6 +9930,12 @@ export namespace raft {
             /** StatusResponse restoreRefusal. */
             restoreRefusal: string;
 
+            /** StatusResponse access. */
+            access?: (raft.v1.AccessStatus.$Properties|null);
+
+            /** StatusResponse carriedAccess. */
+            carriedAccess?: (raft.v1.CarriedAccessStatus.$Properties|null);
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -10086,12 +10092,513 @@ export namespace raft {
                 /** StatusResponse restoreRefusal */
                 restoreRefusal?: (string|null);
 
+                /** StatusResponse access */
+                access?: (raft.v1.AccessStatus.$Properties|null);
+
+                /** StatusResponse carriedAccess */
+                carriedAccess?: (raft.v1.CarriedAccessStatus.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusResponse. */
             type $Shape = raft.v1.StatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of an AccessStatus.
+         * @deprecated Use raft.v1.AccessStatus.$Properties instead.
+         */
+        interface IAccessStatus extends raft.v1.AccessStatus.$Properties {
+        }
+
+        /** Represents an AccessStatus. */
+        class AccessStatus {
+
+            /**
+             * Constructs a new AccessStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.AccessStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AccessStatus version. */
+            version: string;
+
+            /** AccessStatus appliedIndex. */
+            appliedIndex: number;
+
+            /** AccessStatus isFrozen. */
+            isFrozen: boolean;
+
+            /**
+             * Encodes the specified AccessStatus message. Does not implicitly {@link raft.v1.AccessStatus.verify|verify} messages.
+             * @param message AccessStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.AccessStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AccessStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.AccessStatus & raft.v1.AccessStatus.$Shape} AccessStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AccessStatus & raft.v1.AccessStatus.$Shape;
+        }
+
+        namespace AccessStatus {
+
+            /** Properties of an AccessStatus. */
+            interface $Properties {
+
+                /** AccessStatus version */
+                version?: (string|null);
+
+                /** AccessStatus appliedIndex */
+                appliedIndex?: (number|null);
+
+                /** AccessStatus isFrozen */
+                isFrozen?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AccessStatus. */
+            type $Shape = raft.v1.AccessStatus.$Properties;
+        }
+
+        /**
+         * Properties of a CarriedAccessStatus.
+         * @deprecated Use raft.v1.CarriedAccessStatus.$Properties instead.
+         */
+        interface ICarriedAccessStatus extends raft.v1.CarriedAccessStatus.$Properties {
+        }
+
+        /** Represents a CarriedAccessStatus. */
+        class CarriedAccessStatus {
+
+            /**
+             * Constructs a new CarriedAccessStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CarriedAccessStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CarriedAccessStatus pageBytesMax. */
+            pageBytesMax: number;
+
+            /** CarriedAccessStatus version. */
+            version: string;
+
+            /** CarriedAccessStatus appliedIndex. */
+            appliedIndex: number;
+
+            /** CarriedAccessStatus choices. */
+            choices?: (raft.v1.AccessChoices.$Properties|null);
+
+            /** CarriedAccessStatus differences. */
+            differences: string[];
+
+            /**
+             * Encodes the specified CarriedAccessStatus message. Does not implicitly {@link raft.v1.CarriedAccessStatus.verify|verify} messages.
+             * @param message CarriedAccessStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CarriedAccessStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CarriedAccessStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CarriedAccessStatus & raft.v1.CarriedAccessStatus.$Shape} CarriedAccessStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CarriedAccessStatus & raft.v1.CarriedAccessStatus.$Shape;
+        }
+
+        namespace CarriedAccessStatus {
+
+            /** Properties of a CarriedAccessStatus. */
+            interface $Properties {
+
+                /** CarriedAccessStatus pageBytesMax */
+                pageBytesMax?: (number|null);
+
+                /** CarriedAccessStatus version */
+                version?: (string|null);
+
+                /** CarriedAccessStatus appliedIndex */
+                appliedIndex?: (number|null);
+
+                /** CarriedAccessStatus choices */
+                choices?: (raft.v1.AccessChoices.$Properties|null);
+
+                /** CarriedAccessStatus differences */
+                differences?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CarriedAccessStatus. */
+            type $Shape = raft.v1.CarriedAccessStatus.$Properties;
+        }
+
+        /**
+         * Properties of an AccessChoices.
+         * @deprecated Use raft.v1.AccessChoices.$Properties instead.
+         */
+        interface IAccessChoices extends raft.v1.AccessChoices.$Properties {
+        }
+
+        /** Represents an AccessChoices. */
+        class AccessChoices {
+
+            /**
+             * Constructs a new AccessChoices.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.AccessChoices.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AccessChoices isCurrent. */
+            isCurrent: boolean;
+
+            /** AccessChoices isOwnBackup. */
+            isOwnBackup: boolean;
+
+            /** AccessChoices usersFromBackup. */
+            usersFromBackup: boolean;
+
+            /**
+             * Encodes the specified AccessChoices message. Does not implicitly {@link raft.v1.AccessChoices.verify|verify} messages.
+             * @param message AccessChoices message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.AccessChoices.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AccessChoices message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.AccessChoices & raft.v1.AccessChoices.$Shape} AccessChoices
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AccessChoices & raft.v1.AccessChoices.$Shape;
+        }
+
+        namespace AccessChoices {
+
+            /** Properties of an AccessChoices. */
+            interface $Properties {
+
+                /** AccessChoices isCurrent */
+                isCurrent?: (boolean|null);
+
+                /** AccessChoices isOwnBackup */
+                isOwnBackup?: (boolean|null);
+
+                /** AccessChoices usersFromBackup */
+                usersFromBackup?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AccessChoices. */
+            type $Shape = raft.v1.AccessChoices.$Properties;
+        }
+
+        /**
+         * Properties of a ReadAccessRequest.
+         * @deprecated Use raft.v1.ReadAccessRequest.$Properties instead.
+         */
+        interface IReadAccessRequest extends raft.v1.ReadAccessRequest.$Properties {
+        }
+
+        /** Represents a ReadAccessRequest. */
+        class ReadAccessRequest {
+
+            /**
+             * Constructs a new ReadAccessRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ReadAccessRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReadAccessRequest digest. */
+            digest: string;
+
+            /** ReadAccessRequest offset. */
+            offset: number;
+
+            /** ReadAccessRequest bytesMax. */
+            bytesMax: number;
+
+            /**
+             * Encodes the specified ReadAccessRequest message. Does not implicitly {@link raft.v1.ReadAccessRequest.verify|verify} messages.
+             * @param message ReadAccessRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ReadAccessRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadAccessRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ReadAccessRequest & raft.v1.ReadAccessRequest.$Shape} ReadAccessRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ReadAccessRequest & raft.v1.ReadAccessRequest.$Shape;
+        }
+
+        namespace ReadAccessRequest {
+
+            /** Properties of a ReadAccessRequest. */
+            interface $Properties {
+
+                /** ReadAccessRequest digest */
+                digest?: (string|null);
+
+                /** ReadAccessRequest offset */
+                offset?: (number|null);
+
+                /** ReadAccessRequest bytesMax */
+                bytesMax?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReadAccessRequest. */
+            type $Shape = raft.v1.ReadAccessRequest.$Properties;
+        }
+
+        /**
+         * Properties of an AccessPage.
+         * @deprecated Use raft.v1.AccessPage.$Properties instead.
+         */
+        interface IAccessPage extends raft.v1.AccessPage.$Properties {
+        }
+
+        /** Represents an AccessPage. */
+        class AccessPage {
+
+            /**
+             * Constructs a new AccessPage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.AccessPage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AccessPage digest. */
+            digest: string;
+
+            /** AccessPage version. */
+            version: string;
+
+            /** AccessPage appliedIndex. */
+            appliedIndex: number;
+
+            /** AccessPage offset. */
+            offset: number;
+
+            /** AccessPage content. */
+            content: Uint8Array;
+
+            /** AccessPage isLast. */
+            isLast: boolean;
+
+            /**
+             * Encodes the specified AccessPage message. Does not implicitly {@link raft.v1.AccessPage.verify|verify} messages.
+             * @param message AccessPage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.AccessPage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AccessPage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.AccessPage & raft.v1.AccessPage.$Shape} AccessPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.AccessPage & raft.v1.AccessPage.$Shape;
+        }
+
+        namespace AccessPage {
+
+            /** Properties of an AccessPage. */
+            interface $Properties {
+
+                /** AccessPage digest */
+                digest?: (string|null);
+
+                /** AccessPage version */
+                version?: (string|null);
+
+                /** AccessPage appliedIndex */
+                appliedIndex?: (number|null);
+
+                /** AccessPage offset */
+                offset?: (number|null);
+
+                /** AccessPage content */
+                content?: (Uint8Array|null);
+
+                /** AccessPage isLast */
+                isLast?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AccessPage. */
+            type $Shape = raft.v1.AccessPage.$Properties;
+        }
+
+        /**
+         * Properties of a CarryAccessRequest.
+         * @deprecated Use raft.v1.CarryAccessRequest.$Properties instead.
+         */
+        interface ICarryAccessRequest extends raft.v1.CarryAccessRequest.$Properties {
+        }
+
+        /** Represents a CarryAccessRequest. */
+        class CarryAccessRequest {
+
+            /**
+             * Constructs a new CarryAccessRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CarryAccessRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CarryAccessRequest storeId. */
+            storeId: string;
+
+            /** CarryAccessRequest page. */
+            page?: (raft.v1.AccessPage.$Properties|null);
+
+            /** CarryAccessRequest choices. */
+            choices?: (raft.v1.AccessChoices.$Properties|null);
+
+            /**
+             * Encodes the specified CarryAccessRequest message. Does not implicitly {@link raft.v1.CarryAccessRequest.verify|verify} messages.
+             * @param message CarryAccessRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CarryAccessRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CarryAccessRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CarryAccessRequest & raft.v1.CarryAccessRequest.$Shape} CarryAccessRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CarryAccessRequest & raft.v1.CarryAccessRequest.$Shape;
+        }
+
+        namespace CarryAccessRequest {
+
+            /** Properties of a CarryAccessRequest. */
+            interface $Properties {
+
+                /** CarryAccessRequest storeId */
+                storeId?: (string|null);
+
+                /** CarryAccessRequest page */
+                page?: (raft.v1.AccessPage.$Properties|null);
+
+                /** CarryAccessRequest choices */
+                choices?: (raft.v1.AccessChoices.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CarryAccessRequest. */
+            type $Shape = raft.v1.CarryAccessRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CarryAccessResponse.
+         * @deprecated Use raft.v1.CarryAccessResponse.$Properties instead.
+         */
+        interface ICarryAccessResponse extends raft.v1.CarryAccessResponse.$Properties {
+        }
+
+        /** Represents a CarryAccessResponse. */
+        class CarryAccessResponse {
+
+            /**
+             * Constructs a new CarryAccessResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CarryAccessResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified CarryAccessResponse message. Does not implicitly {@link raft.v1.CarryAccessResponse.verify|verify} messages.
+             * @param message CarryAccessResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CarryAccessResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CarryAccessResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CarryAccessResponse & raft.v1.CarryAccessResponse.$Shape} CarryAccessResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CarryAccessResponse & raft.v1.CarryAccessResponse.$Shape;
+        }
+
+        namespace CarryAccessResponse {
+
+            /** Properties of a CarryAccessResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CarryAccessResponse. */
+            type $Shape = raft.v1.CarryAccessResponse.$Properties;
         }
 
         /**

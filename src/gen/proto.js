@@ -23917,6 +23917,8 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.MemberAuthStatus.$Properties|null} [memberAuth] StatusResponse memberAuth
              * @property {boolean|null} [isCheckingRestore] StatusResponse isCheckingRestore
              * @property {string|null} [restoreRefusal] StatusResponse restoreRefusal
+             * @property {raft.v1.AccessStatus.$Properties|null} [access] StatusResponse access
+             * @property {raft.v1.CarriedAccessStatus.$Properties|null} [carriedAccess] StatusResponse carriedAccess
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24303,6 +24305,22 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.restoreRefusal = "";
 
             /**
+             * StatusResponse access.
+             * @member {raft.v1.AccessStatus.$Properties|null|undefined} access
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.access = null;
+
+            /**
+             * StatusResponse carriedAccess.
+             * @member {raft.v1.CarriedAccessStatus.$Properties|null|undefined} carriedAccess
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.carriedAccess = null;
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -24408,6 +24426,10 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 50, wireType 0 =*/400).bool(message.isCheckingRestore);
                 if (message.restoreRefusal != null && $Object.hasOwnProperty.call(message, "restoreRefusal") && message.restoreRefusal !== "")
                     writer.uint32(/* id 51, wireType 2 =*/410).string(message.restoreRefusal);
+                if (message.access != null && $Object.hasOwnProperty.call(message, "access"))
+                    $root.raft.v1.AccessStatus.encode(message.access, writer.uint32(/* id 52, wireType 2 =*/418).fork(), _depth + 1).ldelim();
+                if (message.carriedAccess != null && $Object.hasOwnProperty.call(message, "carriedAccess"))
+                    $root.raft.v1.CarriedAccessStatus.encode(message.carriedAccess, writer.uint32(/* id 53, wireType 2 =*/426).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24819,6 +24841,18 @@ export const raft = $root.raft = (() => {
                                 delete message.restoreRefusal;
                             continue;
                         }
+                    case 52: {
+                            if (wireType !== 2)
+                                break;
+                            message.access = $root.raft.v1.AccessStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.access);
+                            continue;
+                        }
+                    case 53: {
+                            if (wireType !== 2)
+                                break;
+                            message.carriedAccess = $root.raft.v1.CarriedAccessStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.carriedAccess);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -24837,6 +24871,1267 @@ export const raft = $root.raft = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.AccessStatus = (function() {
+
+            /**
+             * Properties of an AccessStatus.
+             * @typedef {Object} raft.v1.AccessStatus.$Properties
+             * @property {string|null} [version] AccessStatus version
+             * @property {number|null} [appliedIndex] AccessStatus appliedIndex
+             * @property {boolean|null} [isFrozen] AccessStatus isFrozen
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AccessStatus.
+             * @memberof raft.v1
+             * @interface IAccessStatus
+             * @augments raft.v1.AccessStatus.$Properties
+             * @deprecated Use raft.v1.AccessStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of an AccessStatus.
+             * @typedef {raft.v1.AccessStatus.$Properties} raft.v1.AccessStatus.$Shape
+             */
+
+            /**
+             * Constructs a new AccessStatus.
+             * @memberof raft.v1
+             * @classdesc Represents an AccessStatus.
+             * @constructor
+             * @param {raft.v1.AccessStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AccessStatus = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AccessStatus version.
+             * @member {string} version
+             * @memberof raft.v1.AccessStatus
+             * @instance
+             */
+            AccessStatus.prototype.version = "";
+
+            /**
+             * AccessStatus appliedIndex.
+             * @member {number} appliedIndex
+             * @memberof raft.v1.AccessStatus
+             * @instance
+             */
+            AccessStatus.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * AccessStatus isFrozen.
+             * @member {boolean} isFrozen
+             * @memberof raft.v1.AccessStatus
+             * @instance
+             */
+            AccessStatus.prototype.isFrozen = false;
+
+            /**
+             * Encodes the specified AccessStatus message. Does not implicitly {@link raft.v1.AccessStatus.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.AccessStatus
+             * @static
+             * @param {raft.v1.AccessStatus.$Properties} message AccessStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AccessStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.version);
+                if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.appliedIndex);
+                if (message.isFrozen != null && $Object.hasOwnProperty.call(message, "isFrozen") && message.isFrozen !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isFrozen);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AccessStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.AccessStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.AccessStatus & raft.v1.AccessStatus.$Shape} AccessStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AccessStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.AccessStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.appliedIndex = value;
+                            else
+                                delete message.appliedIndex;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isFrozen = value;
+                            else
+                                delete message.isFrozen;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AccessStatus;
+        })();
+
+        v1.CarriedAccessStatus = (function() {
+
+            /**
+             * Properties of a CarriedAccessStatus.
+             * @typedef {Object} raft.v1.CarriedAccessStatus.$Properties
+             * @property {number|null} [pageBytesMax] CarriedAccessStatus pageBytesMax
+             * @property {string|null} [version] CarriedAccessStatus version
+             * @property {number|null} [appliedIndex] CarriedAccessStatus appliedIndex
+             * @property {raft.v1.AccessChoices.$Properties|null} [choices] CarriedAccessStatus choices
+             * @property {Array.<string>|null} [differences] CarriedAccessStatus differences
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CarriedAccessStatus.
+             * @memberof raft.v1
+             * @interface ICarriedAccessStatus
+             * @augments raft.v1.CarriedAccessStatus.$Properties
+             * @deprecated Use raft.v1.CarriedAccessStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of a CarriedAccessStatus.
+             * @typedef {raft.v1.CarriedAccessStatus.$Properties} raft.v1.CarriedAccessStatus.$Shape
+             */
+
+            /**
+             * Constructs a new CarriedAccessStatus.
+             * @memberof raft.v1
+             * @classdesc Represents a CarriedAccessStatus.
+             * @constructor
+             * @param {raft.v1.CarriedAccessStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CarriedAccessStatus = function (properties) {
+                this.differences = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CarriedAccessStatus pageBytesMax.
+             * @member {number} pageBytesMax
+             * @memberof raft.v1.CarriedAccessStatus
+             * @instance
+             */
+            CarriedAccessStatus.prototype.pageBytesMax = 0;
+
+            /**
+             * CarriedAccessStatus version.
+             * @member {string} version
+             * @memberof raft.v1.CarriedAccessStatus
+             * @instance
+             */
+            CarriedAccessStatus.prototype.version = "";
+
+            /**
+             * CarriedAccessStatus appliedIndex.
+             * @member {number} appliedIndex
+             * @memberof raft.v1.CarriedAccessStatus
+             * @instance
+             */
+            CarriedAccessStatus.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CarriedAccessStatus choices.
+             * @member {raft.v1.AccessChoices.$Properties|null|undefined} choices
+             * @memberof raft.v1.CarriedAccessStatus
+             * @instance
+             */
+            CarriedAccessStatus.prototype.choices = null;
+
+            /**
+             * CarriedAccessStatus differences.
+             * @member {Array.<string>} differences
+             * @memberof raft.v1.CarriedAccessStatus
+             * @instance
+             */
+            CarriedAccessStatus.prototype.differences = $util.emptyArray;
+
+            /**
+             * Encodes the specified CarriedAccessStatus message. Does not implicitly {@link raft.v1.CarriedAccessStatus.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CarriedAccessStatus
+             * @static
+             * @param {raft.v1.CarriedAccessStatus.$Properties} message CarriedAccessStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CarriedAccessStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.pageBytesMax != null && $Object.hasOwnProperty.call(message, "pageBytesMax") && message.pageBytesMax !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.pageBytesMax);
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.version);
+                if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.appliedIndex);
+                if (message.choices != null && $Object.hasOwnProperty.call(message, "choices"))
+                    $root.raft.v1.AccessChoices.encode(message.choices, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.differences != null && message.differences.length)
+                    for (let i = 0; i < message.differences.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.differences[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CarriedAccessStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CarriedAccessStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CarriedAccessStatus & raft.v1.CarriedAccessStatus.$Shape} CarriedAccessStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CarriedAccessStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CarriedAccessStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.pageBytesMax = value;
+                            else
+                                delete message.pageBytesMax;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.appliedIndex = value;
+                            else
+                                delete message.appliedIndex;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.choices = $root.raft.v1.AccessChoices.decode(reader, reader.size(), $undefined, _depth + 1, message.choices);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.differences && message.differences.length))
+                                message.differences = [];
+                            message.differences.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CarriedAccessStatus;
+        })();
+
+        v1.AccessChoices = (function() {
+
+            /**
+             * Properties of an AccessChoices.
+             * @typedef {Object} raft.v1.AccessChoices.$Properties
+             * @property {boolean|null} [isCurrent] AccessChoices isCurrent
+             * @property {boolean|null} [isOwnBackup] AccessChoices isOwnBackup
+             * @property {boolean|null} [usersFromBackup] AccessChoices usersFromBackup
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AccessChoices.
+             * @memberof raft.v1
+             * @interface IAccessChoices
+             * @augments raft.v1.AccessChoices.$Properties
+             * @deprecated Use raft.v1.AccessChoices.$Properties instead.
+             */
+
+            /**
+             * Shape of an AccessChoices.
+             * @typedef {raft.v1.AccessChoices.$Properties} raft.v1.AccessChoices.$Shape
+             */
+
+            /**
+             * Constructs a new AccessChoices.
+             * @memberof raft.v1
+             * @classdesc Represents an AccessChoices.
+             * @constructor
+             * @param {raft.v1.AccessChoices.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AccessChoices = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AccessChoices isCurrent.
+             * @member {boolean} isCurrent
+             * @memberof raft.v1.AccessChoices
+             * @instance
+             */
+            AccessChoices.prototype.isCurrent = false;
+
+            /**
+             * AccessChoices isOwnBackup.
+             * @member {boolean} isOwnBackup
+             * @memberof raft.v1.AccessChoices
+             * @instance
+             */
+            AccessChoices.prototype.isOwnBackup = false;
+
+            /**
+             * AccessChoices usersFromBackup.
+             * @member {boolean} usersFromBackup
+             * @memberof raft.v1.AccessChoices
+             * @instance
+             */
+            AccessChoices.prototype.usersFromBackup = false;
+
+            /**
+             * Encodes the specified AccessChoices message. Does not implicitly {@link raft.v1.AccessChoices.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.AccessChoices
+             * @static
+             * @param {raft.v1.AccessChoices.$Properties} message AccessChoices message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AccessChoices.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.isCurrent != null && $Object.hasOwnProperty.call(message, "isCurrent") && message.isCurrent !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.isCurrent);
+                if (message.isOwnBackup != null && $Object.hasOwnProperty.call(message, "isOwnBackup") && message.isOwnBackup !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isOwnBackup);
+                if (message.usersFromBackup != null && $Object.hasOwnProperty.call(message, "usersFromBackup") && message.usersFromBackup !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.usersFromBackup);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AccessChoices message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.AccessChoices
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.AccessChoices & raft.v1.AccessChoices.$Shape} AccessChoices
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AccessChoices.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.AccessChoices();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isCurrent = value;
+                            else
+                                delete message.isCurrent;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isOwnBackup = value;
+                            else
+                                delete message.isOwnBackup;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.usersFromBackup = value;
+                            else
+                                delete message.usersFromBackup;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AccessChoices;
+        })();
+
+        v1.ReadAccessRequest = (function() {
+
+            /**
+             * Properties of a ReadAccessRequest.
+             * @typedef {Object} raft.v1.ReadAccessRequest.$Properties
+             * @property {string|null} [digest] ReadAccessRequest digest
+             * @property {number|null} [offset] ReadAccessRequest offset
+             * @property {number|null} [bytesMax] ReadAccessRequest bytesMax
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ReadAccessRequest.
+             * @memberof raft.v1
+             * @interface IReadAccessRequest
+             * @augments raft.v1.ReadAccessRequest.$Properties
+             * @deprecated Use raft.v1.ReadAccessRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ReadAccessRequest.
+             * @typedef {raft.v1.ReadAccessRequest.$Properties} raft.v1.ReadAccessRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ReadAccessRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ReadAccessRequest.
+             * @constructor
+             * @param {raft.v1.ReadAccessRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ReadAccessRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ReadAccessRequest digest.
+             * @member {string} digest
+             * @memberof raft.v1.ReadAccessRequest
+             * @instance
+             */
+            ReadAccessRequest.prototype.digest = "";
+
+            /**
+             * ReadAccessRequest offset.
+             * @member {number} offset
+             * @memberof raft.v1.ReadAccessRequest
+             * @instance
+             */
+            ReadAccessRequest.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ReadAccessRequest bytesMax.
+             * @member {number} bytesMax
+             * @memberof raft.v1.ReadAccessRequest
+             * @instance
+             */
+            ReadAccessRequest.prototype.bytesMax = 0;
+
+            /**
+             * Encodes the specified ReadAccessRequest message. Does not implicitly {@link raft.v1.ReadAccessRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ReadAccessRequest
+             * @static
+             * @param {raft.v1.ReadAccessRequest.$Properties} message ReadAccessRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReadAccessRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.digest);
+                if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.offset);
+                if (message.bytesMax != null && $Object.hasOwnProperty.call(message, "bytesMax") && message.bytesMax !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.bytesMax);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ReadAccessRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ReadAccessRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ReadAccessRequest & raft.v1.ReadAccessRequest.$Shape} ReadAccessRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReadAccessRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ReadAccessRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.offset = value;
+                            else
+                                delete message.offset;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.bytesMax = value;
+                            else
+                                delete message.bytesMax;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReadAccessRequest;
+        })();
+
+        v1.AccessPage = (function() {
+
+            /**
+             * Properties of an AccessPage.
+             * @typedef {Object} raft.v1.AccessPage.$Properties
+             * @property {string|null} [digest] AccessPage digest
+             * @property {string|null} [version] AccessPage version
+             * @property {number|null} [appliedIndex] AccessPage appliedIndex
+             * @property {number|null} [offset] AccessPage offset
+             * @property {Uint8Array|null} [content] AccessPage content
+             * @property {boolean|null} [isLast] AccessPage isLast
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an AccessPage.
+             * @memberof raft.v1
+             * @interface IAccessPage
+             * @augments raft.v1.AccessPage.$Properties
+             * @deprecated Use raft.v1.AccessPage.$Properties instead.
+             */
+
+            /**
+             * Shape of an AccessPage.
+             * @typedef {raft.v1.AccessPage.$Properties} raft.v1.AccessPage.$Shape
+             */
+
+            /**
+             * Constructs a new AccessPage.
+             * @memberof raft.v1
+             * @classdesc Represents an AccessPage.
+             * @constructor
+             * @param {raft.v1.AccessPage.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const AccessPage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * AccessPage digest.
+             * @member {string} digest
+             * @memberof raft.v1.AccessPage
+             * @instance
+             */
+            AccessPage.prototype.digest = "";
+
+            /**
+             * AccessPage version.
+             * @member {string} version
+             * @memberof raft.v1.AccessPage
+             * @instance
+             */
+            AccessPage.prototype.version = "";
+
+            /**
+             * AccessPage appliedIndex.
+             * @member {number} appliedIndex
+             * @memberof raft.v1.AccessPage
+             * @instance
+             */
+            AccessPage.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * AccessPage offset.
+             * @member {number} offset
+             * @memberof raft.v1.AccessPage
+             * @instance
+             */
+            AccessPage.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * AccessPage content.
+             * @member {Uint8Array} content
+             * @memberof raft.v1.AccessPage
+             * @instance
+             */
+            AccessPage.prototype.content = $util.newBuffer([]);
+
+            /**
+             * AccessPage isLast.
+             * @member {boolean} isLast
+             * @memberof raft.v1.AccessPage
+             * @instance
+             */
+            AccessPage.prototype.isLast = false;
+
+            /**
+             * Encodes the specified AccessPage message. Does not implicitly {@link raft.v1.AccessPage.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.AccessPage
+             * @static
+             * @param {raft.v1.AccessPage.$Properties} message AccessPage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AccessPage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.digest);
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.version);
+                if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.appliedIndex);
+                if (message.offset != null && $Object.hasOwnProperty.call(message, "offset") && (typeof message.offset === "object" ? message.offset.low || message.offset.high : message.offset !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.offset);
+                if (message.content != null && $Object.hasOwnProperty.call(message, "content") && message.content.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.content);
+                if (message.isLast != null && $Object.hasOwnProperty.call(message, "isLast") && message.isLast !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.isLast);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an AccessPage message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.AccessPage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.AccessPage & raft.v1.AccessPage.$Shape} AccessPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AccessPage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.AccessPage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.digest = value;
+                            else
+                                delete message.digest;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.appliedIndex = value;
+                            else
+                                delete message.appliedIndex;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.offset = value;
+                            else
+                                delete message.offset;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.content = value;
+                            else
+                                delete message.content;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isLast = value;
+                            else
+                                delete message.isLast;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AccessPage;
+        })();
+
+        v1.CarryAccessRequest = (function() {
+
+            /**
+             * Properties of a CarryAccessRequest.
+             * @typedef {Object} raft.v1.CarryAccessRequest.$Properties
+             * @property {string|null} [storeId] CarryAccessRequest storeId
+             * @property {raft.v1.AccessPage.$Properties|null} [page] CarryAccessRequest page
+             * @property {raft.v1.AccessChoices.$Properties|null} [choices] CarryAccessRequest choices
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CarryAccessRequest.
+             * @memberof raft.v1
+             * @interface ICarryAccessRequest
+             * @augments raft.v1.CarryAccessRequest.$Properties
+             * @deprecated Use raft.v1.CarryAccessRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a CarryAccessRequest.
+             * @typedef {raft.v1.CarryAccessRequest.$Properties} raft.v1.CarryAccessRequest.$Shape
+             */
+
+            /**
+             * Constructs a new CarryAccessRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a CarryAccessRequest.
+             * @constructor
+             * @param {raft.v1.CarryAccessRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CarryAccessRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CarryAccessRequest storeId.
+             * @member {string} storeId
+             * @memberof raft.v1.CarryAccessRequest
+             * @instance
+             */
+            CarryAccessRequest.prototype.storeId = "";
+
+            /**
+             * CarryAccessRequest page.
+             * @member {raft.v1.AccessPage.$Properties|null|undefined} page
+             * @memberof raft.v1.CarryAccessRequest
+             * @instance
+             */
+            CarryAccessRequest.prototype.page = null;
+
+            /**
+             * CarryAccessRequest choices.
+             * @member {raft.v1.AccessChoices.$Properties|null|undefined} choices
+             * @memberof raft.v1.CarryAccessRequest
+             * @instance
+             */
+            CarryAccessRequest.prototype.choices = null;
+
+            /**
+             * Encodes the specified CarryAccessRequest message. Does not implicitly {@link raft.v1.CarryAccessRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CarryAccessRequest
+             * @static
+             * @param {raft.v1.CarryAccessRequest.$Properties} message CarryAccessRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CarryAccessRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.storeId);
+                if (message.page != null && $Object.hasOwnProperty.call(message, "page"))
+                    $root.raft.v1.AccessPage.encode(message.page, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.choices != null && $Object.hasOwnProperty.call(message, "choices"))
+                    $root.raft.v1.AccessChoices.encode(message.choices, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CarryAccessRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CarryAccessRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CarryAccessRequest & raft.v1.CarryAccessRequest.$Shape} CarryAccessRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CarryAccessRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CarryAccessRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.storeId = value;
+                            else
+                                delete message.storeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.page = $root.raft.v1.AccessPage.decode(reader, reader.size(), $undefined, _depth + 1, message.page);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.choices = $root.raft.v1.AccessChoices.decode(reader, reader.size(), $undefined, _depth + 1, message.choices);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CarryAccessRequest;
+        })();
+
+        v1.CarryAccessResponse = (function() {
+
+            /**
+             * Properties of a CarryAccessResponse.
+             * @typedef {Object} raft.v1.CarryAccessResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CarryAccessResponse.
+             * @memberof raft.v1
+             * @interface ICarryAccessResponse
+             * @augments raft.v1.CarryAccessResponse.$Properties
+             * @deprecated Use raft.v1.CarryAccessResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a CarryAccessResponse.
+             * @typedef {raft.v1.CarryAccessResponse.$Properties} raft.v1.CarryAccessResponse.$Shape
+             */
+
+            /**
+             * Constructs a new CarryAccessResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a CarryAccessResponse.
+             * @constructor
+             * @param {raft.v1.CarryAccessResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CarryAccessResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified CarryAccessResponse message. Does not implicitly {@link raft.v1.CarryAccessResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CarryAccessResponse
+             * @static
+             * @param {raft.v1.CarryAccessResponse.$Properties} message CarryAccessResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CarryAccessResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CarryAccessResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CarryAccessResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CarryAccessResponse & raft.v1.CarryAccessResponse.$Shape} CarryAccessResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CarryAccessResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CarryAccessResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CarryAccessResponse;
         })();
 
         v1.CredentialsStatus = (function() {

@@ -54,6 +54,8 @@ export interface MirrorOptions extends Pick<MirrorPlan, "name" | "guardId"> {
   /** Tells this process from all others, including earlier ones. */
   readonly process: string;
   readonly bytesPerSecond: number;
+  /** True if the mirror is known to have been promoted, whatever its target says now. */
+  readonly wasPromoted?: boolean;
 }
 
 export interface MirrorDependencies {
@@ -133,6 +135,9 @@ export class Mirror {
       this.#board.isSourceWritten = false;
       const finding = isBeingRestored(facts.gate) ? "restoring" : "superseded";
       await this.#showPromoted(this.#promoted, FINDINGS[finding], signal);
+    } else if (this.#options.wasPromoted === true) {
+      const state = facts.gate.state === "open" ? "open" : "closed";
+      throw new MirrorProblem("PromotionLost", `the target is ${state}, and does not record it`);
     } else if (plan?.name === this.#options.name && isPaused(plan)) {
       await sitOutPause({ facts, plan }, { port: target, clock, signal });
     } else {

@@ -30,6 +30,8 @@ export const MIRROR_PROBLEMS = {
     "The data and its history do not fit into the target. Grow its volumes, or raise the limit that the message names. If the history takes the space, run `raftctl kv compact` at the target, and keep less of it with `spec.compaction`.",
   TargetLessProtected:
     "The source requires users and the target does not. Give the target the same `spec.auth.mode`.",
+  PromotionLost:
+    "This mirror was promoted, so it never copies again, but the target's volumes are older than that promotion, or a later mirror has taken over. Bring back newer volumes or restore a newer backup, and then delete this mirror.",
   ScratchFailed:
     "The mirror cannot write its temporary files. Give it scratch space for twice the source's data.",
 } as const;

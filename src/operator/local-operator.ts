@@ -79,7 +79,8 @@ export class LocalOperator {
         host: this.#host,
         restores: new LocalRestores({
           folder: this.#folder,
-          isHandled: (user, cluster) => this.#users?.isHandled(user, cluster) === true,
+          outcomeOf: (user, cluster) =>
+            this.#users?.outcomeOf(user, cluster) ?? { isHandled: false },
           event: dependencies.event,
         }),
         rotation: new LocalRotation({ folder: this.#folder }),

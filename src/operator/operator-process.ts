@@ -403,7 +403,7 @@ export class OperatorProcess {
           users: (cluster) =>
             this.#users.seesAll
               ? declaredOfWatched(this.#users.objects, cluster.metadata, (user) =>
-                  users().isHandled(user, cluster),
+                  users().outcomeOf(user, cluster),
                 )
               : null,
         }),

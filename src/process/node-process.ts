@@ -15,7 +15,13 @@ import { NodeMetrics } from "../core/node-metrics.ts";
 import { sendsClientsAway } from "../core/serving-watch.ts";
 import { HistorySetting } from "./chores/history-setting.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
-import type { MemberDivergence, ProcessControl, ProcessStatus } from "../api/process-control.ts";
+import type {
+  CarriedAccess,
+  MemberAccess,
+  MemberDivergence,
+  ProcessControl,
+  ProcessStatus,
+} from "../api/process-control.ts";
 import { AssignedNode } from "./assigned-node.ts";
 import {
   checkVolume,
@@ -23,11 +29,11 @@ import {
   type RecoveryRequest,
   needsIdentity,
 } from "../api/identity-request.ts";
+import { removeAccessFile } from "./identity/carried-access.ts";
 import { CLIENTS_HELD, ClientHold } from "./identity/client-hold.ts";
 import { whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
 import { checkSameOrigin, type IdentityStep, lastTermOf } from "./identity/identity-checks.ts";
-import { planIndexRaise } from "./identity/index-raise.ts";
 import { RestoredStart } from "./identity/restored-start.ts";
 import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
 import type { Integrity } from "./integrity/integrity.ts";
@@ -54,7 +60,7 @@ import {
   type ProcessParts,
 } from "./process-wiring.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
-import { planRecovery } from "./identity/recovery-plan.ts";
+import { recoverStorage } from "./identity/recover-storage.ts";
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
@@ -93,6 +99,8 @@ export class NodeProcess implements ProcessControl {
   readonly #outcome: Promise<ProcessOutcome>;
   #settle: (outcome: ProcessOutcome) => void = () => undefined;
   #assigned: AssignedNode | null = null;
+  /** True while the Raft node may apply entries. It outlasts a withdrawal by the last batch. */
+  #isNodeRunning = false;
   #recoveryTimer: Disposable | null = null;
   #state: ProcessState = { kind: "active" };
   /** The number of the client port, or null until `start` has reserved it. */
@@ -238,7 +246,28 @@ export class NodeProcess implements ProcessControl {
       holdsClients: this.#hold.isHeld && this.#restored.isFit,
       isCheckingRestore: this.#restored.isChecking,
       restoreRefusal: this.#restored.refusal,
+      access: this.#access(),
+      carriedAccess: this.#hold.isHeld ? (this.#restored.carrier?.status ?? null) : null,
     };
+  }
+
+  #access(): MemberAccess | null {
+    const kv = this.#assigned?.kv;
+    if (!kv || this.#assigned?.node.status().isStateMissing || this.#divergence() !== null) {
+      return null;
+    }
+    const [state, appliedIndex] = [kv.auth.state, kv.appliedIndex()];
+    return appliedIndex === 0 ? null : { state, appliedIndex, isFrozen: !this.#isNodeRunning };
+  }
+
+  async carryAccess(storeId: string, access: CarriedAccess): Promise<void> {
+    await this.#serially(async () => {
+      checkVolume(this.#storage.identity(), storeId);
+      if (this.#restored.carrier === null) {
+        throw new RpcError(RPC_CODE.FAILED_PRECONDITION, "a cluster has begun on this volume");
+      }
+      await this.#restored.carrier.carry(access);
+    });
   }
 
   #restartReason(): string | null {
@@ -376,12 +405,8 @@ export class NodeProcess implements ProcessControl {
       await this.#assigned?.node.close();
       await this.#dependencies.abandoned.leave(abandonedClusterId);
       const raise = request.raise === undefined ? null : { ...request.raise, nowMs: Date.now() };
-      const [storage, isKv] = [this.#storage, this.#options.stateMachine.kind === "kv"];
-      const recovery = planRecovery(storage, { clusterId, raise: isKv ? raise : null });
-      if (raise !== null && !isKv) {
-        await planIndexRaise(this.#options.dataDir, { storage, recovery, raise });
-      }
-      await storage.recover?.(recovery);
+      const [dataDir, isKv] = [this.#options.dataDir, this.#options.stateMachine.kind === "kv"];
+      await recoverStorage(this.#storage, { dataDir, clusterId, isKv, raise });
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -471,7 +496,7 @@ export class NodeProcess implements ProcessControl {
       const { node } = this.#assigned;
       const divergence = { index, committed: node.status().commit, stateDiffers: true } as const;
       this.#withdraw(
-        `two comparisons found that this member's state at index ${index} differs from that of a majority of the voters, so it serves nobody: read its data with raftctl member read, then delete its volume to have it replaced`,
+        `two comparisons found that this member's state at index ${index} differs from that of a majority of the voters, so it serves nobody: read its data with raftctl member read, then run raftctl member replace --accept-data-loss`,
         { divergence },
       );
       void node.close();
@@ -573,6 +598,7 @@ export class NodeProcess implements ProcessControl {
   ): Promise<void> {
     const { clock, logger, memory, crashPoint, adminToken } = this.#dependencies;
     const { nodeId, clusterId } = identity;
+    await removeAccessFile(this.#options.dataDir);
     const assigned = await AssignedNode.create(
       { ...this.#options, identity: { nodeId, clusterId } },
       {
@@ -614,7 +640,9 @@ export class NodeProcess implements ProcessControl {
     } else if (this.#integrity.outvotedAt !== null) {
       this.#followIntegrity();
     } else if (copied === null) {
-      assigned.run().catch((error: unknown) => this.#nodeStopped(error));
+      this.#isNodeRunning = true;
+      const run = assigned.run().finally(() => (this.#isNodeRunning = false));
+      run.catch((error: unknown) => this.#nodeStopped(error));
     } else {
       this.#withdraw(copied);
     }

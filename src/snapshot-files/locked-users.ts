@@ -1,5 +1,5 @@
 import { authWrites } from "../state-machine/kv/auth/auth-rows.ts";
-import { AuthState, type User } from "../state-machine/kv/auth/auth-state.ts";
+import { AuthState, withoutCredentials } from "../state-machine/kv/auth/auth-state.ts";
 import type { AuthMode } from "../state-machine/kv/commands/auth-change.ts";
 import { FORMAT_VERSION_USERS } from "../model/format-versions.ts";
 import { TABLE_AUTH } from "../state-machine/kv/rows/layout.ts";
@@ -10,9 +10,11 @@ import type { Snapshot } from "./snapshot.ts";
 /** The names of the users that a backup has, and the key prefixes of its tenants. */
 export interface SavedUsers {
   readonly managed: readonly string[];
-  /** The users that were created through etcd's API. They keep the passwords of the backup. */
+  /** The users that were created through etcd's API. */
   readonly others: readonly string[];
   readonly tenants: readonly string[];
+  /** The tenants that were fenced, or were receiving a copy. */
+  readonly closed: readonly string[];
   /** The authentication mode of the backup itself. */
   readonly savedMode: AuthMode;
 }
@@ -44,6 +46,7 @@ export function lockingUsers(
         managed: names(true),
         others: names(false),
         tenants: [...auth.tenants.keys()],
+        closed: [...auth.tenants.keys()].filter((one) => auth.gateOf(one).state !== "open"),
         savedMode: auth.settings.mode,
       });
       return notes;
@@ -51,18 +54,11 @@ export function lockingUsers(
   };
 }
 
+/** Tokens need no treatment, because they are signed with the id of the old cluster. */
 function locked(auth: AuthState, mode: AuthMode | null): AuthState {
   const { roles, tenants, defaultLimits, gates } = auth;
   const isSame = mode === null || mode === auth.settings.mode;
   const settings = isSame ? auth.settings : { ...auth.settings, mode };
   const users = new Map([...auth.users].map(([name, user]) => [name, withoutCredentials(user)]));
   return new AuthState({ settings, users, roles, tenants, defaultLimits, gates });
-}
-
-/** Tokens need no treatment, because they are signed with the id of the old cluster. */
-function withoutCredentials(user: User): User {
-  const { managed } = user;
-  return managed === undefined
-    ? user
-    : { ...user, hash: null, managed: { ...managed, acceptsCertificates: false, previous: null } };
 }

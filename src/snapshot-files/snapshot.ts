@@ -31,6 +31,10 @@ export interface CustomState {
 export interface Snapshot extends SnapshotFacts {
   /** The id of the saved cluster. It is absent for a file of etcd, and empty for a tenant's. */
   readonly clusterId?: string;
+  /** When the cluster had this state, if the names in a backup folder tell that. */
+  readonly savedAtMs?: number;
+  /** When the file was last written, if `savedAtMs` is not known. */
+  readonly fileTimeMs?: number;
   /** The saved revision, if `revision` was raised to a number that depends on the time. */
   readonly raisedFrom?: number;
   /** If this is set, `stageTo` throws, so that nothing mistakes the rows for keys and values. */

@@ -17,6 +17,7 @@ import type { KeyValue } from "../model/key-value.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
 import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
+import { fitOf, type SavedKeyspace, type TargetKeyspace } from "./file-fit.ts";
 import { stageWithAuth } from "./restored-users.ts";
 import { rowsStage } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -86,13 +87,23 @@ export async function withTenantKeys<T>(
 /**
  * Passes the keys of a snapshot that begin with `prefix` to `use`. Keys and lease ids are those
  * that the root user sees, so a tenant's keys have the tenant's prefix.
+ *
+ * @throws ConfigurationError if the snapshot does not fit the target.
  */
 export async function withPrefixKeys<T>(
-  request: ScratchRequest & { readonly prefix: Uint8Array },
+  request: ScratchRequest & {
+    readonly prefix: Uint8Array;
+    readonly target: (file: SavedKeyspace) => Promise<TargetKeyspace>;
+  },
   use: (keys: TenantKeys) => Promise<T>,
 ): Promise<T> {
   const { snapshot, signal, prefix: only } = request;
   const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
+  const file = { tenant: snapshot.tenant, hasTenants: auth.tenants.size > 0 };
+  const fit = fitOf(file, await request.target(file));
+  if (fit.kind !== "fits") {
+    throw new ConfigurationError(fit.why);
+  }
   return await withKeys({ ...request, auth, tenant: null, only }, use);
 }
 

@@ -246,8 +246,9 @@ export class RocksDbStorage implements Storage {
         throw createIdentityConflict(identity, assignment);
       }
       const next = stateAssigned(this.#state, assignment);
+      const rows = rowOperations(next.log.generation, assignment.initial?.rows?.writes ?? [], null);
       this.#crashPoint("before-assign");
-      await this.#write(recordOperations(this.#state, next), { sync: true });
+      await this.#write([...rows, ...recordOperations(this.#state, next)], { sync: true });
       this.#crashPoint("after-assign");
       this.#become(next);
     });

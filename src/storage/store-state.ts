@@ -311,10 +311,13 @@ export function stateAssigned(state: StoreState, assignment: IdentityAssignment)
   if (assignment.initial === null) {
     return { ...state, identity };
   }
-  const { metadata } = assignment.initial;
+  const { metadata, rows } = assignment.initial;
   // If the volume was filled with the rows of a restored snapshot, those rows may need a newer data
   // format version than the default. The new cluster then uses that version from its start.
-  const { formatVersion } = state.applied.memberBook;
+  const { formatVersion: filled = assignment.initial.memberBook.formatVersion } =
+    state.applied.memberBook;
+  const needed = rows?.formatVersion ?? FORMAT_VERSIONS.min;
+  const formatVersion = needed > (filled ?? FORMAT_VERSIONS.min) ? needed : filled;
   const memberBook = {
     ...assignment.initial.memberBook,
     ...(formatVersion === undefined ? {} : { formatVersion }),

@@ -70,6 +70,8 @@ export interface IdentityAssignment {
   readonly initial: {
     readonly metadata: SnapshotMetadata;
     readonly memberBook: MemberBook;
+    /** Changes to the rows of a restored volume, which take effect together with the identity. */
+    readonly rows?: { readonly writes: readonly KeyValueWrite[]; readonly formatVersion: number };
   } | null;
 }
 

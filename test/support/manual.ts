@@ -63,7 +63,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
     "no storage driver of the tests grows volumes; a scenario does this, and plays the driver's part",
   '"suspend":true,"storage":{"size"': "the same",
   "member read demo-2": "needs a member that has diverged; a scenario has one, and reads it",
-  "member read demo-0":
+  "--abandoned CLUSTER-ID":
     "needs a machine that returns; the scenario of the manual's recovery runs these commands",
   "npm install --global": "would install it for the whole machine; `npm run package-test` tries it",
   "docker run": "the tests have no Docker; the same program runs in the pods of a backup",

@@ -36,6 +36,8 @@ export class SettledNodes implements AdminApi {
   readonly join: AdminApi["join"] = this.#refuse;
   readonly recover: AdminApi["recover"] = this.#refuse;
   readonly giveUpRecovery: AdminApi["giveUpRecovery"] = this.#refuse;
+  readonly readAccess: AdminApi["readAccess"] = this.#refuse;
+  readonly carryAccess: AdminApi["carryAccess"] = this.#refuse;
   readonly startScrub: AdminApi["startScrub"] = this.#refuse;
   readonly restart: AdminApi["restart"] = this.#refuse;
   readonly setDefaultLimits: AdminApi["setDefaultLimits"] = this.#refuse;

@@ -11,6 +11,14 @@ import { whyNotCall } from "./callers.ts";
 export const TENANT_HEADER = "raft-tenant";
 
 /**
+ * With this metadata, a caller of Maintenance.Status asks which keys it sees. The trailer of the
+ * same name holds a tenant's prefix, or one of the two texts below. Older releases send none.
+ */
+export const KEYSPACE_HEADER = "raft-keyspace";
+export const WITH_TENANTS = "with-tenants";
+export const WITHOUT_TENANTS = "without-tenants";
+
+/**
  * Handles a request to act as the tenant (a user confined to its own key prefix) with this user
  * name or prefix. Returns the caller confined to that tenant, or the error that says why this is
  * not allowed. Only root and the tenant itself may do this.

@@ -6,6 +6,7 @@ import { setAuthModeMethod, toAuthStatus, toMemberAuthStatus } from "../auth/aut
 import type { MemberAuth } from "../auth/member-auth.ts";
 import { checkBound } from "../limits/bounded-field.ts";
 import { checkAdvisedCommand } from "../limits/advised-command.ts";
+import { createAccessMethods, toAccessFields } from "../admin/access-methods.ts";
 import { compactLogMethod } from "../admin/compact-log.ts";
 import { hashStateMethod } from "../admin/hash-state.ts";
 import {
@@ -49,6 +50,7 @@ export interface AdminServiceOptions {
   readonly formatVersions: { readonly min: number; readonly max: number };
   /** The peer address to use if a Bootstrap request has none, or null if the option is not set. */
   readonly advertisePeerAddress: string | null;
+  readonly requestBytesMax?: number;
 }
 
 /**
@@ -87,6 +89,7 @@ export const registration: ServiceRegistration = {
         version: environment.version,
         formatVersions: FORMAT_VERSIONS,
         advertisePeerAddress: environment.advertisePeerAddress,
+        requestBytesMax: environment.requestBytesMax,
       },
       {
         control: environment.control,
@@ -207,6 +210,7 @@ export function createAdminService(
         await control.giveUpRecovery(checkRecoveryRequest(request));
         return {};
       }),
+      ...createAccessMethods(control),
       ...createMembershipMethods(dependencies),
       setAuthModeMethod(dependencies),
       compactLogMethod(dependencies),
@@ -296,6 +300,7 @@ function toStatusResponse(
     holdsClients: status.holdsClients ?? false,
     isCheckingRestore: status.isCheckingRestore ?? false,
     restoreRefusal: status.restoreRefusal ?? "",
+    ...toAccessFields(status, options.requestBytesMax),
     tls: toTlsStatus(status.tls),
     lastTerm: status.lastTerm,
     revision: status.revision ?? 0,

@@ -14,6 +14,7 @@ import { toRaftStatus } from "../status.ts";
 export const registration: ServiceRegistration = {
   port: "client",
   isCustom: true,
+  readsWithdrawn: true,
   create: createBackupsService,
 };
 

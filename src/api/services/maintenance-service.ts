@@ -22,7 +22,12 @@ import { tellTimeIfAsked } from "../maintenance/tell-time.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
 import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
 import { SerialReads } from "../maintenance/serial-reads.ts";
-import { TENANT_HEADER } from "../auth/named-tenant.ts";
+import {
+  KEYSPACE_HEADER,
+  TENANT_HEADER,
+  WITH_TENANTS,
+  WITHOUT_TENANTS,
+} from "../auth/named-tenant.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import type { ProcessControl } from "../process-control.ts";
 import { ResponseHeaders } from "../response-header.ts";
@@ -50,6 +55,7 @@ export interface MaintenanceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
+  readsWithdrawn: true,
   create: (environment) =>
     createMaintenanceService(environment, { ...environment, token: environment.adminToken }),
 };
@@ -113,10 +119,14 @@ class MaintenanceService {
     tellTimeIfAsked(context);
     const status = this.#status();
     const tenant = tenantOfCaller(caller);
+    const { machine } = runningKv(this.#dependencies.access);
+    if (context.header(KEYSPACE_HEADER) !== null) {
+      const whole = machine.auth.state.tenants.size > 0 ? WITH_TENANTS : WITHOUT_TENANTS;
+      context.setTrailer(KEYSPACE_HEADER, tenant?.prefix ?? whole);
+    }
     if (tenant === null) {
       return status;
     }
-    const { machine } = runningKv(this.#dependencies.access);
     if (context.header(TENANT_HEADER) !== null) {
       const { spareBytes } = this.#dependencies.control.status();
       const facts = restoreFactsFor(caller, { ...this.#dependencies, machine, spareBytes });

@@ -23,12 +23,15 @@ const ANSWER_MAX_SECONDS = 40;
 
 type Job = WritableObject & { readonly spec: unknown };
 
+interface JobFacts {
+  readonly image: string;
+  readonly clusterID: string;
+  /** With false, the Job deletes no snapshots, whatever the backup's spec says. */
+  readonly prunes?: boolean;
+}
+
 /** The Job that saves a cluster's snapshot to the backup's destination. */
-export function buildBackupJob(
-  backup: RaftBackup,
-  cluster: RaftCluster,
-  facts: { readonly image: string; readonly clusterID: string },
-): Job {
+export function buildBackupJob(backup: RaftBackup, cluster: RaftCluster, facts: JobFacts): Job {
   const jobName = backupJobName(backup.metadata.name);
   return buildOwnedJob(backup, cluster, { jobName, pod: podSpec(backup, cluster, facts) });
 }
@@ -76,13 +79,13 @@ export function buildOwnedJob(
 function podSpec(
   { spec }: RaftBackup,
   cluster: RaftCluster,
-  { image, clusterID }: { readonly image: string; readonly clusterID: string },
+  { image, clusterID, prunes = true }: JobFacts,
 ): Readonly<Record<string, unknown>> {
   const { name, namespace } = cluster.metadata;
   const { destination, encryption, keepForever = false } = spec;
   // A backup is kept by naming the subfolder, and not by an option, so that an older image can make
   // the backup before its upgrade. With `--keep`, that image would prune the subfolder.
-  const [keep, keepDays] = keepForever ? [] : [spec.keep, spec.keepDays];
+  const [keep, keepDays] = keepForever || !prunes ? [] : [spec.keep, spec.keepDays];
   const folder = folderOf(destination, { namespace, name, clusterID });
   const { endpoint, ...access } = clusterAccess(cluster);
   return buildDestinationPod(destination, cluster, {

@@ -14,6 +14,7 @@ import { restoreVersion } from "../crd/restore.ts";
 import { ArchiveReconciler } from "./archive-reconciler.ts";
 import { askArchive } from "./archive-report.ts";
 import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-reconciler.ts";
+import { OwnSchedules } from "./copied-backups.ts";
 import { ScheduleReconciler } from "./schedule-reconciler.ts";
 
 /**
@@ -65,6 +66,7 @@ export function createBackupLoops(
   // The controllers for RaftBackups and for backup schedules need only one worker each. A reconcile
   // is only a few API requests, and the backup itself runs in a Kubernetes Job.
   const shared = { ...options, workers: 1 };
+  const own = new OwnSchedules();
   return [
     new MainLoop(
       {
@@ -74,7 +76,7 @@ export function createBackupLoops(
       },
       {
         ...dependencies,
-        reconciler: new BackupReconciler({ client, events, nowMs, defaultImage }),
+        reconciler: new BackupReconciler({ client, events, nowMs, defaultImage, own }),
       },
     ),
     new MainLoop(
@@ -83,7 +85,7 @@ export function createBackupLoops(
         controller: "raftbackupschedule",
         watched: [CLUSTER_SPECS, BACKUPS_OF_CLUSTERS],
       },
-      { ...dependencies, reconciler: new ScheduleReconciler({ client, nowMs }) },
+      { ...dependencies, reconciler: new ScheduleReconciler({ client, nowMs, own }) },
     ),
     new MainLoop(
       // The controller for continuous backups needs several workers. It polls the backup pod of

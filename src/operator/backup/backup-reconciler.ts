@@ -5,9 +5,11 @@ import type { ClusterKey } from "../crd/names.ts";
 import { HostError } from "../crd/host-error.ts";
 import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
 import { BACKUP_LABEL, backupJobName } from "../crd/names.ts";
+import { originalOf } from "../crd/record.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { EventSubject } from "../kube-runtime/event-recorder.ts";
 import { isKeptPath } from "../../utils/kept-backups.ts";
+import { keepRecord } from "../kube-runtime/keep-record.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
@@ -15,6 +17,12 @@ import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { BACKUPS_WAIT, closedAs } from "../crd/closed-cluster.ts";
 import { buildBackupJob } from "./backup-job.ts";
 import { isStuck, messageOf, pendingStatus, statusOf, type StuckReason } from "./backup-status.ts";
+import {
+  hasUnknownResult,
+  type OwnSchedules,
+  statusOfCopy,
+  unknownResult,
+} from "./copied-backups.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { endJob, followJob } from "./follow-job.ts";
@@ -42,6 +50,7 @@ export interface BackupReconcilerDependencies {
   readonly nowMs: () => number;
   /** The operator's own node image. */
   readonly defaultImage: string;
+  readonly own: OwnSchedules;
 }
 
 interface Ready {
@@ -59,12 +68,16 @@ export class BackupReconciler implements Reconciler {
   readonly #events: BackupReconcilerDependencies["events"];
   readonly #nowMs: () => number;
   readonly #defaultImage: string;
+  readonly #own: OwnSchedules;
+  /** The namespaces in which a warning has said that backups cannot be marked. */
+  readonly #warned = new Set<string>();
 
   constructor(dependencies: BackupReconcilerDependencies) {
     this.#client = dependencies.client;
     this.#events = dependencies.events;
     this.#nowMs = dependencies.nowMs;
     this.#defaultImage = dependencies.defaultImage;
+    this.#own = dependencies.own;
   }
 
   async reconcile(
@@ -74,21 +87,94 @@ export class BackupReconciler implements Reconciler {
     const found = await this.#client.get({ kind: RAFT_BACKUPS, ...key }, signal);
     const backup = found === null ? null : toRaftBackup(found);
     if (backup === null || backup.metadata.deletionTimestamp !== undefined) {
+      this.#own.delete(key);
       return { requeueAfterMs: null };
     }
-    if (!hasEnded(backup)) {
-      const observedGeneration = backup.metadata.generation ?? 0;
-      const status = { ...(await this.#nextStatus(backup, signal)), observedGeneration };
-      await this.#write(backup, status, signal);
-      if (!hasEnded({ status })) {
-        return { requeueAfterMs: LOOK_EVERY_MS };
-      }
-      await this.#endJob({ ...backup, status }, signal);
-    } else {
-      await this.#endJob(backup, signal);
-      return { requeueAfterMs: await this.#keepOrRelease(backup, signal) };
+    const copied = this.#own.has(backup) ? null : statusOfCopy(backup, this.#nowMs());
+    if (copied !== null) {
+      await this.#removeCopiedJob(backup, signal);
+      await this.#showResultOfCopy(backup, copied, signal);
+      return { requeueAfterMs: null };
     }
+    if (hasEnded(backup)) {
+      if (originalOf(backup) !== null || hasUnknownResult(backup)) {
+        await this.#removeCopiedJob(backup, signal);
+      }
+      const marked = await this.#record(backup, signal);
+      await this.#endJob(marked, signal);
+      return { requeueAfterMs: await this.#keepOrRelease(marked, signal) };
+    }
+    // The record comes before the Job, so that no copy is made of a backup that has run unmarked.
+    const marked = await this.#record(backup, signal);
+    const observedGeneration = marked.metadata.generation ?? 0;
+    const status = { ...(await this.#nextStatus(marked, signal)), observedGeneration };
+    const written = await this.#write(marked, status, signal);
+    if (status.startedAt !== undefined) {
+      this.#own.delete(key);
+    }
+    if (!hasEnded({ status })) {
+      return { requeueAfterMs: LOOK_EVERY_MS };
+    }
+    await this.#endJob(await this.#record(written, signal), signal);
     return { requeueAfterMs: null };
+  }
+
+  /** Records the result for copies of the resource. A copy keeps the uid of its original. */
+  async #record(backup: RaftBackup, signal: AbortSignal): Promise<RaftBackup> {
+    const { namespace, uid: ownUid } = backup.metadata;
+    const { observedGeneration: _ofOriginal, ...status } = backup.status ?? {};
+    const fields = {
+      uid: originalOf(backup)?.["uid"] ?? ownUid,
+      ...(hasEnded(backup) && { status }),
+    };
+    try {
+      const marked = await keepRecord(
+        this.#client,
+        { kind: RAFT_BACKUPS, object: backup, fields },
+        signal,
+      );
+      return toRaftBackup(marked);
+    } catch (error) {
+      if (!(error instanceof HostError && ["FORBIDDEN", "INVALID"].includes(error.code))) {
+        throw error;
+      }
+      // Each new backup gets a warning, but the finished ones of a namespace share one.
+      if (backup.status?.phase === undefined || !this.#warned.has(namespace)) {
+        this.#warned.add(namespace);
+        const message = `the backup is not affected, but a restore of this namespace would lose its result, and might run it again: ${error.message}`;
+        const event = { type: "Warning", reason: "BackupNotRecorded", action: "Backup" } as const;
+        this.#events.record(backup, { ...event, message });
+      }
+      return backup;
+    }
+  }
+
+  async #showResultOfCopy(
+    backup: RaftBackup,
+    recorded: RaftBackupStatus,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { metadata } = backup;
+    const ref = { kind: RAFT_BACKUPS, namespace: metadata.namespace, name: metadata.name };
+    const write = (result: RaftBackupStatus): Promise<unknown> => {
+      const status = { ...result, observedGeneration: metadata.generation ?? 0 };
+      return this.#client.replaceStatus(ref, { metadata, status }, signal);
+    };
+    await write(recorded).catch((error: unknown) => {
+      if (error instanceof HostError && error.code === "INVALID") {
+        return write(unknownResult(backup, this.#nowMs()));
+      }
+      throw error;
+    });
+  }
+
+  /** A Job that was restored along with its backup would run again, and prune. */
+  async #removeCopiedJob(backup: RaftBackup, signal: AbortSignal): Promise<void> {
+    const ref = jobOf(backup.metadata);
+    const job = await this.#client.get(ref, signal);
+    if (job?.metadata.labels?.[BACKUP_LABEL] === backup.metadata.name && !isOwnJob(backup, job)) {
+      await endJob(this.#client, job, signal);
+    }
   }
 
   /** Follows a change of `spec.keepForever`, and returns when to look again. */
@@ -103,7 +189,8 @@ export class BackupReconciler implements Reconciler {
     const { state, status } = await followKeepForever(backup, dependencies, signal);
     if (!isDeepStrictEqual(status, before)) {
       const ref = { kind: RAFT_BACKUPS, namespace: metadata.namespace, name: metadata.name };
-      await this.#client.replaceStatus(ref, { metadata, status }, signal);
+      const written = await this.#client.replaceStatus(ref, { metadata, status }, signal);
+      await this.#record(toRaftBackup(written), signal);
     }
     if (state === "failed" && status.keptMessage !== before.keptMessage) {
       this.#events.record(backup, {
@@ -207,7 +294,8 @@ export class BackupReconciler implements Reconciler {
     if (problem !== null) {
       return this.#statusWithoutJob(backup, { reason: "Refused", message: problem });
     }
-    const manifest = buildBackupJob(backup, ready.cluster, ready);
+    const prunes = this.#own.mayPrune(backup);
+    const manifest = buildBackupJob(backup, ready.cluster, { ...ready, prunes });
     try {
       await this.#client.create(ref.kind, manifest, signal);
     } catch (error) {
@@ -275,14 +363,18 @@ export class BackupReconciler implements Reconciler {
     return statusOf(backup, { outcome, startedAt }, this.#nowMs());
   }
 
-  async #write(backup: RaftBackup, status: RaftBackupStatus, signal: AbortSignal): Promise<void> {
+  async #write(
+    backup: RaftBackup,
+    status: RaftBackupStatus,
+    signal: AbortSignal,
+  ): Promise<RaftBackup> {
     // An older CRD drops `observedGeneration`, so its absence alone must not cause a write.
     const { observedGeneration } = status;
     if (isDeepStrictEqual(status, { observedGeneration, ...backup.status })) {
-      return;
+      return backup;
     }
     const { namespace, name } = backup.metadata;
-    await this.#client.replaceStatus(
+    const written = await this.#client.replaceStatus(
       { kind: RAFT_BACKUPS, namespace, name },
       { metadata: backup.metadata, status },
       signal,
@@ -304,6 +396,7 @@ export class BackupReconciler implements Reconciler {
         message: messageOf({ status }),
       });
     }
+    return toRaftBackup(written);
   }
 
   #now(): string {

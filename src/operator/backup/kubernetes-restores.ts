@@ -177,7 +177,10 @@ function isMadeFor({ metadata }: KubeObject, { clusterID }: RestoreStatus): bool
 /** The lists only serve the report, which then says that the users were not compared. */
 function argumentOf(access: PresentAccess): string {
   const text = JSON.stringify(access);
-  return text.length <= ARGUMENT_BYTES_MAX ? text : JSON.stringify({ mode: access.mode });
+  const { mode, tenants = [] } = access;
+  return text.length <= ARGUMENT_BYTES_MAX
+    ? text
+    : JSON.stringify({ mode, hasTenants: tenants.length > 0 });
 }
 
 function invalid(message: string): HostError {

@@ -1,4 +1,5 @@
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { ClusterEvent, RaftCluster } from "../crd/api-types.ts";
+import { copiedCluster, NOT_RESTORED, restoreHashOf } from "../crd/cluster-record.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 import { hasEnded, toRaftBackup } from "./raft-backup.ts";
@@ -11,6 +12,7 @@ import {
   RESTORED_ANNOTATION,
   RESTORED_FOR_ANNOTATION,
   RESTORED_FROM_ANNOTATION,
+  RESTORED_SPEC_ANNOTATION,
 } from "../crd/names.ts";
 import { restoredFromIn } from "../crd/restored-from.ts";
 import { plainTime } from "../crd/rfc3339.ts";
@@ -36,14 +38,15 @@ interface Dependencies {
   readonly image: string;
   /** Unix time in milliseconds. */
   readonly nowMs: number;
+  readonly event: (event: ClusterEvent) => void;
 }
 
 /**
  * Fills the first volume of a new cluster with the snapshot that its spec names, before any member
  * exists. Resolves once that is done, or if there is nothing to do.
  *
- * @throws HostError UNAVAILABLE while it is in progress; INVALID if a volume exists already, or if
- * the snapshot cannot be restored.
+ * @throws HostError UNAVAILABLE while it is in progress; INVALID if a volume exists that does not
+ * stem from this restore, or if the snapshot cannot be restored.
  */
 export async function restoreSnapshot(
   cluster: RaftCluster,
@@ -51,7 +54,8 @@ export async function restoreSnapshot(
   signal: AbortSignal,
 ): Promise<void> {
   const { metadata, spec, status } = cluster;
-  if (spec.bootstrap?.restore === undefined || status?.clusterID !== undefined) {
+  const hasBegun = status?.clusterID !== undefined || copiedCluster(cluster) !== null;
+  if (spec.bootstrap?.restore === undefined || hasBegun) {
     return;
   }
   const { client } = dependencies;
@@ -66,9 +70,13 @@ export async function restoreSnapshot(
     return;
   }
   const others = claims.filter((claim) => claim !== own).map((claim) => claim.metadata.name);
+  if (own === undefined && (await isDoneOn(claims, { cluster, client }, signal))) {
+    dependencies.event(NOT_RESTORED);
+    return;
+  }
   if (others.length > 0) {
     throw invalid(
-      `the volume claims ${others.join(", ")} exist already, and a restore never overwrites a volume: delete them, or give the cluster another name`,
+      `the volume claims ${others.join(", ")} exist already, so nothing was restored or started: to keep their data, remove spec.bootstrap, and the cluster adopts them. To go back to the backup afterwards, use kubectl raft restore, which keeps the old volumes. To get the backup beside them, give the cluster another name`,
     );
   }
   const source = await findSource(cluster, client, signal);
@@ -84,6 +92,30 @@ export async function restoreSnapshot(
   }
   await fillVolume(cluster, { ...dependencies, manifest, source }, signal);
   await deleteJobs(cluster, client, signal);
+}
+
+/** Whether a claim records that an earlier resource has finished this very restore on it. */
+async function isDoneOn(
+  claims: readonly KubeObject[],
+  { cluster, client }: { readonly cluster: RaftCluster; readonly client: KubeClient },
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { annotations = {} } =
+    claims.find(({ metadata }) => metadata.annotations?.[RESTORED_ANNOTATION] !== undefined)
+      ?.metadata ?? {};
+  const [path, hash] = [annotations[RESTORED_ANNOTATION], annotations[RESTORED_SPEC_ANNOTATION]];
+  if (path === undefined || hash !== undefined) {
+    return hash !== undefined && hash === restoreHashOf(cluster);
+  }
+  // Releases before 0.6.0 have recorded only the path, which does not identify a point in time.
+  const { toTime, toRevision, timeline } = cluster.spec.bootstrap?.restore ?? {};
+  const source = await findSource(cluster, client, signal).catch((error: unknown) => {
+    if (error instanceof HostError && error.code === "INVALID") {
+      return null;
+    }
+    throw error;
+  });
+  return (toTime ?? toRevision ?? timeline) === undefined && source?.path === path;
 }
 
 /**
@@ -186,6 +218,7 @@ async function fillVolume(
       const clusterId = restoredFromIn(outcome.output);
       const annotations = {
         [RESTORED_ANNOTATION]: source.path,
+        [RESTORED_SPEC_ANNOTATION]: restoreHashOf(cluster),
         ...(clusterId === null ? {} : { [RESTORED_FROM_ANNOTATION]: clusterId }),
       };
       const claimRef = { kind: VOLUME_CLAIMS, namespace, name: claim };

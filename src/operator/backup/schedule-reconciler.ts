@@ -11,6 +11,9 @@ import { apiVersionOf } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { hasCustomMachine } from "../crd/custom-machine.ts";
 import { closedAs } from "../crd/closed-cluster.ts";
+import { RECORD_ANNOTATION } from "../crd/record.ts";
+import { rfc3339 } from "../crd/rfc3339.ts";
+import { hasUnknownResult, type OwnSchedules } from "./copied-backups.ts";
 import { placeOf, toRaftBackup } from "./raft-backup.ts";
 import { isKeptPath } from "../../utils/kept-backups.ts";
 import { planSchedule } from "./schedule.ts";
@@ -31,8 +34,14 @@ export class ScheduleReconciler implements Reconciler {
   readonly #client: KubeClient;
   /** Unix time in milliseconds. */
   readonly #nowMs: () => number;
+  readonly #own: OwnSchedules;
 
-  constructor(dependencies: { readonly client: KubeClient; readonly nowMs: () => number }) {
+  constructor(dependencies: {
+    readonly client: KubeClient;
+    readonly nowMs: () => number;
+    readonly own: OwnSchedules;
+  }) {
+    this.#own = dependencies.own;
     this.#client = dependencies.client;
     this.#nowMs = dependencies.nowMs;
   }
@@ -56,7 +65,9 @@ export class ScheduleReconciler implements Reconciler {
     }
     const { items } = await this.#client.list(RAFT_BACKUPS, { namespace: key.namespace }, signal);
     const all = items.map(toRaftBackup);
-    const backups = all.filter(({ metadata }) => metadata.labels?.[SCHEDULED_LABEL] === key.name);
+    const backups = all.filter(
+      (one) => one.metadata.labels?.[SCHEDULED_LABEL] === key.name && !hasUnknownResult(one),
+    );
     // A backup to another destination does not show that the schedule's destination works again.
     // Nor does one of an earlier cluster, or a kept one, which a trial restore may not find.
     const { clusterID } = cluster.status;
@@ -77,7 +88,7 @@ export class ScheduleReconciler implements Reconciler {
       isMirrorTarget: closedAs(cluster) === "target",
       nowMs,
     });
-    if (due !== null) {
+    if (due !== null && !all.some(({ metadata }) => metadata.name === `${key.name}-${due}`)) {
       // Without a pod for the continuous backup, nothing else would delete the old snapshots.
       const days = hasCustomMachine(cluster) ? schedule.continuous?.days : undefined;
       const kept = days === undefined ? schedule : { ...schedule, keepDays: days };
@@ -102,10 +113,16 @@ export class ScheduleReconciler implements Reconciler {
     signal: AbortSignal,
   ): Promise<void> {
     const { destination, encryption, keep, keepDays, timeoutSeconds, continuous } = schedule;
+    const key = { name: `${name}-${due}`, namespace };
+    const record = JSON.stringify({ name: key.name, scheduledAt: rfc3339(this.#nowMs()) });
     const manifest = {
       apiVersion: apiVersionOf(RAFT_BACKUPS),
       kind: RAFT_BACKUPS.kind,
-      metadata: { name: `${name}-${due}`, namespace, labels: { [SCHEDULED_LABEL]: name } },
+      metadata: {
+        ...key,
+        labels: { [SCHEDULED_LABEL]: name },
+        annotations: { [RECORD_ANNOTATION]: record },
+      },
       spec: {
         clusterName: name,
         destination,
@@ -118,9 +135,12 @@ export class ScheduleReconciler implements Reconciler {
         ...(timeoutSeconds === undefined ? {} : { timeoutSeconds }),
       },
     };
+    // The backup's own reconcile may begin before the response arrives.
+    this.#own.add(key);
     try {
       await this.#client.create(RAFT_BACKUPS, manifest, signal);
     } catch (error) {
+      this.#own.delete(key);
       if (!(error instanceof HostError) || error.code !== "CONFLICT") {
         throw error;
       }

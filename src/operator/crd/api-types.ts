@@ -301,6 +301,11 @@ export interface RestoreReport {
   readonly revision: number;
   /** Where the backup comes from, such as "cluster ID". */
   readonly origin?: string;
+  /** When the cluster had the state of the backup. Only the names of backups tell that. */
+  readonly savedAt?: string;
+  /** When the file was last written, if `savedAt` is not known. */
+  readonly fileTime?: string;
+  readonly bytes?: number;
   /** The authentication mode on the new volume. */
   readonly authMode?: AuthMode;
   /** Describes the custom state machine of the backup. The two revisions are then log indexes. */
@@ -310,6 +315,25 @@ export interface RestoreReport {
   /** The key prefixes of the present tenants that the backup lacks. */
   readonly missingTenants: readonly string[];
   readonly warnings: readonly string[];
+  /** This many of the first warnings no longer apply once the present access is carried over. */
+  readonly accessWarnings?: number;
+}
+
+/** How a restore in place keeps the present users, roles and fences. */
+export interface RestoreAccessStatus {
+  /** They are `NotRead` while no old member responds, and `NotSupported` with an older image. */
+  readonly state: "Carried" | "NotRead" | "NotSupported";
+  /** The pod from which they were read last, and when. */
+  readonly podName?: string;
+  readonly readAt?: string;
+  readonly version?: string;
+  /** False if that pod may have missed changes. */
+  readonly isCurrent?: boolean;
+  readonly differences?: readonly string[];
+  /** The time since which the last check before the switch waits for that pod. */
+  readonly silentSince?: string;
+  /** True once the old members have stopped, and have been checked for the last time. */
+  readonly isFinal?: boolean;
 }
 
 /** The latest restore in place, which may still be in progress. */
@@ -333,6 +357,8 @@ export interface RestoreStatus {
   readonly volumeUID?: string;
   readonly storeID?: string;
   readonly report?: RestoreReport;
+  /** It is absent for a custom state machine, which has no users. */
+  readonly access?: RestoreAccessStatus;
   /** The revision that the continuous backup has to reach before the old cluster is abandoned. */
   readonly targetRevision?: number;
   /** The old pods that do not respond, and that the owner has not confirmed to be down. */

@@ -139,6 +139,8 @@ export const RESTORED_FOR_ANNOTATION = "raft.crabmq.io/restored-for";
  * An annotation that is set on a volume claim once a snapshot has been completely restored to it.
  */
 export const RESTORED_ANNOTATION = "raft.crabmq.io/restored";
+/** An annotation on a restored volume claim with the hash of its `spec.bootstrap.restore`. */
+export const RESTORED_SPEC_ANNOTATION = "raft.crabmq.io/restored-spec";
 /** An annotation on a restored volume claim with the cluster id in the backup, if that is known. */
 export const RESTORED_FROM_ANNOTATION = "raft.crabmq.io/restored-from";
 

@@ -190,6 +190,7 @@ export type BackupReason =
   | "DeadlineExceeded"
   | "JobFailed"
   | "JobDeleted"
+  | "Copied"
   | "NameTaken";
 
 /** The values of `status.archive.reason` that the operator finds in place of the archive's pod. */
@@ -226,6 +227,7 @@ export interface EventReasons {
   members:
     | "Bootstrapping"
     | "Adopted"
+    | "RestoreSkipped"
     | "SecretsReplaced"
     | "SecretsReused"
     | "SecretNotRetained"
@@ -269,6 +271,7 @@ export interface EventReasons {
   backups:
     | "BackupComplete"
     | "BackupDelayed"
+    | "BackupNotRecorded"
     | "BackupFailed"
     | "KeepForeverFailed"
     | "ArchiveDelayed"

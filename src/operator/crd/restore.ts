@@ -30,6 +30,8 @@ export interface RestoreRequest {
   /** The backup. It is absent for a local cluster, where raftctl reads the backup itself. */
   readonly from?: RestoreFrom;
   readonly keepRevision?: boolean;
+  /** Takes the roles and the users without a RaftUser from the backup, and not from the present. */
+  readonly usersFromBackup?: boolean;
   /** The owner confirms the prepared restore by copying `status.restore.clusterID` here. */
   readonly confirm?: string;
   /** The pods that cannot be reached, and that the owner knows to be down. */
@@ -68,6 +70,7 @@ export function restoreRequestOf({
     clusterID,
     ...(from === undefined ? {} : { from }),
     keepRevision: valueAt(found, "keepRevision") === true,
+    ...(valueAt(found, "usersFromBackup") === true ? { usersFromBackup: true } : {}),
     ...(confirm === null ? {} : { confirm }),
     down: listAt(found, "down").filter((name) => typeof name === "string"),
   };
@@ -99,6 +102,11 @@ export function isIrreversible({ phase }: RestoreStatus): boolean {
   return IRREVERSIBLE.has(phase);
 }
 
+/** Whether the backup of a restore in place is of the cluster with this id. */
+export function isBackupOf({ report }: RestoreStatus, clusterId: string): boolean {
+  return report?.origin?.includes(clusterId) === true;
+}
+
 /** Returns a text that changes with each phase of a restore in place; null if there was none. */
 export function restoreVersion(cluster: unknown): string | null {
   const phase = textAt(cluster, "status", "restore", "phase");
@@ -117,6 +125,8 @@ export function parseRestoreReport(text: string): RestoreReport | null {
   const origin = textAt(found, "origin");
   const authMode = AUTH_MODES.find((mode) => mode === textAt(found, "authMode"));
   const stateMachine = textAt(found, "stateMachine");
+  const [savedAt, fileTime] = [textAt(found, "savedAt"), textAt(found, "fileTime")];
+  const [bytes, accessWarnings] = [integerAt(found, "bytes"), integerAt(found, "accessWarnings")];
   return revision === null || backupRevision === null
     ? null
     : {
@@ -125,6 +135,10 @@ export function parseRestoreReport(text: string): RestoreReport | null {
         ...(origin === null ? {} : { origin }),
         ...(authMode === undefined ? {} : { authMode }),
         ...(stateMachine === null ? {} : { stateMachine }),
+        ...(savedAt === null ? {} : { savedAt }),
+        ...(fileTime === null ? {} : { fileTime }),
+        ...(bytes === null ? {} : { bytes }),
+        ...(accessWarnings === null ? {} : { accessWarnings }),
         disabledUsers: names("disabledUsers"),
         missingTenants: names("missingTenants"),
         warnings: names("warnings"),

@@ -33,3 +33,12 @@ export function isWronglyAbandoned({ status }: RaftCluster, clusterId: string): 
     status.abandoned?.clusterIDs.includes(clusterId) !== true
   );
 }
+
+/** Every release gives a reason for not being ready that begins like this once it is abandoned. */
+export const ABANDONED_REASON =
+  "the cluster of this member lost its quorum and was replaced by a new one";
+
+/** Whether a member has stopped because it knows that its cluster is abandoned. */
+export function isAbandoned({ notReadyReason }: { readonly notReadyReason: string }): boolean {
+  return notReadyReason.startsWith(ABANDONED_REASON);
+}

@@ -16,6 +16,15 @@ import type { ClosedAs } from "../crd/closed-cluster.ts";
 import type { HistoryBounds, HoldPolicy } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 import {
+  accessFrom,
+  type AccessPage,
+  carriedAccessFrom,
+  type CarryAccessCall,
+  type NodeAccess,
+  type NodeCarriedAccess,
+  type ReadAccessCall,
+} from "./node-access.ts";
+import {
   decodeAuth,
   encodeAuthMode,
   memberAuthFrom,
@@ -64,6 +73,8 @@ export type NodeStatus =
       readonly isCheckingRestore?: true;
       /** Why the node cannot begin a cluster with its restored volume. */
       readonly restoreRefusal?: string;
+      /** It is absent unless the node can begin its cluster with the old cluster's access. */
+      readonly carriedAccess?: NodeCarriedAccess;
       readonly storeId: string;
       readonly version: string;
       readonly tls?: NodeTls;
@@ -163,6 +174,8 @@ export type NodeStatus =
       readonly memberAuth?: NodeMemberAuth;
       /** Why a mirror has closed the whole cluster. It is absent if the cluster is open. */
       readonly closedAs?: ClosedAs;
+      /** It is absent unless the users and fences can be read from this member. */
+      readonly access?: NodeAccess;
     };
 
 /** The TLS state that a node reports. Nodes of releases without TLS do not report it. */
@@ -353,6 +366,14 @@ export interface AdminApi {
    * @throws AdminError REFUSED if the node has begun the new cluster, or is of an older release.
    */
   giveUpRecovery(target: AdminTarget, call: RecoverCall, options: AdminCallOptions): Promise<void>;
+  /** Reads a page of a member's users and fences. @throws AdminError */
+  readAccess(
+    target: AdminTarget,
+    call: ReadAccessCall,
+    options: AdminCallOptions,
+  ): Promise<AccessPage>;
+  /** Passes such a page on to the node of a restored volume. @throws AdminError */
+  carryAccess(target: AdminTarget, call: CarryAccessCall, options: AdminCallOptions): Promise<void>;
   /**
    * Restarts the node inside its container, if the node still reports a reason to be restarted. The
    * call does not wait for the restart.
@@ -529,6 +550,22 @@ export class AdminClient implements AdminApi {
     await call(target, ADMIN.GiveUpRecovery, request, options);
   }
 
+  async readAccess(
+    target: AdminTarget,
+    request: ReadAccessCall,
+    options: AdminCallOptions,
+  ): Promise<AccessPage> {
+    return await call(target, ADMIN.ReadAccess, request, options);
+  }
+
+  async carryAccess(
+    target: AdminTarget,
+    request: CarryAccessCall,
+    options: AdminCallOptions,
+  ): Promise<void> {
+    await call(target, ADMIN.CarryAccess, request, options);
+  }
+
   async restart(target: AdminTarget, options: AdminCallOptions): Promise<void> {
     await call(target, ADMIN.Restart, {}, options);
   }
@@ -688,6 +725,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
       ...(answer.holdsClients ? { holdsClients: true } : {}),
       ...(answer.isCheckingRestore ? { isCheckingRestore: true } : {}),
       ...(answer.restoreRefusal === "" ? {} : { restoreRefusal: answer.restoreRefusal }),
+      ...carriedAccessFrom(answer),
       version,
       ...tlsFrom(answer, address),
       ...credentialsFrom(answer),
@@ -743,6 +781,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     ...credentialsFrom(answer),
     ...(closedAs === "target" || closedAs === "fenced" ? { closedAs } : {}),
     ...(auth === null ? {} : { auth }),
+    ...accessFrom(answer),
     ...machineFrom(answer),
     ...memberAuth,
     ...(answer.integrity ? { integrity: decodeIntegrity(answer.integrity) } : {}),

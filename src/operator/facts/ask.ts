@@ -30,6 +30,7 @@ export interface ClusterObservation
     | "workload"
     | "volumes"
     | "orphaned"
+    | "copyWaits"
     | "silentMachines"
     | "zones"
     | "authCommand"

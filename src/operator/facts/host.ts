@@ -227,6 +227,8 @@ export interface HostObservation {
    * `kubectl delete --cascade=orphan`.
    */
   readonly orphaned: boolean;
+  /** Names the Secrets and volumes that a copy of the resource waits for, if there are any. */
+  readonly copyWaits?: string | null;
   /** The zones of the pods. It is absent on a local machine, and where they are unknown. */
   readonly zones?: Zones | undefined;
   /** The Kubernetes nodes of unready pods that are known not to be ready themselves. */

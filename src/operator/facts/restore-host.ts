@@ -18,7 +18,10 @@ export interface DeclaredUser {
   readonly keyPrefix: string | null;
   /** Whether the cluster that the status names has received the user, or has refused it. */
   readonly isHandled: boolean;
+  readonly isRefused?: boolean;
 }
+
+export type UserOutcome = Pick<DeclaredUser, "isHandled" | "isRefused">;
 
 /** What only a restore in place needs to know. */
 export interface RestoreObservation {
@@ -37,6 +40,8 @@ export interface PresentAccess {
   readonly mode?: AuthMode;
   readonly users?: readonly string[];
   readonly tenants?: readonly string[];
+  /** It stands in for `tenants` where that list is too long. */
+  readonly hasTenants?: boolean;
 }
 
 export function presentAccess(

@@ -1,7 +1,10 @@
 import { CLAIM_RETENTION, UPDATE_STRATEGY } from "./manifests/stateful-set.ts";
-import { integerAt, isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
+import { integerAt, isRecord, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
+import type { RaftCluster } from "../crd/api-types.ts";
+import { KUBE_CLIENT_DEFAULTS } from "../kube-runtime/kube-client.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { RESTARTED_AT } from "./observation.ts";
+import { isOwned } from "./owned-objects.ts";
 import { requestedFirstOrdinal } from "./pod-range.ts";
 
 /**
@@ -27,6 +30,36 @@ export function fieldsSetByHand(statefulSet: KubeObject, owner: string): readonl
     (field) => !ours.has(field) && !field.endsWith(`.${RESTARTED_AT}`),
   );
   return [...new Set(theirs)].slice(0, FIELDS_MAX);
+}
+
+/**
+ * Returns the `managedFields` with which the operator takes over a StatefulSet that a restore of
+ * the namespace has created, or null for any other. Its creator owns every field, so the operator's
+ * applies could remove none. Only a creator can own the selector, which never changes.
+ */
+export function takenOverFields(
+  cluster: RaftCluster,
+  statefulSet: KubeObject,
+): readonly unknown[] | null {
+  const { fieldOwner: manager } = KUBE_CLIENT_DEFAULTS;
+  const entries = listAt(statefulSet, "metadata", "managedFields");
+  const isOurs = (entry: unknown): boolean => textAt(entry, "manager") === manager;
+  const creator = entries.find(
+    (entry) =>
+      !isOurs(entry) &&
+      valueAt(entry, "fieldsV1", "f:spec", "f:selector") !== undefined &&
+      (textAt(entry, "operation") === "Update" || !isOwned(cluster, statefulSet)),
+  );
+  if (!isRecord(creator)) {
+    return null;
+  }
+  // The creator's labels stay, and so does the time of a restart, whose loss would restart the
+  // pods.
+  const spec = JSON.stringify(valueAt(creator, "fieldsV1", "f:spec"), (key, value: unknown) =>
+    key === `f:${RESTARTED_AT}` ? undefined : value,
+  );
+  const own = { ...creator, manager, operation: "Apply", fieldsV1: { "f:spec": parseJson(spec) } };
+  return [own, ...entries.filter((entry) => entry !== creator && !isOurs(entry))];
 }
 
 /**

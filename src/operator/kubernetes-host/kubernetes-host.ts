@@ -51,9 +51,10 @@ import {
 import { CertificateSecrets } from "./certificate-secrets.ts";
 import { whyNotGrowing, podsToRemount, resizeClaim } from "./claim-size.ts";
 import { listClaims } from "./claims.ts";
+import { whyCopyWaits, withClusterRecord } from "./copied-cluster.ts";
 import { allowDeletion } from "./deletion-protection.ts";
 import { evict } from "./eviction.ts";
-import { fieldsSetByHand, undoingPatch } from "./hand-changes.ts";
+import { fieldsSetByHand, takenOverFields, undoingPatch } from "./hand-changes.ts";
 import { KubernetesNodes, type BetterNodes } from "./kubernetes-nodes.ts";
 import { findLatestBackup } from "./latest-backup.ts";
 import {
@@ -105,6 +106,7 @@ export interface KubernetesHostDependencies {
       readonly objects: OwnedObjects;
       readonly image: string;
       readonly nowMs: number;
+      readonly event: (event: ClusterEvent) => void;
     },
     signal: AbortSignal,
   ) => Promise<void>;
@@ -200,6 +202,11 @@ export class KubernetesHost implements Host {
     return {
       cluster,
       orphaned: await this.#isOrphaned(cluster, signal),
+      copyWaits: await whyCopyWaits(
+        this.#client,
+        { cluster, claims, nowMs: this.#unixMs() },
+        signal,
+      ),
       isCurrent: better?.isCurrent ?? null,
       workload,
       zones: await this.#kubernetesNodes.zonesOf(pods.items, signal),
@@ -257,12 +264,17 @@ export class KubernetesHost implements Host {
   ): Promise<WorkloadObservation> {
     const facts = { clusterName: cluster.metadata.name, statefulSet, pods };
     const why = await whyPodIsMissing(this.#client, facts, signal);
-    const fields = fieldsSetByHand(statefulSet, KUBE_CLIENT_DEFAULTS.fieldOwner);
+    const managedFields = takenOverFields(cluster, statefulSet);
+    const owned = managedFields
+      ? { ...statefulSet, metadata: { ...statefulSet.metadata, managedFields } }
+      : statefulSet;
+    const fields = fieldsSetByHand(owned, KUBE_CLIENT_DEFAULTS.fieldOwner);
     const { namespace, name } = cluster.metadata;
     const changedByHand = `somebody has set ${fields.join(", ")} of the StatefulSet, and every new pod gets it: use the fields of the RaftCluster instead, and let the operator recreate the StatefulSet, which restarts no pod: kubectl delete statefulset ${statefulSetName(name)} --namespace ${namespace} --cascade=orphan`;
     return {
       ...observeWorkload(cluster, statefulSet),
-      needsRepair: undoingPatch(statefulSet) !== null,
+      needsRepair:
+        undoingPatch(statefulSet) !== null || takenOverFields(cluster, statefulSet) !== null,
       changedByHand: fields.length === 0 ? null : changedByHand,
       whyPodIsMissing: why,
     };
@@ -320,6 +332,7 @@ export class KubernetesHost implements Host {
         objects: this.#objects,
         image: workload.image,
         nowMs: this.#unixMs(),
+        event: (event) => this.#events.record(cluster, event),
       },
       signal,
     );
@@ -472,9 +485,12 @@ export class KubernetesHost implements Host {
     signal: AbortSignal,
   ): Promise<RaftCluster> {
     await this.#retainedSecrets.beforeStatus(cluster, status, signal);
-    return toRaftCluster(
-      await this.#client.replaceStatus(refOf(cluster), { ...cluster, status }, signal),
+    const written = await this.#client.replaceStatus(
+      refOf(cluster),
+      { ...cluster, status },
+      signal,
     );
+    return await withClusterRecord(this.#client, written, signal);
   }
 
   recordEvent(cluster: RaftCluster, event: ClusterEvent): void {

@@ -12,6 +12,7 @@ import type { Host } from "../facts/host.ts";
 import { look } from "../facts/look.ts";
 import type { EventRecorder } from "../kube-runtime/event-recorder.ts";
 import { setFinalizer } from "../kube-runtime/finalizer.ts";
+import { keepRecord } from "../kube-runtime/keep-record.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { NAMESPACES, RAFT_CLUSTERS, RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
@@ -148,6 +149,14 @@ export class KubernetesUsers implements UserHost {
   ): Promise<void> {
     const ref = { kind: RAFT_USERS, namespace: metadata.namespace, name: metadata.name };
     await this.#client.replaceStatus(ref, { metadata, status }, signal);
+  }
+
+  async keepRecord(object: RaftUser, signal: AbortSignal): Promise<void> {
+    await keepRecord(
+      this.#client,
+      { kind: RAFT_USERS, object, fields: {}, isUnconditional: true },
+      signal,
+    );
   }
 
   async setFinalizer(object: RaftUser, isHeld: boolean, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,5 @@
 import { isSuspended, type RaftCluster, type RaftClusterStatus } from "../crd/api-types.ts";
+import { copiedCluster } from "../crd/cluster-record.ts";
 import {
   claimOrdinal,
   RESTORED_ANNOTATION,
@@ -63,6 +64,7 @@ export function useOf(
   const startsEmpty =
     volumes.length === 0 &&
     cluster.spec.bootstrap?.restore === undefined &&
-    !isSuspended(cluster.spec);
+    !isSuspended(cluster.spec) &&
+    copiedCluster(cluster) === null;
   return ids.length > 0 || startsEmpty ? "replace" : "undecided";
 }

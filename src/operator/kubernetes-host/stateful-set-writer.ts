@@ -11,7 +11,7 @@ import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/ku
 import { whyNotMeetingPolicy } from "../crd/spec.ts";
 import { isTemplateOutdated } from "../crd/claim-template.ts";
 import { claimTemplateOf, isUnused } from "./claims.ts";
-import { undoingPatch } from "./hand-changes.ts";
+import { takenOverFields, undoingPatch } from "./hand-changes.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 import { podRangeOf } from "./pod-range.ts";
 import { templateRefusal } from "./template-refusal.ts";
@@ -58,7 +58,7 @@ export class StatefulSetWriter {
       if (isTemplateOutdated(claimTemplateOf(found), cluster)) {
         await this.#deleteForOtherClaims(cluster, { ref, found, manifest, check }, signal);
       }
-      await this.#undoHandChanges(ref, found, signal);
+      await this.#undoHandChanges(cluster, { ref, found }, signal);
     }
     const kept = found === null ? manifest : withClaimsOf(found, manifest);
     const why = await this.#applyWhole(cluster, { ref, manifest: kept, check }, signal);
@@ -73,11 +73,16 @@ export class StatefulSetWriter {
         });
   }
 
-  async #undoHandChanges(ref: ObjectRef, found: KubeObject, signal: AbortSignal): Promise<void> {
-    const spec = undoingPatch(found);
-    if (spec !== null) {
+  async #undoHandChanges(
+    cluster: RaftCluster,
+    { ref, found }: { readonly ref: ObjectRef; readonly found: KubeObject },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const [spec, managedFields] = [undoingPatch(found), takenOverFields(cluster, found)];
+    if (spec !== null || managedFields !== null) {
       const { resourceVersion, uid } = found.metadata;
-      await this.#client.mergePatch(ref, { metadata: { resourceVersion, uid }, spec }, signal);
+      const metadata = { resourceVersion, uid, ...(managedFields && { managedFields }) };
+      await this.#client.mergePatch(ref, { metadata, ...(spec && { spec }) }, signal);
     }
   }
 

@@ -5,7 +5,7 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { keyOf, optionalWatch, versionWithoutStatus } from "../kube-runtime/optional-watches.ts";
 import type { UserProgress } from "../rotation/rotation-host.ts";
-import type { DeclaredUser } from "../facts/restore-host.ts";
+import type { DeclaredUser, UserOutcome } from "../facts/restore-host.ts";
 import { namespacePrefixOf, userNameOf } from "../users/raft-user.ts";
 import { shownUser } from "./user-metrics.ts";
 
@@ -34,7 +34,7 @@ export function clusterOfWatched(user: KubeObject): ClusterKey {
 export function declaredOfWatched(
   users: readonly KubeObject[],
   cluster: ClusterKey,
-  isHandled: (user: ClusterKey) => boolean,
+  outcomeOf: (user: ClusterKey) => UserOutcome,
 ): readonly DeclaredUser[] {
   return users
     .filter((user) => keyText(clusterOfWatched(user)) === keyText(cluster))
@@ -45,7 +45,7 @@ export function declaredOfWatched(
       return {
         name: userNameOf({ metadata: key }),
         keyPrefix: isTenant ? `${namespacePrefixOf(key)}${key.name}/` : null,
-        isHandled: isHandled(key),
+        ...outcomeOf(key),
       };
     });
 }

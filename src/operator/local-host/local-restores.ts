@@ -7,7 +7,12 @@ import type { ClusterEvent, RaftCluster, RestoreReport, RestoreStatus } from "..
 import { HostError } from "../crd/host-error.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { parseRestoreReport } from "../crd/restore.ts";
-import type { FillOrder, RestoreHost, RestoreObservation } from "../facts/restore-host.ts";
+import type {
+  FillOrder,
+  RestoreHost,
+  RestoreObservation,
+  UserOutcome,
+} from "../facts/restore-host.ts";
 import { keyPrefixOf, userNameOf } from "../users/raft-user.ts";
 import { localVolumes, readIfThere } from "./local-host.ts";
 import { LocalStore } from "./local-store.ts";
@@ -71,7 +76,7 @@ export class StagedRestore {
 
 export interface LocalRestoresDependencies {
   readonly folder: string;
-  readonly isHandled: (user: ClusterKey, cluster: RaftCluster) => boolean;
+  readonly outcomeOf: (user: ClusterKey, cluster: RaftCluster) => UserOutcome;
   readonly event: (event: ClusterEvent) => void;
 }
 
@@ -86,7 +91,7 @@ export class LocalRestores implements RestoreHost {
   }
 
   async observe(cluster: RaftCluster, restore: RestoreStatus): Promise<RestoreObservation> {
-    const { folder, isHandled } = this.#dependencies;
+    const { folder, outcomeOf } = this.#dependencies;
     const staged = new StagedRestore(folder, restore.id);
     const { uid } = staged;
     const isPlaced = (await this.#volumes.uid(restore.ordinal)) === uid;
@@ -100,7 +105,7 @@ export class LocalRestores implements RestoreHost {
       users: users.map((user) => ({
         name: userNameOf(user),
         keyPrefix: keyPrefixOf(user),
-        isHandled: isHandled(user.metadata, cluster),
+        ...outcomeOf(user.metadata, cluster),
       })),
     };
   }

@@ -301,7 +301,7 @@ export function applied(
 function parseState(text: string, path: string): LocalState {
   const damaged = (why: string, cause?: unknown): HostError =>
     new HostError(
-      `${path} ${why}: put back a copy of it, or remove it and the volumes beside it to start over`,
+      `${path} ${why}: put back a copy of it, or stop the members, move the file away and run raftctl local up, which adopts the volumes beside it`,
       { code: "INVALID", what: path },
       { cause },
     );

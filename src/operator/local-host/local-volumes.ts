@@ -107,6 +107,12 @@ export class LocalVolumes {
     return path;
   }
 
+  /** Returns the data folders of the volumes that were set aside. */
+  async keptDataFolders(): Promise<readonly string[]> {
+    const names = (await this.#names()).filter((name) => name.startsWith(KEPT_PREFIX));
+    return names.sort().map((name) => join(this.#folder, name, "data"));
+  }
+
   /** Moves the folder of a whole volume to an ordinal that has none, in one step. */
   async moveIn(path: string, ordinal: number): Promise<void> {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });

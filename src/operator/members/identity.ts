@@ -1,6 +1,7 @@
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import type { BootstrapOperation, RaftClusterStatus } from "../crd/api-types.ts";
 import { activeRestore } from "../crd/restore.ts";
+import { isAbandoned } from "../facts/abandoned-clusters.ts";
 import type { AssignedNodeStatus } from "../facts/admin-client.ts";
 import type { PodObservation } from "../facts/host.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
@@ -33,7 +34,8 @@ export type Identity =
     }
   /** A cluster exists on the volumes, but the status does not record it. */
   | { readonly kind: "adoptable"; readonly leader: AssignedPod | null; readonly clusterId: string }
-  | { readonly kind: "mismatch"; readonly message: string }
+  /** `abandonedId` is set if the volumes belong to one cluster, which may never serve again. */
+  | { readonly kind: "mismatch"; readonly message: string; readonly abandonedId?: string }
   /**
    * The operator has recorded the cluster id and first node id of a new cluster in the resource's
    * status, but has not yet bootstrapped the first pod's node with them.
@@ -60,6 +62,14 @@ export function identify(observation: ClusterObservation): Identity {
   return status.clusterID === undefined
     ? identifyNew(observation)
     : identifyKnown(observation, status, status.clusterID);
+}
+
+/** Returns the id of the cluster on the volumes if the operator cannot adopt it. */
+export function unadoptedClusterId(identity: Identity): string | undefined {
+  if (identity.kind === "adoptable") {
+    return identity.leader === null ? identity.clusterId : undefined;
+  }
+  return identity.kind === "mismatch" ? identity.abandonedId : undefined;
 }
 
 /**
@@ -112,6 +122,9 @@ function adoptablePods(observation: ClusterObservation): readonly AssignedPod[] 
 }
 
 function identifyNew(observation: ClusterObservation): Identity {
+  if (typeof observation.copyWaits === "string") {
+    return { kind: "undecided", message: observation.copyWaits };
+  }
   const assigned = adoptablePods(observation);
   const clusterIds = [...new Set(assigned.map(({ node }) => node.clusterId))].sort();
   const [clusterId] = clusterIds;
@@ -120,7 +133,7 @@ function identifyNew(observation: ClusterObservation): Identity {
       const whose = assigned.map(({ pod, node }) => `${pod.name} of ${node.clusterId}`).join(", ");
       return {
         kind: "mismatch",
-        message: `the volumes belong to different clusters (${whose}): remove the volumes that do not belong here, the operator changes no node until then`,
+        message: `the volumes belong to different clusters (${whose}), so the operator changes no node: move the volumes that do not belong here away, and keep them until you know that their data is not needed`,
       };
     }
     // The resource's status has no cluster id, so the operator would take over the cluster that it
@@ -128,11 +141,13 @@ function identifyNew(observation: ClusterObservation): Identity {
     // (replaced after losing its quorum): once its id is in the status, the entry would look like a
     // mistake and be removed. Such a cluster can still have a leader if its members have not seen
     // the list yet.
-    if (observation.abandonedClusterIds?.includes(clusterId) === true) {
+    const isListed = observation.abandonedClusterIds?.includes(clusterId) === true;
+    if (isListed || assigned.some(({ node }) => isAbandoned(node))) {
       const whose = assigned.map(({ pod }) => pod.name).join(", ");
       return {
         kind: "mismatch",
-        message: `the volumes of ${whose} belong to cluster ${clusterId}, which is listed as abandoned and is therefore not adopted: bring back the members of the cluster that replaced it, or begin a new one with kubectl raft recover`,
+        abandonedId: clusterId,
+        message: `the volumes of ${whose} belong to cluster ${clusterId}, which is listed as abandoned and is therefore not adopted: bring back the members of the cluster that replaced it, or begin a new one with kubectl raft recover or kubectl raft restore`,
       };
     }
     const leader = leaderOf(assigned);
@@ -248,7 +263,7 @@ function identifyLeaderless(
   if (recorded.length === 0 && observation.pods.length > 0 && observation.pods.every(isEmpty)) {
     return {
       kind: "volumeLost",
-      message: `status.clusterID is ${clusterId}, but every volume is empty: restore one, or delete this resource and its volumes to start over, from a snapshot if there is one`,
+      message: `status.clusterID is ${clusterId}, but every volume is empty: bring a volume back, or restore a backup with kubectl raft restore; for an empty cluster, create this resource again from its manifest`,
     };
   }
   const voters = recorded.filter(({ role }) => role === "Voter");
@@ -264,7 +279,7 @@ function identifyLeaderless(
     .join(", ");
   return {
     kind: "volumeLost",
-    message: `the volumes of ${lost.length} of ${voters.length} voters are empty, and without a majority they are never replaced: ${whose}; restore them, begin a new cluster with a survivor (kubectl raft recover), or delete this resource and its volumes to start over, from a snapshot if there is one`,
+    message: `the volumes of ${lost.length} of ${voters.length} voters are empty, and without a majority they are never replaced: ${whose}; bring those volumes back, begin a new cluster with a survivor (kubectl raft recover), or restore a backup (kubectl raft restore)`,
   };
 }
 
@@ -286,7 +301,7 @@ function identifyReserved(
   if (node.storeId !== operation.storeID) {
     return {
       kind: "volumeLost",
-      message: `the cluster was to be created on store ${operation.storeID}, but ${seen.pod.name} is on store ${node.storeId}: restore that volume, or delete this resource and its volumes to start over`,
+      message: `the cluster was to be created on store ${operation.storeID}, but ${seen.pod.name} is on store ${node.storeId}: bring that volume back, restore a backup with kubectl raft restore, or create this resource again for an empty cluster`,
     };
   }
   if (node.state === "Unassigned") {

@@ -1,3 +1,4 @@
+import type { AbandonedStatus } from "../crd/api-types.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Assessment } from "./assess.ts";
 
@@ -13,6 +14,30 @@ export interface OrdinalFacts {
 export function abandonedOrdinals({ cluster, volumes }: ClusterObservation): readonly number[] {
   const uids = new Set(cluster.status?.abandoned?.volumes.map(({ uid }) => uid));
   return volumes.filter(({ uid }) => uids.has(uid)).map(({ ordinal }) => ordinal);
+}
+
+/**
+ * Finds the abandoned volumes again when a cluster is adopted, because a restore of the namespace
+ * gives each claim a new uid. A claim of a listed name counts unless it is empty or a member's.
+ */
+export function withPresentVolumes(
+  { clusterIDs, volumes: listed }: AbandonedStatus,
+  { observation, assessment }: OrdinalFacts,
+): AbandonedStatus {
+  const volumes = observation.volumes.filter(({ name, uid, ordinal }) => {
+    const { report } = observation.pods.find(({ pod }) => pod.ordinal === ordinal) ?? {};
+    const node = report?.kind === "answered" ? report.status : null;
+    if (listed.some((one) => one.uid === uid)) {
+      return true;
+    }
+    if (node?.state === "Assigned") {
+      return clusterIDs.includes(node.clusterId);
+    }
+    const isMembers = assessment.members.some((member) => member.ordinal === ordinal);
+    const mayHaveData = node === null || node.holdsClients === true;
+    return mayHaveData && !isMembers && listed.some((one) => one.name === name);
+  });
+  return { clusterIDs, volumes: volumes.map(({ name, uid, ordinal }) => ({ name, uid, ordinal })) };
 }
 
 /**

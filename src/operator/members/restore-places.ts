@@ -1,5 +1,6 @@
 import type { RestoreStatus } from "../crd/api-types.ts";
 import { podName } from "../crd/names.ts";
+import { isAbandoned } from "../facts/abandoned-clusters.ts";
 import type { NodeStatus } from "../facts/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { isStoppedByDamage } from "./damage.ts";
@@ -7,10 +8,6 @@ import { abandonedOrdinals, rangeOf } from "./ordinals.ts";
 
 /** The ordinals from `firstOrdinal` to `size` - 1, which have pods. */
 type PodRange = Pick<RestoreStatus, "firstOrdinal" | "size">;
-
-/** Every release gives a reason for not being ready that begins like this once it is abandoned. */
-export const ABANDONED_REASON =
-  "the cluster of this member lost its quorum and was replaced by a new one";
 
 /**
  * Chooses the ordinal of a restore's new volume, so that all members of the new cluster find free
@@ -44,9 +41,17 @@ export function podsDuring(restore: RestoreStatus, observation: ClusterObservati
   if (phase === "Restoring" || phase === "Undoing") {
     return { firstOrdinal, size };
   }
-  return phase === "Stopping" && observation.setsVolumesAside
+  return endsProcesses(restore, observation)
     ? { firstOrdinal: 0, size: 0 }
     : { firstOrdinal: Math.min(firstOrdinal, ordinal), size: Math.max(size, ordinal + 1) };
+}
+
+/** A local host stops all processes at the switch, once their users have been read a last time. */
+export function endsProcesses(
+  { phase, access }: RestoreStatus,
+  { setsVolumesAside }: ClusterObservation,
+): boolean {
+  return phase === "Stopping" && setsVolumesAside && (!access || access.isFinal === true);
 }
 
 /**
@@ -75,7 +80,7 @@ export function servingPods({ pods }: ClusterObservation): readonly string[] {
 function hasStopped(node: NodeStatus): boolean {
   return (
     node.state === "Unassigned" ||
-    node.notReadyReason.startsWith(ABANDONED_REASON) ||
+    isAbandoned(node) ||
     node.divergence !== undefined ||
     isStoppedByDamage(node)
   );

@@ -1,6 +1,7 @@
 import { FINALIZER, isSuspended, type RaftCluster } from "../crd/api-types.ts";
 import { hasCustomMachine, onlyForKeys } from "../crd/custom-machine.ts";
 import type { MirrorObstacle } from "../crd/reasons.ts";
+import { originalOf } from "../crd/record.ts";
 import type { MirrorTarget } from "./mirror-deployment.ts";
 import type { MirrorReport } from "./mirror-report.ts";
 import { isPromoted, type RaftMirror } from "./raft-mirror.ts";
@@ -76,9 +77,12 @@ function blocked(reason: MirrorObstacle, message: string): TargetVerdict {
   return { kind: "blocked", report: { reason, message } };
 }
 
-/** Whether the mirror may have a pod. It gets the finalizer just before its first Deployment. */
-export function hasStarted({ metadata }: RaftMirror): boolean {
-  return metadata.finalizers?.includes(FINALIZER) === true;
+/**
+ * Whether the mirror may have a pod. It gets the finalizer just before its first Deployment, and
+ * the Deployment of a copy may have been restored along with it.
+ */
+export function hasStarted(mirror: RaftMirror): boolean {
+  return mirror.metadata.finalizers?.includes(FINALIZER) === true || originalOf(mirror) !== null;
 }
 
 /**

@@ -16,7 +16,7 @@ import {
 } from "../raftctl-pods/deployment.ts";
 import type { Resources } from "../raftctl-pods/pod-resources.ts";
 import { buildRaftctlPod, jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
-import type { RaftMirror } from "./raft-mirror.ts";
+import { guardIdOf, isPromotedCopy, type RaftMirror } from "./raft-mirror.ts";
 
 const SCRATCH_PATH = "/scratch";
 /**
@@ -126,13 +126,11 @@ function buildPod(
   return { ...keptRunning(pod), terminationGracePeriodSeconds: STOP_SECONDS_MAX };
 }
 
-function argumentsOf(
-  { metadata, spec }: RaftMirror,
-  endpoints: readonly string[],
-): readonly string[] {
+function argumentsOf(mirror: RaftMirror, endpoints: readonly string[]): readonly string[] {
+  const { metadata, spec } = mirror;
   const { source } = spec;
   const options = {
-    id: metadata.uid,
+    id: guardIdOf(mirror),
     from: source.endpoints.join(","),
     "from-prefix": source.prefix,
     "from-tenant": source.tenant,
@@ -147,7 +145,13 @@ function argumentsOf(
   const given = Object.entries(options).flatMap(([option, value]) =>
     value === undefined ? [] : [`--${option}=${value}`],
   );
-  return ["mirror", metadata.name, ...given, "--json"];
+  return [
+    "mirror",
+    metadata.name,
+    ...given,
+    ...(isPromotedCopy(mirror) ? ["--promoted"] : []),
+    "--json",
+  ];
 }
 
 function scratchVolume({ spec: { scratch } }: RaftMirror, cluster: RaftCluster): object {

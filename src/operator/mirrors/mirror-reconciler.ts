@@ -3,13 +3,19 @@ import type { ClusterEvent } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { EventSubject } from "../kube-runtime/event-recorder.ts";
 import { setFinalizer } from "../kube-runtime/finalizer.ts";
+import { keepRecord } from "../kube-runtime/keep-record.ts";
 import { RAFT_CLUSTERS, RAFT_MIRRORS } from "../kube-runtime/kube-kinds.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
 import { hasStarted, judgeTarget } from "./judge-target.ts";
 import { keepPod, type MirrorPodDependencies, stopPod } from "./mirror-pod.ts";
 import { isChanging, mirrorEvent, mirrorStatus } from "./mirror-status.ts";
-import { type RaftMirror, toRaftMirror } from "./raft-mirror.ts";
+import {
+  mirrorRecordOf,
+  type RaftMirror,
+  toRaftMirror,
+  withRecordedPromotion,
+} from "./raft-mirror.ts";
 
 /** How often a mirror is polled that follows its source or has a problem. Each poll is a write. */
 const STEADY_MS = 10_000;
@@ -36,9 +42,8 @@ export class MirrorReconciler implements Reconciler {
 
   async reconcile({ namespace, name }: ClusterKey, signal: AbortSignal): Promise<Outcome> {
     const { client } = this.#dependencies;
-    const mirrors = (await client.list(RAFT_MIRRORS, { namespace }, signal)).items.map(
-      toRaftMirror,
-    );
+    const { items } = await client.list(RAFT_MIRRORS, { namespace }, signal);
+    const mirrors = items.map(toRaftMirror).map(withRecordedPromotion);
     const mirror = mirrors.find(({ metadata }) => metadata.name === name);
     if (mirror === undefined) {
       return { requeueAfterMs: null };
@@ -59,9 +64,8 @@ export class MirrorReconciler implements Reconciler {
       }
       return await this.#report(mirror, { report: verdict.report, clusterID }, signal);
     }
-    const held = toRaftMirror(
-      await setFinalizer(client, { kind: RAFT_MIRRORS, object: mirror, isHeld: true }, signal),
-    );
+    const holding = { kind: RAFT_MIRRORS, object: mirror, isHeld: true };
+    const held = withRecordedPromotion(toRaftMirror(await setFinalizer(client, holding, signal)));
     const report = await keepPod(held, verdict.target, this.#dependencies, signal);
     return await this.#report(held, { report, clusterID }, signal);
   }
@@ -91,10 +95,14 @@ export class MirrorReconciler implements Reconciler {
     signal: AbortSignal,
   ): Promise<Outcome> {
     const { client, events, nowMs } = this.#dependencies;
-    const { metadata } = mirror;
     const status = mirrorStatus(mirror, facts, nowMs());
+    const fields = mirrorRecordOf({ ...mirror, status });
+    const { metadata } =
+      hasStarted(mirror) && mirror.metadata.deletionTimestamp === undefined
+        ? await keepRecord(client, { kind: RAFT_MIRRORS, object: mirror, fields }, signal)
+        : mirror;
     if (!isDeepStrictEqual(status, mirror.status)) {
-      const ref = { kind: RAFT_MIRRORS, namespace: metadata.namespace, name: metadata.name };
+      const ref = { kind: RAFT_MIRRORS, namespace: mirror.metadata.namespace, name: metadata.name };
       await client.replaceStatus(ref, { metadata, status }, signal);
     }
     const event = mirrorEvent(mirror, facts.report);

@@ -1,3 +1,4 @@
+import { copiedCluster } from "../crd/cluster-record.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 
 /**
@@ -12,7 +13,8 @@ export function wantedImage(
   const { spec, status } = cluster;
   // A status that was lost or never written has the CRD's default of -1.
   const isTakenBack = (status?.observedGeneration ?? -1) >= 0 && !pods.some(provesImage);
-  return spec.image ?? status?.image ?? (isTakenBack ? null : workload?.image) ?? defaultImage;
+  const running = status?.image ?? (isTakenBack ? null : workload?.image);
+  return spec.image ?? running ?? copiedCluster(cluster)?.image ?? defaultImage;
 }
 
 /**

@@ -22,6 +22,8 @@ import {
   stalePods,
   wronglyAbandonedId,
 } from "./recovery.ts";
+import { copiedCluster, NOT_RESTORED } from "../crd/cluster-record.ts";
+import { withPresentVolumes } from "../members/ordinals.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { decideRestore } from "./restore.ts";
 import { planRoll } from "./roll.ts";
@@ -178,6 +180,9 @@ function decide(facts: Facts): Step {
     const step = planDeletion(observation);
     return typeof step === "string" ? wait(facts, step) : step;
   }
+  if (typeof observation.copyWaits === "string") {
+    return wait(facts, "Undecided");
+  }
   const isSkipped = (kind: StepKind): boolean => context.skipped?.has(kind) === true;
   // A new StorageClass is recorded before the StatefulSet gets it, because afterwards nothing would
   // show that the user has changed it.
@@ -314,7 +319,7 @@ function recoveryStep(facts: Facts): Step | null {
       const event = recoveryEvent("Warning", "Recovering", message);
       return {
         kind: "reserveRecovery",
-        ...decided(facts, { recovery, ...abandonedByStart(observation) }, [event]),
+        ...decided(facts, { recovery, ...abandonedByStart(observation, decision) }, [event]),
       };
     }
     case "recover":
@@ -423,12 +428,7 @@ function decideIdentity(facts: Facts): Step {
     case "volumeLost":
       return wait(facts, "VolumeLost");
     case "allUnassigned":
-      // All volumes are empty, so a new cluster could be bootstrapped. That waits while the API
-      // server refuses the StatefulSet and a person has to fix the spec, because once the cluster
-      // exists, correcting its storage class means replacing every member.
-      return facts.context.failure?.step === "ensure" && facts.context.failure.needsPerson
-        ? wait(facts, "StepFailed")
-        : reserveBootstrap(facts, identity.first);
+      return decideEmpty(facts, identity.first);
     case "adoptable":
       return identity.leader === null ? wait(facts, "NoLeader") : adopt(facts, identity.clusterId);
     case "bootstrapDue":
@@ -449,6 +449,26 @@ function decideIdentity(facts: Facts): Step {
     default:
       return assertNever(identity);
   }
+}
+
+/** Decides whether a new cluster is bootstrapped, once no volume is known to belong to one. */
+function decideEmpty(facts: Facts, first: Parameters<typeof reserveBootstrap>[1]): Step {
+  const { cluster } = facts.observation;
+  if (activeRestore(cluster) !== null) {
+    return wait(facts, "Undecided");
+  }
+  // A copy whose volumes were not restored keeps its cluster, which then reports them as lost. An
+  // empty cluster would serve the old clients, and get another backup folder.
+  const copied = copiedCluster(cluster);
+  if (copied !== null) {
+    return adopt(facts, copied.clusterID);
+  }
+  // Bootstrapping waits while the API server refuses the StatefulSet and a person has to fix the
+  // spec, because once the cluster exists, correcting its storage class means replacing every
+  // member.
+  return facts.context.failure?.step === "ensure" && facts.context.failure.needsPerson
+    ? wait(facts, "StepFailed")
+    : reserveBootstrap(facts, first);
 }
 
 function decideMembers(facts: Facts): Step {
@@ -627,8 +647,10 @@ function adopt(facts: Facts, clusterId: string): Step {
   const compaction = isCompactionAsked(cluster.spec)
     ? undefined
     : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);
+  const { abandoned, ...retained } = retainedFor(facts.observation.retained, clusterId);
   const recovered = {
-    ...retainedFor(facts.observation.retained, clusterId),
+    ...retained,
+    ...(abandoned && { abandoned: withPresentVolumes(abandoned, facts) }),
     ...(compaction === undefined ? {} : { compaction }),
   };
   const status = { ...cluster.status, ...recovered };
@@ -637,10 +659,11 @@ function adopt(facts: Facts, clusterId: string): Step {
     type: "Normal",
     reason: "Adopted",
     action: "Adopt",
-    message: `took over cluster ${clusterId}, found on the volumes${isKept ? "; all of its history is kept unless spec.compaction is set" : ""}`,
+    message: `took over cluster ${clusterId}, ${assigned.length > 0 ? "found on the volumes" : "which this copy of the resource names"}${isKept ? "; all of its history is kept unless spec.compaction is set" : ""}`,
   };
   const decisions = { clusterID: clusterId, nextNodeID: String(highest + 1), ...recovered };
-  return { kind: "adopt", ...decided(facts, decisions, [event]) };
+  const events = cluster.spec.bootstrap?.restore === undefined ? [event] : [event, NOT_RESTORED];
+  return { kind: "adopt", ...decided(facts, decisions, events) };
 }
 
 /**

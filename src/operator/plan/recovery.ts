@@ -1,7 +1,7 @@
 import type { AbandonedStatus, RaftClusterStatus, RecoveryStatus } from "../crd/api-types.ts";
 import { RECOVER_FROM } from "../crd/api-types.ts";
 import { parseRecoverFrom } from "../crd/recovery-request.ts";
-import { isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
+import { isAbandoned, isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
 import type { RecoverCall } from "../facts/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
 import { isStoppedByDamage } from "../members/damage.ts";
@@ -101,8 +101,27 @@ function startRecovery(
       `${podName} has stopped because its volume is damaged: choose another survivor, or restore a backup`,
     );
   }
-  const why = whyNot(observation, survivor.node.clusterId);
+  const why = isLeftBehind(observation, survivor)
+    ? whyReplaced(observation, survivor)
+    : whyNot(observation, survivor.node.clusterId);
   return why === null ? { kind: "reserve", survivor } : refusalOf(why);
+}
+
+/**
+ * Whether the member's cluster was abandoned before this resource had a cluster, as happens if a
+ * RaftCluster is deleted during a restore. Its members never serve again, however many respond.
+ */
+function isLeftBehind({ cluster: { status } }: ClusterObservation, { node }: AssignedPod): boolean {
+  return status?.clusterID === undefined && status?.recovery === undefined && isAbandoned(node);
+}
+
+function whyReplaced(observation: ClusterObservation, { pod, node }: AssignedPod): string | null {
+  const successor = assignedPods(observation).find(
+    (other) => other.node.clusterId !== node.clusterId && !isAbandoned(other.node),
+  );
+  return successor === undefined
+    ? null
+    : `the cluster of ${pod.name} was replaced by that of ${successor.pod.name}`;
 }
 
 function refusalOf(why: string): RecoveryDecision {
@@ -224,27 +243,28 @@ function whyNotLost(observation: ClusterObservation, clusterId: string): string 
  * Returns the clusters to list as abandoned (never to serve clients again) when a recovery from
  * quorum loss begins while an earlier one has not ended. The member chosen for the earlier recovery
  * may have left the old cluster unnoticed. So both the old cluster and the cluster of the earlier
- * recovery are abandoned, and neither can ever run beside the new one.
+ * recovery are abandoned, and neither can ever run beside the new one. A cluster that was abandoned
+ * before is listed too, so that its members never count as a quorum.
  */
-export function abandonedByStart({
-  cluster,
-}: ClusterObservation): Pick<RaftClusterStatus, "abandoned"> {
-  const { recovery: earlier, abandoned } = cluster.status ?? {};
+export function abandonedByStart(
+  observation: ClusterObservation,
+  { survivor }: Extract<RecoveryDecision, { readonly kind: "reserve" }>,
+): Pick<RaftClusterStatus, "abandoned"> {
+  const { recovery: earlier, abandoned } = observation.cluster.status ?? {};
   const { clusterIDs = [], volumes = [] } = abandoned ?? {};
-  return earlier === undefined
+  const more = [
+    ...(earlier === undefined ? [] : [earlier.abandonedClusterID, earlier.clusterID]),
+    ...(isLeftBehind(observation, survivor) ? [survivor.node.clusterId] : []),
+  ];
+  return more.length === 0
     ? {}
-    : {
-        abandoned: {
-          clusterIDs: [...new Set([...clusterIDs, earlier.abandonedClusterID, earlier.clusterID])],
-          volumes,
-        },
-      };
+    : { abandoned: { clusterIDs: [...new Set([...clusterIDs, ...more])], volumes } };
 }
 
 /**
  * Returns the cluster ids and volumes that a finished recovery from quorum loss leaves behind. An
  * old volume may hold the only copy of some write, so it is not reused until a person has deleted
- * its claim. Empty volumes are not listed.
+ * its claim. Empty volumes are not listed, but the volume of an unfinished restore is.
  */
 export function abandonedBy(
   { cluster, pods, volumes }: ClusterObservation,
@@ -256,7 +276,8 @@ export function abandonedBy(
       ({ pod, report }) =>
         pod.ordinal === ordinal &&
         report.kind === "answered" &&
-        report.status.state === "Unassigned",
+        report.status.state === "Unassigned" &&
+        report.status.holdsClients !== true,
     );
   return {
     clusterIDs: [...new Set([...clusterIDs, recovery.abandonedClusterID])],

@@ -1,8 +1,10 @@
 import { someNames } from "../../utils/some-names.ts";
 import type { RestoreStatus } from "../crd/api-types.ts";
+import { retainedFor } from "../crd/retention.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import { servingPods, unreachablePods } from "../members/restore-places.ts";
+import { endsProcesses, servingPods, unreachablePods } from "../members/restore-places.ts";
 import { planAuthMode } from "../verdicts/auth-mode.ts";
+import { lastCheck } from "./restore-access.ts";
 import {
   enter,
   hasLasted,
@@ -37,10 +39,13 @@ export function abandonOld(facts: RestoreFacts, warning: string | null): Restore
   return { ...record, fields: { ...fields, abandoned: { clusterIDs: [...clusterIDs], volumes } } };
 }
 
-function withWarning({ report }: RestoreStatus, warning: string): Partial<RestoreStatus> {
+function withWarning(
+  { report }: RestoreStatus,
+  ...warnings: readonly string[]
+): Partial<RestoreStatus> {
   return report === undefined
     ? {}
-    : { report: { ...report, warnings: [...report.warnings, warning] } };
+    : { report: { ...report, warnings: [...report.warnings, ...warnings] } };
 }
 
 /** Decides the next step of a restore in place whose old cluster has been abandoned. */
@@ -55,7 +60,9 @@ export function continueSwitch(facts: RestoreFacts): RestoreDecision | null {
     return enter(facts, "Failed", { message });
   }
   if (restore.phase === "Stopping") {
-    return observation.setsVolumesAside ? stopProcesses(facts, volume.ordinal) : stopMembers(facts);
+    return endsProcesses(restore, observation)
+      ? stopProcesses(facts, volume.ordinal)
+      : stopMembers(facts);
   }
   if (assessment.leader === null) {
     const why = report?.kind === "unreachable" ? ` (${report.reason})` : "";
@@ -92,9 +99,18 @@ function stopMembers(facts: RestoreFacts): RestoreDecision | null {
   }
   const unreachable = unconfirmedPods(facts);
   const awaited = [...servingPods(observation), ...unreachable];
-  return awaited.length > 0
-    ? waitWith(facts, `waiting for ${someNames(awaited)} to stop serving`, unreachable)
-    : reserveNew(facts, {});
+  if (awaited.length > 0) {
+    return waitWith(facts, `waiting for ${someNames(awaited)} to stop serving`, unreachable);
+  }
+  const check = lastCheck(facts);
+  if (check.kind === "pending") {
+    return check.decision;
+  }
+  const checked = { ...facts.restore, ...check.changes };
+  const restore = { ...checked, ...(check.warning && withWarning(checked, check.warning)) };
+  return observation.setsVolumesAside
+    ? { kind: "record", fields: { restore }, events: [] }
+    : reserveNew({ ...facts, restore }, {});
 }
 
 function stopProcesses(facts: RestoreFacts, ordinal: number): RestoreDecision | null {
@@ -109,7 +125,12 @@ function stopProcesses(facts: RestoreFacts, ordinal: number): RestoreDecision | 
 
 /** Makes the new cluster the resource's own, which is then bootstrapped like any other. */
 function reserveNew(facts: RestoreFacts, place: Partial<RestoreStatus>): RestoreRecord {
-  const { cluster, pods, volumes } = facts.observation;
+  const { cluster, pods, volumes, retained } = facts.observation;
+  // A resource that was created again has not adopted the old cluster, nor taken its settings.
+  const { compaction } =
+    cluster.status?.clusterID === undefined
+      ? retainedFor(retained, facts.restore.replacedClusterID)
+      : {};
   const { abandoned, nextNodeID: nodeID = "1" } = cluster.status ?? {};
   const message = `starting the new cluster ${facts.restore.clusterID}`;
   const { restore } = enter(facts, "Bootstrapping", { message, ...place }).fields;
@@ -123,6 +144,7 @@ function reserveNew(facts: RestoreFacts, place: Partial<RestoreStatus>): Restore
       clusterID,
       nextNodeID: String(Number(nodeID) + 1),
       members: [],
+      ...(compaction && { compaction }),
       operation: { type: "Bootstrap", nodeID, ordinal, storeID, startedAt: rfc3339(facts.nowMs) },
       abandoned: {
         clusterIDs,
@@ -152,8 +174,17 @@ function open(facts: RestoreFacts): RestoreDecision | null {
   if (!isDone && !hasLasted(facts, USERS_MAX_MS)) {
     return waitWith(facts, `putting the credentials of ${who} in force`);
   }
+  const refused = (seen.users ?? []).flatMap(({ name, isRefused }) => (isRefused ? [name] : []));
+  const warnings = [
+    ...(isDone ? [] : [`${who} cannot log in until they are reconciled`]),
+    ...(refused.length === 0
+      ? []
+      : [
+          `these RaftUsers are not in force, and their condition Ready says why: ${someNames(refused, 10)}`,
+        ]),
+  ];
   return enter(facts, "Complete", {
     message: `cluster ${restore.clusterID} serves the backup, and continues at ${restore.report?.stateMachine === undefined ? "revision" : "log index"} ${restore.report?.revision}`,
-    ...(isDone ? {} : withWarning(restore, `${who} cannot log in until they are reconciled`)),
+    ...withWarning(restore, ...warnings),
   });
 }

@@ -13,7 +13,7 @@ import {
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { highestRevision } from "../facts/passed-revision.ts";
 import { presentAccess } from "../facts/restore-host.ts";
-import { assignedPods, DISCOVERED_ORDINALS_MAX } from "../members/identity.ts";
+import { assignedPods, DISCOVERED_ORDINALS_MAX, unadoptedClusterId } from "../members/identity.ts";
 import type { PlanFacts } from "../members/membership-view.ts";
 import { restoreOrdinal } from "../members/restore-places.ts";
 import { hasCustomMachine } from "../crd/custom-machine.ts";
@@ -27,6 +27,7 @@ import {
   type RestoreInputs,
   waitWith,
 } from "./restore-decision.ts";
+import { accessChanges, carryStep, type NewPod, refreshAccess } from "./restore-access.ts";
 import { abandonOld, continueSwitch, unconfirmedPods } from "./restore-switch.ts";
 import { workloadFirstOrdinal, workloadSize } from "./workload.ts";
 
@@ -78,7 +79,7 @@ function reserve(
 ): RestoreDecision | null {
   const { observation, nowMs } = inputs;
   const { spec, status } = observation.cluster;
-  const replacedClusterID = status?.clusterID;
+  const replacedClusterID = status?.clusterID ?? unadoptedClusterId(inputs.assessment.identity);
   if (
     request === null ||
     replacedClusterID === undefined ||
@@ -116,7 +117,9 @@ function whyNotRestorable({ observation, assessment: { identity } }: PlanFacts):
   if (closed !== null) {
     return `the cluster is ${CLOSED_TEXTS[closed]}, and a restore would open it beside the cluster that serves the clients`;
   }
-  return identity.kind === "mismatch" ? identity.message : null;
+  return identity.kind === "mismatch" && identity.abandonedId === undefined
+    ? identity.message
+    : null;
 }
 
 function fail(facts: RestoreFacts, failure: string): RestoreDecision {
@@ -176,12 +179,13 @@ function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | n
 function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | null {
   const { observation, restore, seen } = facts;
   const name = podName(observation.cluster.metadata.name, restore.ordinal);
-  const { report } = observation.pods.find(({ pod }) => pod.ordinal === restore.ordinal) ?? {};
+  const { pod, report } = observation.pods.find((one) => one.pod.ordinal === restore.ordinal) ?? {};
   if (seen.volumeUid !== restore.volumeUID) {
     return fail(facts, "the new volume was deleted");
   }
-  if (report?.kind !== "answered") {
-    const why = report?.reason ?? observation.workload?.whyPodIsMissing ?? "it does not exist yet";
+  if (pod === undefined || report?.kind !== "answered") {
+    const reason = report?.kind === "unreachable" ? report.reason : undefined;
+    const why = reason ?? observation.workload?.whyPodIsMissing ?? "it does not exist yet";
     const message = `waiting for ${name} (${why})`;
     if (restore.phase !== "Starting") {
       return enter(facts, "Starting", { message });
@@ -205,7 +209,15 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
       `${name} cannot begin a cluster with the backup: ${refusal ?? "its image is too old, or its volume has lost the data"}`,
     );
   }
-  const changed = whyOtherAuthMode(facts);
+  const fresh = { pod, node };
+  const isCarried = (node.carriedAccess?.version ?? "") !== "";
+  const first = isCarried ? null : carryStep(facts, fresh);
+  if (first !== null) {
+    return hasLasted(facts, UNCONFIRMED_MAX_MS)
+      ? fail(facts, "the present users could not be passed to the new volume within an hour")
+      : first;
+  }
+  const changed = isCarried ? null : whyOtherAuthMode(facts);
   if (changed !== null) {
     return fail(facts, changed);
   }
@@ -215,14 +227,16 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
       storeID: node.storeId,
       replacedRevision: highestRevision(observation),
       unreachable: unconfirmedPods(facts),
+      ...accessChanges(facts, fresh),
     });
   }
-  return awaitOwner(facts, request);
+  return awaitOwner(facts, request, fresh);
 }
 
 /**
- * The new volume has the mode that was in force when it was filled. The operator puts only
- * `spec.auth.mode` in force again, so a later `etcdctl auth enable` would be undone.
+ * Unless the access is carried over, the new volume has the mode that was in force when it was
+ * filled. The operator puts only `spec.auth.mode` in force again, so a later `etcdctl auth enable`
+ * would be undone.
  */
 function whyOtherAuthMode({ observation, restore, assessment }: RestoreFacts): string | null {
   const filled = restore.report?.authMode;
@@ -239,7 +253,11 @@ function whyOtherAuthMode({ observation, restore, assessment }: RestoreFacts): s
 
 const UNCONFIRMED = "a member can run on the restored volume; waiting for the confirmation";
 
-function awaitOwner(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | null {
+function awaitOwner(
+  facts: RestoreFacts,
+  request: RestoreRequest,
+  fresh: NewPod,
+): RestoreDecision | null {
   const { restore } = facts;
   const unreachable = unconfirmedPods(facts);
   if (request.confirm !== restore.clusterID || unreachable.length > 0) {
@@ -252,7 +270,7 @@ function awaitOwner(facts: RestoreFacts, request: RestoreRequest): RestoreDecisi
     }
     return hasLasted(facts, UNCONFIRMED_MAX_MS)
       ? fail(facts, "the restore was not confirmed within an hour")
-      : waitWith(facts, message, unreachable);
+      : (waitWith(facts, message, unreachable) ?? refreshAccess(facts, fresh));
   }
   return restore.phase === "Prepared" ? beginArchiving(facts) : awaitArchive(facts);
 }

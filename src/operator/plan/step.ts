@@ -1,6 +1,7 @@
 import type { RaftClusterStatus, ClusterEvent, RestoreStatus } from "../crd/api-types.ts";
 import type { BootstrapCall, RecoverCall } from "../facts/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
+import type { AccessChoices } from "../facts/node-access.ts";
 import type { FillOrder } from "../facts/restore-host.ts";
 import type {
   DeleteVolumeStep,
@@ -135,6 +136,7 @@ export type Step =
   /** Lists clusters as abandoned for all nodes, including those that start later. */
   | { readonly kind: "abandonCluster"; readonly clusterIds: readonly string[] }
   | RestoreHostStep
+  | CarryAccessStep
   | JoinStep
   | LeaderStep
   | {
@@ -193,6 +195,16 @@ export type RestoreHostStep =
   | { readonly kind: "fillRestoreVolume"; readonly order: FillOrder }
   | { readonly kind: "clearRestore"; readonly restore: RestoreStatus }
   | { readonly kind: "moveRestoredVolume"; readonly restore: RestoreStatus };
+
+/** Passes an old member's users and fences to the node on the new volume of a restore in place. */
+export interface CarryAccessStep {
+  readonly kind: "carryAccess";
+  readonly from: NodeTarget;
+  readonly to: NodeTarget;
+  readonly storeId: string;
+  readonly pageBytesMax: number;
+  readonly choices: AccessChoices;
+}
 
 export type StepKind = Step["kind"];
 

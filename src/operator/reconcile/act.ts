@@ -8,7 +8,7 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import { type ActingStep, crashPointName } from "./crash-points.ts";
 import type { LeaderStep, NodeTarget } from "../members/intent.ts";
 import type { RestoreHost } from "../facts/restore-host.ts";
-import { actOnRestore } from "./restore-steps.ts";
+import { actOnRestore, relayAccess } from "./restore-steps.ts";
 import type { Step } from "../plan/step.ts";
 
 export interface ActDependencies {
@@ -109,6 +109,11 @@ async function execute(
     case "clearRestore":
     case "moveRestoredVolume":
       return actOnRestore(step, dependencies.restores, { cluster, signal });
+    case "carryAccess": {
+      const from = await targetOf(step.from, host, request);
+      const to = await targetOf(step.to, host, request);
+      return relayAccess(step, { admin, from, to }, { deadlineMs, signal });
+    }
     case "bootstrap":
       return admin.bootstrap(await targetOf(step, host, request), step.call, {
         deadlineMs,

@@ -29,6 +29,7 @@ const ACTING_KINDS = [
   "advanceRestore",
   "fillRestoreVolume",
   "clearRestore",
+  "carryAccess",
   "abandonCluster",
   "moveRestoredVolume",
   "deletePod",

@@ -3,6 +3,7 @@ import { describeInvisibleEnds } from "../../utils/invisible-ends.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { DAY_MS, WARNING } from "../cluster-certificates/lifetimes.ts";
 import { FINALIZER } from "../crd/api-types.ts";
+import { COPY_WAIT_TEXT, mayBeIncomplete, originalOf } from "../crd/record.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { rotationForUsers } from "../crd/rotation.ts";
 import type { AdminTarget } from "../facts/admin-client.ts";
@@ -92,7 +93,8 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   if (user.metadata.deletionTimestamp !== undefined || context.isLastChance) {
     return planDeletion(facts, context);
   }
-  const obstacle = whyNotAllowed(facts) ?? whyNoPassword(facts);
+  const obstacle =
+    whyNotAllowed(facts) ?? whyNoPassword(facts) ?? whyCopyWaits(facts, context.nowMs);
   if (obstacle !== null) {
     return report(obstacle);
   }
@@ -159,6 +161,17 @@ export function planWhileClosed(
   return step.kind === "report" && ["Ready", "Waiting"].includes(step.verdict.reason)
     ? { ...step, verdict: closedAnd(step.verdict.message) }
     : step;
+}
+
+/** Without its Secret, a copy of a RaftUser would get new credentials, and revoke the old ones. */
+function whyCopyWaits({ user, secret }: UserFacts, nowMs: number): UserVerdict | null {
+  const isNewCopy = user.status?.credentials === undefined && originalOf(user) !== null;
+  return isNewCopy && secret === null && mayBeIncomplete(user, nowMs)
+    ? {
+        reason: "Waiting",
+        message: `waiting for the Secret ${secretNameOf(user)}: ${COPY_WAIT_TEXT}`,
+      }
+    : null;
 }
 
 function report(verdict: UserVerdict): UserStep {
@@ -280,8 +293,10 @@ function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): User
   if (user.metadata.finalizers?.includes(FINALIZER) !== true) {
     return { kind: "nothing" };
   }
-  // If the RaftUser has no `status.credentials`, the user was never created in the cluster.
-  if (user.status?.credentials === undefined || cluster.kind === "missing") {
+  // If the RaftUser has no `status.credentials`, the user was never created in the cluster, unless
+  // this is a copy.
+  const wasCreated = user.status?.credentials !== undefined || originalOf(user) !== null;
+  if (!wasCreated || cluster.kind === "missing") {
     return { kind: "release", problem: null };
   }
   const reached = reach(facts);

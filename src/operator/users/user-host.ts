@@ -60,6 +60,8 @@ export interface UserHost {
   /** Replaces the observed Secret in one step, so that a crash leaves the old or the new one. */
   writeSecret(seen: UserObservation, wanted: UserSecret, signal: AbortSignal): Promise<void>;
   writeStatus(user: RaftUser, status: RaftUserStatus, signal: AbortSignal): Promise<void>;
+  /** Notes for copies of the resource that it has a Secret. A local cluster has no copies. */
+  keepRecord?(user: RaftUser, signal: AbortSignal): Promise<void>;
   /** Adds or removes the finalizer. Without it, a deleted RaftUser and its Secret disappear. */
   setFinalizer(user: RaftUser, isHeld: boolean, signal: AbortSignal): Promise<void>;
   recordEvent(user: RaftUser, event: ClusterEvent): void;

@@ -6,7 +6,9 @@ import type { Logger } from "../../utils/logger.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
+import { activeRestore } from "../crd/restore.ts";
 import { AdminError } from "../facts/admin-client.ts";
+import type { UserOutcome } from "../facts/restore-host.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { usersEpoch } from "./managed-user.ts";
@@ -71,15 +73,20 @@ export class UserReconciler implements Reconciler {
    */
   readonly #put = new Map<string, { readonly digest: string; readonly atMs: number }>();
   /** For each RaftUser, the id of the cluster in which it was last put in force or refused. */
-  readonly #handled = new Map<string, string | undefined>();
+  readonly #handled = new Map<
+    string,
+    { readonly id: string | undefined; readonly isRefused: boolean }
+  >();
 
   constructor(dependencies: UserReconcilerDependencies) {
     this.#dependencies = dependencies;
   }
 
   /** Whether a restored cluster has no more reason to keep its clients waiting for this user. */
-  isHandled(user: ClusterKey, { status }: RaftCluster): boolean {
-    return this.#handled.get(keyText(user)) === status?.clusterID;
+  outcomeOf(user: ClusterKey, { status }: RaftCluster): UserOutcome {
+    const last = this.#handled.get(keyText(user));
+    const isHandled = last?.id === status?.clusterID;
+    return { isHandled, isRefused: isHandled && last?.isRefused === true };
   }
 
   async reconcile(
@@ -145,10 +152,9 @@ export class UserReconciler implements Reconciler {
     }
     const reason = last?.kind === "report" ? last.verdict.reason : "Waiting";
     if (facts.cluster.kind === "found" && !isPassing(reason) && reason !== "ClusterPaused") {
-      this.#handled.set(
-        keyText(user.metadata),
-        facts.cluster.observation.cluster.status?.clusterID,
-      );
+      const id = facts.cluster.observation.cluster.status?.clusterID;
+      const isRefused = reason === "Refused" || reason === "NameTaken";
+      this.#handled.set(keyText(user.metadata), { id, isRefused });
     }
     return last;
   }
@@ -225,7 +231,15 @@ export class UserReconciler implements Reconciler {
     // call gets no response it may still take effect, and the remembered definition would then be
     // wrong.
     this.#put.delete(key);
-    await users.putUser(target, put, { deadlineMs: CALL_DEADLINE_MS, signal });
+    const options = { deadlineMs: CALL_DEADLINE_MS, signal };
+    await users.putUser(target, put, options).catch(async (error: unknown) => {
+      if (!isRestoredAsAnother(facts, error)) {
+        throw error;
+      }
+      // The user of the backup is disabled, and its deletion keeps its keys.
+      await users.deleteUser(target, user.name, options);
+      await users.putUser(target, put, options);
+    });
     this.#put.set(key, { digest: digestOf(facts, user), atMs: nowMs() });
     const before = facts.leader.kind === "answered" ? facts.leader.stored : null;
     if (before?.exists !== true) {
@@ -271,6 +285,9 @@ export class UserReconciler implements Reconciler {
         host.recordEvent(user, event);
       }
     }
+    if (status.secretName !== undefined && user.metadata.deletionTimestamp === undefined) {
+      await host.keepRecord?.(user, signal);
+    }
     // When a closed cluster is opened, the watch on RaftClusters queues its users at once.
     if (["Ready", "ClusterClosed"].includes(report.verdict.reason)) {
       return STEADY_MS;
@@ -278,6 +295,18 @@ export class UserReconciler implements Reconciler {
     const sinceMs = Date.parse(status.conditions?.[0]?.lastTransitionTime ?? "");
     return nowMs - sinceMs < PATIENCE_MS ? WAITING_MS : BLOCKED_MS;
   }
+}
+
+/** Whether a restore in place has just brought back this user with another kind of access. */
+function isRestoredAsAnother({ cluster }: UserFacts, error: unknown): boolean {
+  return (
+    cluster.kind === "found" &&
+    activeRestore(cluster.observation.cluster) !== null &&
+    cluster.observation.cluster.status?.restore?.clusterID ===
+      cluster.observation.cluster.status?.clusterID &&
+    error instanceof AdminError &&
+    error.message.includes(", and cannot become ")
+  );
 }
 
 /** Describes a request that the host has refused for the RaftUser's status, and throws all else. */

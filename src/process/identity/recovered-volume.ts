@@ -9,8 +9,8 @@ import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { errorCode } from "../../utils/thrown.ts";
 import { AbandonedClusters } from "./abandoned-clusters.ts";
 import { ConfigurationError } from "../process-outcome.ts";
-import { planIndexRaise } from "./index-raise.ts";
-import { mayBeClosed, planRecovery } from "./recovery-plan.ts";
+import { recoverStorage } from "./recover-storage.ts";
+import { mayBeClosed } from "./recovery-plan.ts";
 import { checkNoUnfinishedRestore } from "./unfinished-restore.ts";
 
 /** Every RocksDB database has this file, so it shows that a folder holds a database. */
@@ -84,12 +84,7 @@ export async function recoverVolume(
       );
       await abandoned.leave(clusterId);
       const raise = keepsRevision ? null : { highestKnown: 0, nowMs: Date.now() };
-      const recovery = planRecovery(storage, { clusterId: chosen, raise: isKv ? raise : null });
-      if (raise !== null && !isKv) {
-        // The node ignores this plan if it turns out to run the key-value store.
-        await planIndexRaise(dataDir, { storage, recovery, raise });
-      }
-      await storage.recover(recovery);
+      await recoverStorage(storage, { dataDir, clusterId: chosen, isKv, raise });
     }
   } finally {
     await storage.close();

@@ -6,7 +6,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { Storage, StoreIdentity } from "../../storage/types.ts";
 import { REPLACED_CLUSTER } from "../../transport/other-cluster.ts";
 
-export const ABANDONED: string = `the cluster of this member ${REPLACED_CLUSTER}, so it serves nobody. If no recovery was made, the operator corrects this by itself, so keep the volume. Otherwise you can read its data with raftctl member read, and delete the volume once status.abandoned.volumes lists it`;
+export const ABANDONED: string = `the cluster of this member ${REPLACED_CLUSTER}, so it serves nobody. Keep its volume while no other cluster serves: raftctl recover begins a new cluster with its data, and raftctl snapshot save --abandoned saves that data`;
 
 export interface RecoveryFacts {
   /**

@@ -6,6 +6,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { whyWrongMachine, withTrialMachine } from "../hosting/trial-machine.ts";
 import type { NodeProcessOptions } from "../options.ts";
+import { AccessCarrier, accessFileIn } from "./carried-access.ts";
 import { type IdentityStep, whyNotStartRestored } from "./identity-checks.ts";
 import {
   checkedOwnChunks,
@@ -39,6 +40,7 @@ export class RestoredStart {
   readonly #storage: Storage;
   readonly #logger: Logger;
   readonly #stopping = new AbortController();
+  readonly #carrier: AccessCarrier;
   #restored: RestoredMachine | null = null;
   #isChecking: boolean;
   #refusal: string | null = null;
@@ -47,6 +49,7 @@ export class RestoredStart {
     this.#options = options;
     this.#storage = storage;
     this.#logger = logger;
+    this.#carrier = new AccessCarrier({ storage, file: accessFileIn(options.dataDir) });
     this.#isChecking = storage.isFilled?.() === true;
   }
 
@@ -61,6 +64,12 @@ export class RestoredStart {
   /** Why this node cannot begin a cluster with the restored volume, or null. */
   get refusal(): string | null {
     return this.#refusal;
+  }
+
+  /** It is null unless a cluster with the key-value store can begin on a restored volume. */
+  get carrier(): AccessCarrier | null {
+    const isWaiting = this.#storage.isFilled?.() === true && this.isFit;
+    return isWaiting && this.#options.stateMachine.kind === "kv" ? this.#carrier : null;
   }
 
   /** Tries the state machine on a restored volume, and changes nothing. It never rejects. */
@@ -102,7 +111,8 @@ export class RestoredStart {
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
     }
     if (initial === null || this.#restored === null) {
-      return initial;
+      const { rows } = this.#carrier;
+      return initial === null || rows === null ? initial : { ...initial, rows };
     }
     const { index } = this.#restored;
     // The store adds the format version of the backup, so that a downgrade stays possible.
@@ -119,6 +129,7 @@ export class RestoredStart {
     this.#restored = restored;
     const wrong = await whyWrongMachine(restored?.machine ?? null, choice);
     if (wrong !== null || restored === null || choice.kind === "kv") {
+      await this.#carrier.load();
       return wrong;
     }
     const store = { view: () => this.#storage.stateView() };

@@ -11,7 +11,7 @@ const KEYS_MAX = 100;
  */
 const REPLACEMENT_ADVICE = new RegExp(`${REPLACE_OR_RESTORE_ADVICE}|${REPLACE_ADVICE}`);
 const ADVICE_FOR_ONLY_VOTER =
-  "this is the only voting member, so do not delete its volume: restore the newest backup into a new cluster, or restore the volume";
+  "this is the only voting member, so do not delete its volume: restore the newest backup with raftctl restore, or restore the volume";
 
 export interface DamageFacts {
   readonly permanent: Notes["permanent"];
@@ -90,8 +90,8 @@ function describeLoss(lost: readonly Readonly<PendingValue>[], { blocking }: Dam
   const removedBy = blocking?.removedBy ?? null;
   const restore =
     removedBy === null
-      ? `Restore ${backup} into a new cluster.`
-      : `Node ${removedBy} no longer needs that value and has a newer state. Save that state with raftctl snapshot save --serializable at node ${removedBy}, and restore it into a new cluster.`;
+      ? `Restore ${backup} with raftctl restore.`
+      : `Node ${removedBy} no longer needs that value and has a newer state. Save that state with raftctl snapshot save --serializable at node ${removedBy}, and restore it with raftctl restore.`;
   const advice =
     blocking?.isLost === true
       ? `The next log entry needs such a value, so this member applies no more writes. ${restore}`

@@ -150,8 +150,9 @@ export class MemoryStorage implements Storage {
       if (state.identity.kind === "assigned") {
         throw createIdentityConflict(state.identity, assignment);
       }
+      const rows = this.#image.rows.written(assignment.initial?.rows?.writes ?? []);
       this.#crashPoint("before-assign");
-      await this.#commit({ ...this.#image, state: stateAssigned(state, assignment) }, true);
+      await this.#commit({ ...this.#image, state: stateAssigned(state, assignment), rows }, true);
       this.#crashPoint("after-assign");
     });
   }

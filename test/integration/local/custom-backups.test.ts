@@ -86,6 +86,10 @@ it("restores in place only what fits, and never hands out an id again", async ()
   expect(await list()).toEqual([1]);
   const id = Number(await shell.ok("raftctl propose 3 --cluster it"));
   expect(id).toBeGreaterThan(lostId + 1_000_000_000);
+
+  const old = (await shell.raftctl.ready()).resource.status?.restore?.replacedClusterID;
+  await shell.ok(`raftctl snapshot save undo --abandoned ${old} --cluster it && ${restore} undo`);
+  expect(await list()).toEqual([1, 2]);
 });
 
 it.each([

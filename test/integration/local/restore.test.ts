@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
+import { MirrorSide } from "../mirror/mirror-stage.ts";
 
 const CLUSTER = `  replicas: 1
   resources: { limits: { memory: 256Mi } }
@@ -48,11 +49,23 @@ it("restores a local cluster in place, and brings no revoked access back", async
   await raftctl.succeed("tenant", "save", "default/kept", tenantFile);
   const ofTenant = await raftctl.run("restore", "it", "--from", tenantFile, "--yes");
   expect(ofTenant).toMatchObject({ code: 78, stderr: expect.stringContaining("tenant restore") });
+  const prefix = ["kv", "restore", "key", "--prune", "--yes"];
+  const outside = await raftctl.run(...prefix, tenantFile);
+  expect(outside).toMatchObject({
+    code: 78,
+    stderr: expect.stringContaining("outside that tenant"),
+  });
+  expect((await raftctl.run(...prefix, tenantFile, added)).stderr).toContain("as another tenant");
+  expect((await raftctl.run(...prefix, file, added)).stderr).toContain(
+    "a whole cluster with tenants",
+  );
+  await raftctl.succeed(...prefix, tenantFile, present);
   // This is what a command leaves behind if it is killed while it reads the backup.
   await mkdir(join(before.folder, "restore-killed"));
   await writeFile(join(before.folder, "restore-killed/owner.json"), '{"pid":1,"startTime":"no"}');
   const plan = await raftctl.succeed("restore", "it", "--from", file, "--dry-run");
-  expect(plan).toMatch(/^Disabled users: +default\/gone: /m);
+  expect(plan).toMatch(/^ +these users were deleted after the backup.*: default\/gone$/m);
+  expect(plan).toMatch(/^Saved: +at an unknown time, but its file was last written at 20.*B$/m);
   expect(plan).toMatch(/^Empty tenants: +tenants\/default\/new\/: /m);
   expect(plan).toMatch(/^Comes from: +this cluster/m);
   expect(plan).toMatch(/^Pods: +keep their names/m);
@@ -76,6 +89,14 @@ it("restores a local cluster in place, and brings no revoked access back", async
   });
   expect(await volumes()).toEqual(["0", expect.stringMatching(/^kept-0-/)]);
   expect((await readdir(before.folder)).filter((name) => name.startsWith("restore-"))).toEqual([]);
+
+  const old = ["snapshot", "save", file, "--abandoned"];
+  expect((await raftctl.run(...old, "unknown")).stderr).toContain(
+    `choose from ${before.resource.status?.clusterID}`,
+  );
+  await raftctl.succeed(...old, before.resource.status?.clusterID ?? "");
+  await raftctl.succeed("restore", "it", "--from", file, "--yes");
+  expect(await read(present)).toBe("a mistake\n");
 });
 
 it("restores a cluster whose only volume is lost, although its operator dies", async () => {
@@ -128,6 +149,88 @@ it("gives no revision twice, even if no member remembers the last restore", asyn
   const plan = await raftctl.succeed("restore", "it", "--from", file, "--dry-run");
 
   expect(Number(/continues at (\d+)/.exec(plan)?.[1])).toBeGreaterThan(second + 900_000_000);
-  expect(plan).toMatch(/^Comes from: .*NOT the present cluster/m);
+  expect(plan).toMatch(/^Comes from: +this cluster, before a restore/m);
   expect(plan).toContain("which is Off and lets anonymous clients in");
 });
+
+it("keeps the present passwords and fences, unless the owner asks for the backup's users", async () => {
+  const raftctl = await RaftctlProcess.create(`  replicas: 1\n${REQUIRE}${user("blue", PASSWORD)}`);
+  await raftctl.succeed(...UP, "-f", raftctl.manifest);
+  const { endpoint, folder } = await raftctl.ready();
+  const token = (await readFile(join(folder, "admin-token"), "utf8")).trim();
+  const call = async (
+    path: string,
+    body: object,
+    authorization = `Bearer ${token}`,
+  ): Promise<boolean> => {
+    const request = {
+      method: "POST",
+      body: JSON.stringify(body),
+      headers: { authorization, connection: "close" },
+    };
+    return (await fetch(`http://${endpoint}/v3/auth/${path}`, request)).ok;
+  };
+  const logsIn = (password: string): Promise<boolean> =>
+    call("authenticate", { name: "ops", password }, "");
+  expect(await call("user/add", { name: "ops", password: "leaked" })).toBe(true);
+  const file = join(raftctl.root, "it.snapshot");
+  await raftctl.succeed("snapshot", "save", file);
+  expect(await call("user/changepw", { name: "ops", password: "fresh" })).toBe(true);
+  const standby = await MirrorSide.start(true);
+  await standby.shared.add({ name: "moved" });
+  await writeFile(join(raftctl.root, "token"), token);
+  const source = ["--from", endpoint, "--from-secret", raftctl.root, "--from-tenant=default/blue"];
+  await (await standby.mirror(...source, "--tenant=moved")).shows({ reason: "Following" });
+  await standby.promote("--tenant=moved");
+
+  const plan = await raftctl.succeed("restore", "it", "--from", file, "--yes");
+
+  expect(plan).toMatch(
+    /keep their present passwords and rights: ops$[^]*fenced, and stay closed: tenants\/default\/blue\/$/m,
+  );
+  expect([await logsIn("leaked"), await logsIn("fresh")]).toEqual([false, true]);
+  await raftctl.succeed("restore", "it", "--from", file, "--yes", "--users-from-backup");
+  expect([await logsIn("leaked"), await logsIn("fresh")]).toEqual([true, false]);
+  expect(await raftctl.succeed("tenant", "list")).toContain("closed (fenced)");
+  const texts = await Promise.all(
+    ["state.json", "logs/it-0.log"].map((name) => readFile(join(folder, name), "utf8")),
+  );
+  expect(texts.join("")).not.toMatch(/\$2[aby]\$/);
+  expect(await readdir(join(folder, "volumes/0/data"))).not.toContain("carried-access");
+});
+
+it.each([
+  ["recover", ["--from", "it-0"], "only copy\n"],
+  ["restore", ["--from", "FILE"], "saved\n"],
+])(
+  "lets %s bring back a cluster that was deleted during the switch",
+  async (command, from, value) => {
+    const raftctl = await RaftctlProcess.create(CLUSTER);
+    const doomed = raftctl.up({ RAFT_CRASH_AT: "operator-before-move-restored-volume" });
+    await raftctl.ready();
+    const file = join(raftctl.root, "it.snapshot");
+    await raftctl.succeed("kv", "put", "key", "saved");
+    await raftctl.succeed("snapshot", "save", file);
+    await raftctl.succeed("kv", "put", "key", "only copy");
+    await raftctl.run("restore", "it", "--from", file, "--yes");
+    await doomed.finished;
+    await raftctl.succeed("local", "delete", "it", "--yes");
+    await raftctl.run(...UP, "-f", raftctl.manifest);
+    await eventually(async () =>
+      expect(JSON.stringify((await raftctl.cluster())?.resource.status?.conditions)).toContain(
+        "is listed as abandoned",
+      ),
+    );
+
+    await raftctl.succeed(
+      command,
+      "it",
+      ...from.map((word) => word.replace("FILE", file)),
+      "--yes",
+      "--timeout=600",
+    );
+
+    await raftctl.ready();
+    expect(await raftctl.succeed("kv", "get", "key")).toBe(value);
+  },
+);

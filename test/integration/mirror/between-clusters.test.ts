@@ -48,6 +48,15 @@ describe("a mirror of a RaftCluster", () => {
     await resumed.leave();
   });
 
+  it("copies nothing if it was promoted before, whatever the target remembers", async () => {
+    const [old, next] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
+    await old.shared.root.put("outdated", "value");
+
+    await (await next.mirror(...old.asSource, "--promoted")).shows({ reason: "PromotionLost" });
+
+    expect(await next.shared.root.list()).toEqual([]);
+  });
+
   it("moves one tenant while its neighbours work, and can reopen the original", async () => {
     const [old, next] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
     const [tenant, neighbour] = [

@@ -1,5 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { createCopy } from "../../support/copied-resource.ts";
 import { AUTH } from "../../../src/gen/methods.ts";
 import { issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -220,6 +221,40 @@ describe("a RaftUser", () => {
       });
     },
   );
+
+  it("waits as a copy for its Secret, instead of revoking the credentials in it", async () => {
+    const world = await UserWorld.start(node);
+    const path = "default/copied";
+    await world.create(path);
+    const [first, secret] = [world.secret(path), world.get("secrets", path)];
+    world.remove("secrets", path);
+    const { metadata } = createCopy(world.server, { plural: "raftusers", name: "copied" });
+    const { nowMs } = world;
+    world.nowMs = Date.parse(metadata.creationTimestamp);
+
+    expect(await world.reconcile(path)).toBe("Waiting");
+    world.nowMs = nowMs;
+    const annotations = secret?.metadata.annotations ?? {};
+    world.server.create("secrets", {
+      metadata: { name: "copied", annotations },
+      data: secret?.["data"],
+    });
+
+    expect(await world.reconcile(path)).toBe("Ready");
+    expect(await world.client(first).put("a")).toBe("OK");
+  });
+
+  it("replaces a user of another kind only while a restore in place opens the cluster", async () => {
+    const world = await UserWorld.start(node);
+    const path = "default/demoted";
+    await world.create(path, { access: "Root" });
+    expect(await world.change(path, { access: "Tenant" })).toBe("Refused");
+
+    const restore = { id: "a", phase: "Opening", clusterID: "test" };
+    world.server.change("raftclusters", "demo", { status: { restore } }, "status");
+
+    expect(await world.reconcile(path)).toBe("Ready");
+  });
 
   it("stays ready and is renewed if its Secret may not get its owner back", async () => {
     const world = await UserWorld.start(node);

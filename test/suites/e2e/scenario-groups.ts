@@ -36,6 +36,7 @@ import { MIRROR_MISTAKES } from "./scenarios/mirror-mistakes.ts";
 import { MIRROR_STANDBY } from "./scenarios/mirror-standby.ts";
 import { MIRROR_TENANT } from "./scenarios/mirror-tenant.ts";
 import { MUTE_FOLLOWER } from "./scenarios/mute-follower.ts";
+import { NAMESPACE_RESTORE } from "./scenarios/namespace-restore.ts";
 import { OPERATOR_CRASHES_REPAIR } from "./scenarios/operator-crashes-repair.ts";
 import { OPERATOR_CRASHES_SCALING } from "./scenarios/operator-crashes-scaling.ts";
 import { OPERATOR_CRASHES } from "./scenarios/operator-crashes.ts";
@@ -54,6 +55,7 @@ import { RELEASE_UPGRADES } from "./scenarios/release-upgrade.ts";
 import { OTHER_REPLACEMENTS, REQUESTED_REPLACEMENT } from "./scenarios/replacements.ts";
 import { RESOURCES_POLICY } from "./scenarios/resources-policy.ts";
 import { RESTORE_IN_PLACE } from "./scenarios/restore-in-place.ts";
+import { RESTORE_MISTAKES } from "./scenarios/restore-mistakes.ts";
 import { RESTORED_CLAIMS } from "./scenarios/restored-claims.ts";
 import { COPIED_UNDER_ANOTHER_NAME, VOLUMES_SET_BACK } from "./scenarios/restored-volumes.ts";
 import { RETENTION } from "./scenarios/retention.ts";
@@ -140,6 +142,8 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     QUOTA,
   ],
   volumes: [
+    NAMESPACE_RESTORE,
+    RESTORE_MISTAKES,
     IDENTITY,
     RETENTION,
     WRONG_DELETE,

@@ -18,6 +18,7 @@ export const COUNTERS = [
   "recoveries",
   "restores",
   "restoresInPlace",
+  "accessChangesCarried",
   "backups",
   "membersAdded",
   "membersRemoved",

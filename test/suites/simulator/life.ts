@@ -82,6 +82,8 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
   #isDead = false;
   #isDiverged = false;
   #isWithdrawn = false;
+  /** True once the node applies no more entries. */
+  hasNodeEnded = false;
   #housekeeping: readonly Disposable[] = [];
   readonly #deathWatchers = new Set<() => void>();
   /** Of the simulation, when this life began. */
@@ -160,7 +162,9 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
       this.#simulation.meet(this.storage);
       this.#simulation.checks.started(this);
       this.#parts.node.run().then(
-        () => undefined,
+        () => {
+          this.hasNodeEnded = true;
+        },
         (error: unknown) => this.#fail(error),
       );
       this.integrity?.repair.start();

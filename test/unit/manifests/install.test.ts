@@ -76,7 +76,7 @@ describe("manifests/install.yaml", () => {
       "raft.crabmq.io/raftclusters": ["get", "list", "patch", "watch"],
       "raft.crabmq.io/raftclusters/status": ["update"],
       "raft.crabmq.io/raftclusters/finalizers": ["update"],
-      "raft.crabmq.io/raftbackups": ["create", "delete", "get", "list", "watch"],
+      "raft.crabmq.io/raftbackups": ["create", "delete", "get", "list", "patch", "watch"],
       "raft.crabmq.io/raftbackups/status": ["update"],
       "raft.crabmq.io/raftmirrors": ["get", "list", "patch", "watch"],
       "raft.crabmq.io/raftmirrors/status": ["update"],

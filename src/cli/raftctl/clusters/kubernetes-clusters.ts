@@ -5,8 +5,7 @@ import {
   RECOVER_FROM,
   TRIAL_REQUEST,
 } from "../../../operator/crd/api-types.ts";
-import type { ClusterKey } from "../../../operator/crd/names.ts";
-import { RESTORE } from "../../../operator/crd/restore.ts";
+import { type ClusterKey, podOrdinal, selectorText } from "../../../operator/crd/names.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { ClusterConfigError } from "../../../operator/kube-runtime/cluster-config.ts";
 import { toRaftCluster } from "../../../operator/kubernetes-host/raft-cluster.ts";
@@ -15,6 +14,7 @@ import type { KubeConfig } from "../../../operator/kube-runtime/client-node.ts";
 import { isRecord, valueAt } from "../../../utils/json.ts";
 import {
   EVENTS,
+  PODS,
   RAFT_BACKUPS,
   RAFT_CLUSTERS,
   RAFT_MIRRORS,
@@ -35,7 +35,7 @@ import { loginHint } from "../shell/in-kubernetes.ts";
  * The most attempts to update a Kubernetes resource. An update fails with a conflict, and is
  * retried, if another program writes the resource at the same time.
  */
-const WRITE_ATTEMPTS_MAX = 5;
+const WRITE_ATTEMPTS_MAX = 10;
 
 /** The RaftClusters of one namespace of the Kubernetes cluster that kubectl uses. */
 export class KubernetesClusters {
@@ -236,15 +236,48 @@ export class KubernetesClusters {
     await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
   }
 
-  /** Sets or removes the request for a restore in place, even if the status has changed. */
-  async requestRestore(
-    { metadata: { name, uid } }: RaftCluster,
-    request: string | null,
+  /**
+   * Sets an annotation to what `choose` returns for the current resource, or removes it for null.
+   * Nothing is written if `choose` throws, or returns the present value.
+   */
+  async changeAnnotation(
+    { cluster, key }: { readonly cluster: string; readonly key: string },
+    choose: (current: RaftCluster) => string | null,
     signal: AbortSignal,
   ): Promise<void> {
-    const annotations = { [RESTORE]: request };
+    for (let attempt = 1; ; attempt += 1) {
+      const seen = await this.read(cluster, signal);
+      const text = choose(seen);
+      try {
+        if (text !== (seen.metadata.annotations?.[key] ?? null)) {
+          await this.annotate(seen, { [key]: text }, signal);
+        }
+        return;
+      } catch (error) {
+        const isOld = error instanceof HostError && error.code === "CONFLICT";
+        if (!isOld || attempt >= WRITE_ATTEMPTS_MAX) {
+          throw error;
+        }
+      }
+    }
+  }
+
+  /** Starts or stops the pods of the abandoned volumes. */
+  async runAbandonedMembers(
+    { metadata: { name, uid } }: RaftCluster,
+    runAbandonedMembers: boolean | null,
+    signal: AbortSignal,
+  ): Promise<void> {
     const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
-    await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
+    const patch = { metadata: { uid }, spec: { membership: { runAbandonedMembers } } };
+    await this.#client.mergePatch(ref, patch, signal);
+  }
+
+  /** Returns the ordinals of a cluster's pods. @throws HostError */
+  async podOrdinals(cluster: string, signal: AbortSignal): Promise<readonly number[]> {
+    const scope = { namespace: this.#namespace, labelSelector: selectorText(cluster) };
+    const { items } = await this.#client.list(PODS, scope, signal);
+    return items.flatMap(({ metadata }) => podOrdinal(cluster, metadata.name) ?? []);
   }
 
   /** Asks the operator for a trial restore, even if the status has changed. */

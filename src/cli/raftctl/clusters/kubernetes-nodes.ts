@@ -94,12 +94,18 @@ export class KubernetesNodes {
    * nodes that remain from an old cluster that was replaced in a recovery from quorum loss.
    */
   async admins(): Promise<readonly AdminEndpoint[]> {
-    const { members = [], abandoned, tls } = this.resource.status ?? {};
+    const { members = [], abandoned, tls, clusterID } = this.resource.status ?? {};
     const { name } = this.resource.metadata;
-    const ordinals = new Set([...members, ...(abandoned?.volumes ?? [])].map((one) => one.ordinal));
+    // A resource that was created again lists no members until it has adopted their cluster.
+    const isAdopted = clusterID !== undefined;
+    const ordinals = new Set([
+      ...[...members, ...(abandoned?.volumes ?? [])].map((one) => one.ordinal),
+      ...(isAdopted ? [] : await this.clusters.podOrdinals(name, this.#context.signal)),
+    ]);
     const secret = await this.clusters.readSecret(tokenSecretName(name), this.#context.signal);
-    const security =
-      tls?.policy === undefined || tls.policy.peers === "Off" ? null : await this.#security();
+    const usesTls =
+      tls?.policy === undefined ? tls !== undefined && !isAdopted : tls.policy.peers !== "Off";
+    const security = usesTls ? await this.#security() : null;
     return await Promise.all(
       [...ordinals].map(async (ordinal) => {
         const pod = podName(name, ordinal);

@@ -1,5 +1,6 @@
 import { prefixRange } from "../../../etcd-client/kv-client.ts";
 import { mvccpb } from "../../../gen/proto.js";
+import type { SavedKeyspace, TargetKeyspace } from "../../../snapshot-files/file-fit.ts";
 import { pagesOf, SortedRows } from "../../../snapshot-files/sorted-rows.ts";
 import {
   type TenantKey,
@@ -12,6 +13,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { readState } from "../snapshot/snapshot-source.ts";
 import { recordPages } from "../tenant/tenant-client.ts";
+import { callersKeyspace } from "./callers-keyspace.ts";
 import { kvClient } from "./kv.ts";
 
 /** The keys that `kv restore` brings back. */
@@ -41,7 +43,8 @@ export async function withPrefixSource<T>(
     const snapshot = await readState(context, path);
     const { revision } = snapshot;
     const origin = `the backup of ${escapeControls(snapshot.origin)}`;
-    return await withPrefixKeys({ snapshot, parent, signal, prefix }, (saved) =>
+    const target = (file: SavedKeyspace): Promise<TargetKeyspace> => callersKeyspace(context, file);
+    return await withPrefixKeys({ snapshot, parent, signal, prefix, target }, (saved) =>
       use({ saved, revision, origin }),
     );
   }

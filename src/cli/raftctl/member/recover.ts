@@ -5,6 +5,7 @@ import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
 import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { formatRecoverFrom } from "../../../operator/crd/recovery-request.ts";
+import { isAbandoned } from "../../../operator/facts/abandoned-clusters.ts";
 import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
 import { majorityOf } from "../../../operator/members/membership-view.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -19,6 +20,7 @@ import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { askNodes } from "../status/node-answers.ts";
 import { table } from "../shell/terminal.ts";
 import { resultLine } from "../shell/result.ts";
+import { clusterIdOf } from "./members-cluster.ts";
 import {
   KEPT_ON_REQUEST,
   keptWarning,
@@ -246,10 +248,11 @@ function withRequest(resource: RaftCluster, survivor: string): RaftCluster {
  * Returns the cluster's members that respond and whose database is usable, with the most up-to-date
  * log first.
  */
-function survivorsIn(answers: readonly NodeAnswer[], { status }: RaftCluster): readonly Survivor[] {
+function survivorsIn(answers: readonly NodeAnswer[], cluster: RaftCluster): readonly Survivor[] {
+  const clusterId = clusterIdOf(cluster, answers);
   return answers
     .flatMap(({ endpoint, status: node }) =>
-      node?.state === "Assigned" && node.clusterId === status?.clusterID && !isStopped(node)
+      node?.state === "Assigned" && node.clusterId === clusterId && !isStopped(node)
         ? [{ podName: endpoint.name, node }]
         : [],
     )
@@ -289,6 +292,9 @@ function describeSurvivors(
       if (status?.state === "Assigned" && isStopped(status)) {
         return `${endpoint.name} cannot be the survivor: its database is damaged`;
       }
+      if (status?.state === "Assigned") {
+        return `${endpoint.name} cannot be the survivor: it has the data of cluster ${status.clusterId}`;
+      }
       const why = status === null ? problem : "it has no data of this cluster";
       return `${endpoint.name} is not there: ${why}`;
     });
@@ -303,6 +309,10 @@ function describeSurvivors(
  * enough voters to elect one.
  */
 function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): void {
+  if (status?.clusterID === undefined && survivors.some(({ node }) => isAbandoned(node))) {
+    // A restore had abandoned these members when the resource was deleted, so they never resume.
+    return;
+  }
   const leader = survivors.find(({ node }) => node.leading);
   if (leader !== undefined) {
     throw new CliError(
@@ -341,7 +351,7 @@ function chooseSurvivor(survivors: readonly Survivor[], from: string | undefined
   const names = survivors.map(({ podName }) => podName).join(", ");
   if (survivors.length === 0) {
     throw new CliError(
-      "no member answers: restore a volume, or create a new cluster from a snapshot",
+      "no member with data responds: bring a volume back, or restore a backup with the command restore",
       EXIT_CODE.unavailable,
     );
   }

@@ -1,5 +1,4 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
-import { HostError } from "../../../operator/crd/host-error.ts";
 import { REPLACE_MEMBER } from "../../../operator/crd/replace-request.ts";
 import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -8,9 +7,6 @@ import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { unattended } from "../status/node-answers.ts";
-
-/** The operator writes the status often, so writing the annotation may meet several conflicts. */
-const WRITE_ATTEMPTS_MAX = 10;
 
 /** Access to the cluster in which a member is replaced, whether it is local or in Kubernetes. */
 export interface ReplacedCluster {
@@ -38,19 +34,12 @@ async function inKubernetes(context: CommandContext): Promise<ReplacedCluster> {
     isLocal: false,
     endpoints: () => nodes.admins(),
     read,
-    changeRequest: async (choose) => {
-      for (let attempt = 1; ; attempt += 1) {
-        const seen = await read();
-        try {
-          return await clusters.annotate(seen, { [REPLACE_MEMBER]: choose(seen) }, context.signal);
-        } catch (error) {
-          const isOld = error instanceof HostError && error.code === "CONFLICT";
-          if (!isOld || attempt >= WRITE_ATTEMPTS_MAX) {
-            throw error;
-          }
-        }
-      }
-    },
+    changeRequest: (choose) =>
+      clusters.changeAnnotation(
+        { cluster: resource.metadata.name, key: REPLACE_MEMBER },
+        choose,
+        context.signal,
+      ),
   };
 }
 

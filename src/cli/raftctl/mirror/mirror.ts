@@ -103,7 +103,14 @@ function mirrorOptions(command: Command): MirrorOptions {
     }
   }
   const rate = integerOption(command, "copy-rate-mib", { min: 1, max: 1e6, otherwise: Infinity });
-  return { name, guardId, process: randomBytes(6).toString("hex"), bytesPerSecond: rate * MIB };
+  const wasPromoted = command.flags.has("promoted");
+  return {
+    name,
+    guardId,
+    wasPromoted,
+    process: randomBytes(6).toString("hex"),
+    bytesPerSecond: rate * MIB,
+  };
 }
 
 function prefixOption({ values }: Command): string {

@@ -1,3 +1,4 @@
+import { guardIdOf } from "../../../operator/mirrors/raft-mirror.ts";
 import { textAt } from "../../../utils/json.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -21,7 +22,7 @@ export async function withNamedTarget(context: CommandContext): Promise<CommandC
   const resource = await new KubernetesClusters(command, context).readMirror(name, signal);
   const values = new Map(command.values);
   values.set("cluster", textAt(resource, "spec", "clusterName") ?? "");
-  values.set("id", resource.metadata.uid);
+  values.set("id", guardIdOf(resource));
   const tenant = textAt(resource, "spec", "tenant");
   if (tenant !== null) {
     values.set("tenant", tenant);

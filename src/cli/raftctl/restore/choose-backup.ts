@@ -89,8 +89,21 @@ function archiveFor({ cluster, folders }: Known, target: RestoreTarget): FolderA
   return found ?? (target.kind === "time" ? currentFolder(cluster) : null);
 }
 
+/**
+ * Whoever may create a RaftBackup can point it at a destination of their own. Such a backup is only
+ * chosen if nothing is known to be in the destination of the cluster's spec.
+ */
 function newestBackup({ cluster, own }: Known): FolderAccess {
-  const newest = own.map(fileOf).findLast((file) => file !== null);
+  const files = own.map(fileOf).filter((file) => file !== null);
+  const current = currentFolder(cluster);
+  // The folders of the cluster's earlier ids lie beside its present one.
+  const home = current && nameOf(current).replace(/[^/]+\/$/, "");
+  const isAtHome = (file: FolderAccess): boolean =>
+    home !== null &&
+    nameOf(file).startsWith(home) &&
+    file.source.s3?.endpoint === current?.source.s3?.endpoint;
+  const scheduled = cluster.status?.backup?.lastSuccessTime === undefined ? null : current;
+  const newest = files.findLast(isAtHome) ?? scheduled ?? files.at(-1);
   if (newest === undefined) {
     const { name } = cluster.metadata;
     throw new CliError(

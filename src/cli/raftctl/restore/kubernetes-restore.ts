@@ -1,4 +1,5 @@
 import { toRaftBackup } from "../../../operator/backup/raft-backup.ts";
+import { RESTORE } from "../../../operator/crd/restore.ts";
 import { textAt } from "../../../utils/json.ts";
 import { KubernetesNodes } from "../clusters/kubernetes-nodes.ts";
 import { usage } from "../shell/command-line.ts";
@@ -24,7 +25,8 @@ export async function kubernetesRestore(context: CommandContext): Promise<Restor
     timeline: command.values.get("timeline"),
     skipHashCheck: command.flags.has("skip-hash-check"),
   };
-  const { clusters, resource } = await KubernetesNodes.find(context);
+  const nodes = await KubernetesNodes.find(context);
+  const { clusters, resource } = nodes;
   return {
     isLocal: false,
     read: () => clusters.read(resource.metadata.name, signal),
@@ -34,7 +36,8 @@ export async function kubernetesRestore(context: CommandContext): Promise<Restor
         .map(toRaftBackup);
       return { from: chooseBackup(cluster, backups, wish) };
     },
-    request: (request, own) =>
-      clusters.requestRestore(resource, request && JSON.stringify(request), own),
+    endpoints: () => nodes.admins(),
+    changeRequest: (choose, own) =>
+      clusters.changeAnnotation({ cluster: resource.metadata.name, key: RESTORE }, choose, own),
   };
 }

@@ -37,11 +37,13 @@ export async function localRestore(context: CommandContext): Promise<RestoredClu
     isLocal: true,
     read: async () => (await running()).resource,
     choose: async (_resource, requestId) => await stage(context, await running(), requestId),
-    request: async (request, signal) => {
+    endpoints: async () => await adminEndpoints(await running()),
+    changeRequest: async (choose, signal) => {
       const change = (resource: RaftCluster): RaftCluster => {
-        const { [RESTORE]: _before, ...others } = resource.metadata.annotations ?? {};
-        const own = request === null ? {} : { [RESTORE]: JSON.stringify(request) };
-        return nextVersion(resource, { annotations: { ...others, ...own } });
+        const { [RESTORE]: before = null, ...others } = resource.metadata.annotations ?? {};
+        const text = choose(resource);
+        const annotations = text === null ? others : { ...others, [RESTORE]: text };
+        return text === before ? resource : nextVersion(resource, { annotations });
       };
       await new LocalStore({ folder }).change(
         (state) => ({ ...state, resource: state.resource && change(state.resource) }),

@@ -1,7 +1,8 @@
-import type { RaftCluster, RestoreStatus } from "../../../operator/crd/api-types.ts";
+import type { RaftCluster, RestoreReport, RestoreStatus } from "../../../operator/crd/api-types.ts";
 import { podName } from "../../../operator/crd/names.ts";
-import type { RestoreFrom } from "../../../operator/crd/restore.ts";
+import { isBackupOf, type RestoreFrom } from "../../../operator/crd/restore.ts";
 import { rangeOf } from "../../../operator/members/ordinals.ts";
+import { bytesText } from "../../../utils/bytes-text.ts";
 import { nameOf } from "../backups/backup-folders.ts";
 
 /** Describes a backup in Kubernetes, and the state in it that was chosen. */
@@ -26,6 +27,53 @@ export function newPodNames(
   return rangeOf(isLocal ? 0 : first, replicas).map((at) => podName(metadata.name, at));
 }
 
+type Row = readonly [name: string, text: string];
+
+function originText({ status }: RaftCluster, restore: RestoreStatus, origin: string): string {
+  if (isBackupOf(restore, restore.replacedClusterID)) {
+    return `this cluster (${origin})`;
+  }
+  return status?.abandoned?.clusterIDs.some((id) => isBackupOf(restore, id)) === true
+    ? `this cluster, before a restore or recovery gave it a new id (${origin})`
+    : `${origin}, which is NOT the present cluster ${restore.replacedClusterID}, nor an earlier one that it knows of`;
+}
+
+function savedText({ savedAt, fileTime, bytes }: RestoreReport): string {
+  const unknown = fileTime === undefined ? "" : `, but its file was last written at ${fileTime}`;
+  const time = savedAt === undefined ? `at an unknown time${unknown}` : `at ${savedAt}`;
+  return bytes === undefined ? time : `${time}; it has ${bytesText(bytes)}`;
+}
+
+function accessRows({ access, report }: RestoreStatus): readonly Row[] {
+  if (report?.stateMachine !== undefined) {
+    return [];
+  }
+  if (access?.state !== "Carried") {
+    const why = {
+      NotRead: "no old member responds with its data",
+      NotSupported: "an image before 0.6.0 cannot carry them over, so upgrade first if you can",
+      Unknown: "the operator or its CRDs are older than this program",
+    }[access?.state ?? "Unknown"];
+    return [
+      ["Access", `the present users and fences were NOT checked: ${why}`],
+      ["", "users without a RaftUser get the passwords and roles of the backup again"],
+      ["", "a tenant that has moved away since the backup is opened again, beside its new cluster"],
+    ];
+  }
+  const { podName: pod, differences = [] } = access;
+  const outdated = `${pod} has no leader and may have missed changes, so users without a RaftUser and fences may be outdated`;
+  return [
+    [
+      "Access",
+      `the present users and fences were read from ${pod}, and are checked again at the switch`,
+    ],
+    ...(access.isCurrent === true ? [] : [["", outdated] as const]),
+    ...(differences.length === 0 ? ["they are the same in the backup"] : differences).map(
+      (sentence) => ["", sentence] as const,
+    ),
+  ];
+}
+
 /** Says what a prepared restore brings back and what it loses, for the owner to confirm. */
 export function planLines(
   cluster: RaftCluster,
@@ -43,19 +91,17 @@ export function planLines(
   const after = newPodNames(cluster, restore, { isLocal });
   const machine = report?.stateMachine;
   const unit = machine === undefined ? "revision" : "log index";
+  const isComparable =
+    report?.origin === undefined || isBackupOf(restore, restore.replacedClusterID);
   const present =
     replacedRevision === 0
       ? `the present ${unit} is not known`
-      : `the cluster has reached ${unit} ${replacedRevision}`;
+      : `the cluster has reached ${unit} ${replacedRevision}${isComparable ? "" : ", which cannot be compared with the backup's"}`;
   const lost = machine === undefined ? "writes" : "commands";
-  const rows: readonly (readonly [string, string] | false)[] = [
+  const rows: readonly (Row | false)[] = [
     ["Restored", `${backup}, with ${unit} ${backupRevision}; a member can run on it`],
-    report?.origin !== undefined && [
-      "Comes from",
-      report.origin.includes(restore.replacedClusterID)
-        ? `this cluster (${report.origin})`
-        : `${report.origin}, which is NOT the present cluster ${restore.replacedClusterID}`,
-    ],
+    report?.origin !== undefined && ["Comes from", originText(cluster, restore, report.origin)],
+    report !== undefined && ["Saved", savedText(report)],
     machine !== undefined && ["Saved by", machine],
     ["Lost", `all ${lost} that this backup lacks, including those from now on; ${present}`],
     machine !== undefined && [
@@ -75,6 +121,7 @@ export function planLines(
         : `change their names to ${after.join(", ")}${isLocal ? "" : "; the Service keeps its address"}`,
     ],
     ["Old volumes", "are kept until you delete them"],
+    ...accessRows(restore),
     disabledUsers.length > 0 && [
       "Disabled users",
       `${disabledUsers.join(", ")}: they have no RaftUser, and keep their keys`,
@@ -91,5 +138,5 @@ export function planLines(
   ];
   return rows
     .filter((row) => row !== false)
-    .map(([name, text]) => `${`${name}:`.padEnd(16)}${text}`);
+    .map(([name, text]) => `${(name && `${name}:`).padEnd(16)}${text}`);
 }

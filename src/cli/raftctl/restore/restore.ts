@@ -13,6 +13,7 @@ import {
   restoreRequestOf,
 } from "../../../operator/crd/restore.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { clusterIdOf } from "../member/members-cluster.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
@@ -20,6 +21,15 @@ import { type CommandContext, givenOptions, hintLine } from "../shell/context.ts
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { resultLine } from "../shell/result.ts";
+import { askNodes } from "../status/node-answers.ts";
+import {
+  NotBegun,
+  pendingRequest,
+  TAKEN_AWAY,
+  withConfirmation,
+  withNewRequest,
+  withoutRequest,
+} from "./own-request.ts";
 import { backupText, newPodNames, planLines } from "./restore-plan.ts";
 import type { RestoredCluster } from "./restored-cluster.ts";
 
@@ -27,7 +37,15 @@ const LOOK_EVERY_MS = 500;
 /** How long the operator may take to notice a request, which includes a change of its leader. */
 const NOTICE_MAX_MS = 90_000;
 const WITHDRAW_MAX_MS = 10_000;
-const CHOOSING_OPTIONS = ["from", "to-time", "to-revision", "timeline", "keep-revision"] as const;
+const ASK_DEADLINE_MS = 5000;
+const CHOOSING_OPTIONS = [
+  "from",
+  "to-time",
+  "to-revision",
+  "timeline",
+  "keep-revision",
+  "users-from-backup",
+] as const;
 
 interface Run {
   readonly context: CommandContext;
@@ -60,7 +78,14 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
     return await carryOut({ context, target, request: requestOf(cluster, last) });
   }
   if (command.flags.has("cancel") || command.flags.has("continue")) {
-    const run = { context, target, request: requestOf(cluster, active) };
+    const pending = active === null ? pendingRequest(cluster) : null;
+    const run = { context, target, request: pending ?? requestOf(cluster, active) };
+    if (pending !== null && command.flags.has("cancel")) {
+      await withdraw(run, { keepsConfirmed: false });
+      const result = { cluster: cluster.metadata.name, restored: false };
+      terminal.out(resultLine(context, "nothing was changed", result));
+      return EXIT_CODE.ok;
+    }
     return command.flags.has("cancel") ? await cancel(run) : await carryOut(run);
   }
   if (active !== null) {
@@ -69,15 +94,21 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
       EXIT_CODE.failure,
     );
   }
-  const clusterID = checkRestorable(cluster);
+  const clusterID = await checkRestorable(cluster, { target, signal: context.signal });
   const id = randomBytes(8).toString("hex");
   const { from, discard } = await target.choose(cluster, id);
   const keepRevision = command.flags.has("keep-revision");
-  const request = { id, clusterID, ...(from && { from }), keepRevision };
+  const request = {
+    id,
+    clusterID,
+    ...(from && { from }),
+    keepRevision,
+    ...(command.flags.has("users-from-backup") && { usersFromBackup: true }),
+  };
   const run = { context, target, request };
   terminal.note(`testing ${backupOf(run)} on a new volume; nothing is changed until you confirm`);
   try {
-    await target.request(request, context.signal);
+    await target.changeRequest((current) => withNewRequest(current, request), context.signal);
     return await carryOut(run);
   } catch (error) {
     const isUnwanted = error instanceof NotBegun || context.signal.aborted;
@@ -89,8 +120,26 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
   }
 }
 
-/** The operator has not taken the restore over, or has finished cleaning up after it. */
-class NotBegun extends CliError {}
+/** A dry run of a restore that was already in progress only shows it. */
+function isOnlyLooking({ command: { flags } }: CommandContext): boolean {
+  return flags.has("dry-run") && flags.has("continue");
+}
+
+/** Removes the command's own request, and returns whether it is gone. */
+async function withdraw(
+  { context, target, request: { id } }: Run,
+  { keepsConfirmed, signal = context.signal }: { keepsConfirmed: boolean; signal?: AbortSignal },
+): Promise<boolean> {
+  let isGone = false;
+  if (!isOnlyLooking(context)) {
+    await target.changeRequest((current) => {
+      const text = withoutRequest(current, { id, keepsConfirmed });
+      isGone = text === null || restoreRequestOf(current)?.id !== id;
+      return text;
+    }, signal);
+  }
+  return isGone;
+}
 
 function checkOptions(context: CommandContext): void {
   const { command, terminal } = context;
@@ -101,6 +150,9 @@ function checkOptions(context: CommandContext): void {
   if (modes.length > 0 && other !== undefined) {
     throw usage(`--${modes[0]} is for the restore in progress, and cannot be used with --${other}`);
   }
+  if (flags.has("cancel") && flags.has("dry-run")) {
+    throw usage("--cancel cannot be used with --dry-run: to look at the restore, use --continue");
+  }
   const asksNothing = flags.has("yes") || flags.has("dry-run") || flags.has("cancel");
   if (!asksNothing && !terminal.inputIsTerminal) {
     throw usage("this cannot be undone: see the plan with --dry-run, and confirm it with --yes");
@@ -108,7 +160,10 @@ function checkOptions(context: CommandContext): void {
 }
 
 /** Returns the id of the cluster to replace. The operator makes these checks again. */
-function checkRestorable(cluster: RaftCluster): string {
+async function checkRestorable(
+  cluster: RaftCluster,
+  { target, signal }: { readonly target: RestoredCluster; readonly signal: AbortSignal },
+): Promise<string> {
   const { metadata, spec, status } = cluster;
   const closed = closedAs(cluster);
   const why = [
@@ -118,11 +173,15 @@ function checkRestorable(cluster: RaftCluster): string {
     closed !== null &&
       `it is ${CLOSED_TEXTS[closed]}, so restore the cluster that serves the clients instead`,
   ].find((reason) => reason !== false);
-  if (why !== undefined || status?.clusterID === undefined) {
-    const noCluster = "it has no cluster yet, so use spec.bootstrap.restore or snapshot restore";
+  const endpoints = why === undefined && !status?.clusterID ? await target.endpoints() : [];
+  const answers = await askNodes(endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
+  const clusterID = clusterIdOf(cluster, answers);
+  if (why !== undefined || clusterID === undefined) {
+    const noCluster =
+      "it has no cluster yet, and no volumes of one respond, so use spec.bootstrap.restore or snapshot restore";
     throw new CliError(`${metadata.name} is not restored: ${why ?? noCluster}`, EXIT_CODE.failure);
   }
-  return status.clusterID;
+  return clusterID;
 }
 
 function requestOf(cluster: RaftCluster, active: RestoreStatus | null): RestoreRequest {
@@ -140,7 +199,6 @@ function requestOf(cluster: RaftCluster, active: RestoreStatus | null): RestoreR
 async function carryOut(run: Run): Promise<ExitCode> {
   const { context, target } = run;
   const { command, terminal } = context;
-  let { request } = run;
   try {
     const seen = await follow(run, isPrepared);
     if (seen.restore.phase !== "Complete") {
@@ -152,21 +210,36 @@ async function carryOut(run: Run): Promise<ExitCode> {
       if (confirmed === null) {
         return await decline(run, seen);
       }
-      request = confirmed;
-      await target.request(request, context.signal);
+      await target.changeRequest((current) => withConfirmation(current, confirmed), context.signal);
     }
     const end = await follow(run, isServing);
-    await target.request(null, context.signal);
-    const { warnings = [] } = end.restore.report ?? {};
-    for (const warning of warnings.slice(seen.restore.report?.warnings.length)) {
-      terminal.note(`warning: ${warning}`);
+    await withdraw(run, { keepsConfirmed: false });
+    for (const note of closingNotes(context, { seen, end })) {
+      terminal.note(note);
     }
     const sentence = `${end.cluster.metadata.name} is restored: ${end.restore.message}`;
     terminal.out(resultLine(context, sentence, resultOf(run, end)));
     return EXIT_CODE.ok;
   } catch (error) {
-    throw context.signal.aborted ? await interrupted({ ...run, request }) : error;
+    throw context.signal.aborted ? await interrupted(run) : error;
   }
+}
+
+/** Says what has changed since the plan was shown, and how to get the old data back. */
+function closingNotes(
+  context: CommandContext,
+  { seen, end }: { seen: Seen; end: Seen },
+): readonly string[] {
+  const findingsOf = ({ restore: { report, access } }: Seen): readonly string[] => [
+    ...(access?.differences ?? []),
+    ...(report?.warnings ?? []),
+  ];
+  const shown = new Set(seen.restore.phase === "Complete" ? [] : findingsOf(seen));
+  const save = `snapshot save FILE --abandoned ${end.restore.replacedClusterID} --cluster ${end.cluster.metadata.name}`;
+  return [
+    ...findingsOf(end).flatMap((sentence) => (shown.has(sentence) ? [] : [`warning: ${sentence}`])),
+    `to undo this, save the old data with ${hintLine(context, save)}${givenOptions(context.command, KUBECTL_OPTIONS)}, and restore that file`,
+  ];
 }
 
 function isPrepared({ restore }: Seen): boolean {
@@ -202,11 +275,10 @@ async function askOwner(run: Run, { cluster, restore }: Seen): Promise<RestoreRe
     : null;
 }
 
-/** A dry run of a restore that was already in progress only shows it. */
 async function decline(run: Run, seen: Seen): Promise<ExitCode> {
   const { command, terminal } = run.context;
   const isDry = command.flags.has("dry-run");
-  if (isIrreversible(seen.restore) || (isDry && command.flags.has("continue"))) {
+  if (isIrreversible(seen.restore) || isOnlyLooking(run.context)) {
     terminal.out(resultLine(run.context, seen.restore.message, resultOf(run, seen)));
   } else {
     await cancel(run);
@@ -215,7 +287,7 @@ async function decline(run: Run, seen: Seen): Promise<ExitCode> {
 }
 
 async function cancel(run: Run): Promise<ExitCode> {
-  const { context, target } = run;
+  const { context } = run;
   const tooLate = (cluster: RaftCluster): CliError =>
     new CliError(
       `the old cluster has been abandoned, so the restore cannot be cancelled: follow it with ${again(context, cluster, "--continue")}`,
@@ -227,7 +299,13 @@ async function cancel(run: Run): Promise<ExitCode> {
   if (isPast(before)) {
     throw tooLate(before.cluster);
   }
-  await target.request(null, context.signal);
+  // A dry run, or a "no" at an outdated prompt, must not end what somebody else has confirmed.
+  const keepsConfirmed = !context.command.flags.has("cancel") && run.request.confirm === undefined;
+  if (!(await withdraw(run, { keepsConfirmed }))) {
+    const sentence = "somebody else has confirmed this restore, so it continues";
+    context.terminal.out(resultLine(context, sentence, resultOf(run, before)));
+    return EXIT_CODE.ok;
+  }
   const end = await follow(run, (seen) => isPast(seen) || activeRestore(seen.cluster) === null);
   if (isPast(end)) {
     throw tooLate(end.cluster);
@@ -236,12 +314,12 @@ async function cancel(run: Run): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
-async function interrupted({ target, request }: Run): Promise<CliError> {
-  if (request.confirm !== undefined) {
+async function interrupted(run: Run): Promise<CliError> {
+  const signal = AbortSignal.timeout(WITHDRAW_MAX_MS);
+  if (!(await withdraw(run, { keepsConfirmed: true, signal }))) {
     const message = "stopped, but the operator continues the restore: follow it with --continue";
     return new CliError(message, EXIT_CODE.interrupted);
   }
-  await target.request(null, AbortSignal.timeout(WITHDRAW_MAX_MS));
   return new CliError(
     "stopped: the restore is cancelled, and changes nothing",
     EXIT_CODE.interrupted,
@@ -265,17 +343,12 @@ async function follow(run: Run, isThere: (seen: Seen) => boolean): Promise<Seen>
     const isLate = waitedMs >= timeoutSeconds(command) * 1000;
     const isOwnRequest = restoreRequestOf(cluster)?.id === request.id;
     const giveUp = async (message: string, code: ExitCode): Promise<CliError> => {
-      if (isOwnRequest) {
-        await target.request(null, signal);
-      }
+      await withdraw(run, { keepsConfirmed: false });
       return new NotBegun(message, code);
     };
     if (restore?.id !== request.id) {
       if (!isOwnRequest) {
-        throw await giveUp(
-          "somebody else has withdrawn or replaced the request",
-          EXIT_CODE.failure,
-        );
+        throw new NotBegun(TAKEN_AWAY, EXIT_CODE.failure);
       }
       if (isLate || waitedMs >= NOTICE_MAX_MS) {
         throw await giveUp(
@@ -311,7 +384,7 @@ function backupOf({ context, request }: Run): string {
 }
 
 function resultOf(run: Run, { cluster, restore }: Seen): object {
-  const { phase, clusterID, replacedClusterID, replacedRevision, report } = restore;
+  const { phase, clusterID, replacedClusterID, replacedRevision, report, access } = restore;
   return {
     cluster: cluster.metadata.name,
     restored: phase === "Complete",
@@ -322,6 +395,7 @@ function resultOf(run: Run, { cluster, restore }: Seen): object {
     replacedRevision,
     pods: newPodNames(cluster, restore, run.target),
     ...report,
+    access,
   };
 }
 

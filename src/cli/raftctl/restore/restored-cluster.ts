@@ -1,5 +1,6 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
-import type { RestoreFrom, RestoreRequest } from "../../../operator/crd/restore.ts";
+import type { RestoreFrom } from "../../../operator/crd/restore.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
 /** A backup that is ready for the operator. */
 export interface ChosenBackup {
@@ -15,6 +16,13 @@ export interface RestoredCluster {
   read(): Promise<RaftCluster>;
   /** Finds the backup that the command line names. @throws CliError */
   choose(cluster: RaftCluster, requestId: string): Promise<ChosenBackup>;
-  /** Sets or removes the request. It has its own signal, so that it also works after Ctrl-C. */
-  request(request: RestoreRequest | null, signal: AbortSignal): Promise<void>;
+  endpoints(): Promise<readonly AdminEndpoint[]>;
+  /**
+   * Sets the request to what `choose` returns for the current resource, or removes it for null. It
+   * has its own signal, so that it also works after Ctrl-C.
+   */
+  changeRequest(
+    choose: (current: RaftCluster) => string | null,
+    signal: AbortSignal,
+  ): Promise<void>;
 }

@@ -69,6 +69,9 @@ export type OptionName =
   | "discard"
   | "prune"
   | "keep-revision"
+  | "users-from-backup"
+  | "promoted"
+  | "abandoned"
   | "accept-data-loss"
   | "replicas"
   | "data"
@@ -310,6 +313,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     placeholder: "ID",
     help: "lets a restarted mirror with the same ID fence the source again after the promotion",
   },
+  promoted: { help: "only keep the source fenced after an earlier promotion, and never copy" },
   "dry-run": { help: "make all checks, but neither fence the source nor open the target" },
   "clients-stopped": { help: "do not fence the source, because you have stopped its clients" },
   "source-is-gone": {
@@ -318,6 +322,13 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   discard: { help: "delete all keys of the cluster or tenant before reopening it" },
   "keep-revision": {
     help: "do not raise the revision; the history stays readable, but clients that watch or cache keys must be restarted",
+  },
+  "users-from-backup": {
+    help: "take the roles and the users without a RaftUser from the backup, including their old passwords",
+  },
+  abandoned: {
+    placeholder: "ID",
+    help: "save the cluster with this id, which a restore or a recovery has replaced, from its old volumes",
   },
   prune: { help: "also delete the keys under PREFIX that the backup lacks" },
   "accept-data-loss": {

@@ -1,7 +1,9 @@
 import { machineText, type SavedMachine } from "../../../model/saved-machine.ts";
 import { AUTH_MODES, type RestoreReport } from "../../../operator/crd/api-types.ts";
+import { rfc3339 } from "../../../operator/crd/rfc3339.ts";
 import type { PresentAccess } from "../../../operator/facts/restore-host.ts";
 import { holdClients } from "../../../process/identity/client-hold.ts";
+import { fitOf } from "../../../snapshot-files/file-fit.ts";
 import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
 import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
@@ -13,7 +15,7 @@ import { usage } from "../shell/command-line.ts";
 import { asCliError } from "./snapshot-status.ts";
 
 /** The report has three lists, and has to fit into a pod's termination message of 4096 bytes. */
-const LIST_BYTES_MAX = 1200;
+const LIST_BYTES_MAX = 1150;
 const ORIGIN_CHARACTERS_MAX = 120;
 
 /** Parses the value of `--in-place`. @throws CliError */
@@ -30,6 +32,7 @@ export function parseAccess(text: string): PresentAccess {
   return {
     ...(mode === undefined ? {} : { mode }),
     ...("users" in found ? { users: names("users"), tenants: names("tenants") } : {}),
+    ...(found["hasTenants"] === true ? { hasTenants: true } : {}),
   };
 }
 
@@ -51,12 +54,10 @@ export async function restoreInPlace(
   if (order.snapshot.stateMachine !== undefined) {
     return await restoreCustom(dataDir, { ...order, machine: order.snapshot.stateMachine });
   }
-  const { tenant, origin } = order.snapshot;
-  if (tenant !== undefined && (access.tenants ?? []).length > 0) {
-    throw new CliError(
-      `this file has only the keys of the tenant ${tenant}, and would replace those of all tenants: use tenant restore`,
-      EXIT_CODE.configuration,
-    );
+  const hasTenants = access.hasTenants ?? (access.tenants ?? []).length > 0;
+  const fit = fitOf(order.snapshot, { kind: "cluster", hasTenants });
+  if (fit.kind !== "fits") {
+    throw new CliError(fit.why, EXIT_CODE.configuration);
   }
   const found: SavedUsers[] = [];
   const mode = access.mode ?? null;
@@ -72,10 +73,17 @@ export async function restoreInPlace(
   } catch (error) {
     throw asCliError(error, dataDir);
   }
-  const { managed = [], others = [], tenants = [], savedMode = "Off" } = found[0] ?? {};
+  const {
+    managed = [],
+    others = [],
+    tenants = [],
+    closed = [],
+    savedMode = "Off",
+  } = found[0] ?? {};
   const [declared, saved] = [new Set(access.users), new Set(tenants)];
   const isCompared = access.users !== undefined;
-  const warnings = [
+  // The operator drops these warnings once it has carried the present users and fences over.
+  const accessWarnings = [
     mode === null &&
       `no member reports the present authentication mode, so that of the backup applies, which is ${savedMode}${savedMode === "Require" ? "" : " and lets anonymous clients in"}`,
     mode === "Require" &&
@@ -87,16 +95,19 @@ export async function restoreInPlace(
       "the RaftUsers are not known, so they were not compared with the users of the backup",
     others.length > 0 &&
       `these users were not created from a RaftUser, and get the passwords and roles of the backup again: ${someNames(others, 10)}`,
-    ...notes,
+    closed.length > 0 &&
+      `these tenants were fenced or receiving a copy when the backup was made, and stay closed: ${someNames(closed, 10)}`,
   ].filter((warning) => warning !== false);
+  const warnings = shortened([...accessWarnings, ...notes]);
   return {
     revision: snapshot.revision,
     backupRevision: snapshot.raisedFrom ?? snapshot.revision,
-    origin: origin.slice(0, ORIGIN_CHARACTERS_MAX),
+    ...factsOf(snapshot),
     authMode: mode ?? savedMode,
     disabledUsers: shortened(isCompared ? managed.filter((name) => !declared.has(name)) : []),
     missingTenants: shortened((access.tenants ?? []).filter((prefix) => !saved.has(prefix))),
-    warnings: shortened(warnings),
+    warnings,
+    accessWarnings: warnings.filter((warning) => accessWarnings.includes(warning)).length,
   };
 }
 
@@ -120,11 +131,20 @@ async function restoreCustom(
   return {
     revision,
     backupRevision: raisedFrom,
-    origin: order.snapshot.origin.slice(0, ORIGIN_CHARACTERS_MAX),
+    ...factsOf(order.snapshot),
     stateMachine: machineText(order.machine),
     disabledUsers: [],
     missingTenants: [],
     warnings: [],
+  };
+}
+
+function factsOf({ origin, bytes, savedAtMs, fileTimeMs }: Snapshot): Partial<RestoreReport> {
+  return {
+    origin: origin.slice(0, ORIGIN_CHARACTERS_MAX),
+    bytes,
+    ...(savedAtMs === undefined ? {} : { savedAt: rfc3339(savedAtMs) }),
+    ...(fileTimeMs === undefined ? {} : { fileTime: rfc3339(fileTimeMs) }),
   };
 }
 

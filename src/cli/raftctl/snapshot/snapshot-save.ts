@@ -18,6 +18,7 @@ import {
 } from "../../../backup/adapters/member-snapshot.ts";
 import { type BackupNotes, saveBackup } from "../../../backup/adapters/save-backup.ts";
 import { ownersIn } from "../../../backup/adapters/snapshot-owners.ts";
+import { saveAbandoned } from "./abandoned-snapshot.ts";
 import { asKeptFolder } from "./backup-path.ts";
 import { findDestination, findFolder, isFolderInBucket } from "./snapshot-destination.ts";
 import { SnapshotOutput } from "./snapshot-output.ts";
@@ -25,6 +26,7 @@ import { asCliError, describeSnapshot, type PruneReport } from "./snapshot-statu
 
 /** The result has to fit into a pod's termination message of 4096 bytes. */
 const DELETED_NAMES_MAX = 20;
+const NOT_FOR_ABANDONED = ["keep", "keep-days", "keep-forever", "endpoint", "endpoints"] as const;
 
 /**
  * Runs `raftctl snapshot save`. The file or object gets its final name only once it is complete.
@@ -34,6 +36,11 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
   const retention = retentionOf(context);
   let isForFolder = false;
   try {
+    const abandoned = context.command.values.get("abandoned");
+    if (abandoned !== undefined) {
+      await saveOldCluster(context, { path, abandoned });
+      return EXIT_CODE.ok;
+    }
     const kept = await asKeptFolder(path);
     if (context.command.flags.has("keep-forever") || kept !== null) {
       await saveToFolder(context, await keptFolderAt(context, kept ?? path, retention), null);
@@ -60,6 +67,24 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
     }
     throw asCliError(error, path);
   }
+}
+
+/** An abandoned cluster is never saved to a folder, where it could push out newer backups. */
+async function saveOldCluster(
+  context: CommandContext,
+  { path, abandoned }: { readonly path: string; readonly abandoned: string },
+): Promise<void> {
+  const { values, flags } = context.command;
+  const other = NOT_FOR_ABANDONED.find((option) => values.has(option) || flags.has(option));
+  if (other !== undefined) {
+    throw usage(`--abandoned cannot be used with --${other}`);
+  }
+  if ((await folderAt(context, path)) !== null) {
+    throw usage(`--abandoned saves to a file, and ${path} is a folder`);
+  }
+  using output = await SnapshotOutput.open(context, path, { replaces: true });
+  const saved = await saveAbandoned(context, abandoned, (pieces) => output.save(pieces));
+  describeSnapshot(context, { path, saved, print: output.print });
 }
 
 function isAtStandby(failure: EtcdFailure | null): boolean {

@@ -1,8 +1,11 @@
+import { stat } from "node:fs/promises";
+import { basename } from "node:path";
 import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import type { RestoreTarget } from "../../../backup/archive/restore-plan.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
+import { parseSnapshotName } from "../../../backup/snapshot-names.ts";
 import { parseTime, TIME_FORMS } from "../../../operator/crd/rfc3339.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
 import { namingClosedTenants } from "../../../snapshot-files/restored-users.ts";
@@ -38,12 +41,23 @@ export async function readState(context: CommandContext, path: string): Promise<
     if (whole.stateMachine !== undefined && target.kind === "revision") {
       throw noEarlierState("--to-revision", whole.stateMachine);
     }
-    return namingClosedTenants(
-      target.kind === "revision" ? await earlierSnapshot(whole, target) : whole,
-    );
+    const state = target.kind === "revision" ? await earlierSnapshot(whole, target) : whole;
+    return namingClosedTenants({ ...state, ...(await timeOf(path)) });
   } catch (error) {
     throw asCliError(error, path);
   }
+}
+
+/** A snapshot holds no time. Its name in a backup folder does, and a file has one of its own. */
+async function timeOf(path: string): Promise<Pick<Snapshot, "savedAtMs" | "fileTimeMs">> {
+  const named = parseSnapshotName(basename(path).replace(/(\.snapshot)\..*$/, "$1"));
+  if (named !== null) {
+    return { savedAtMs: named.timeMs };
+  }
+  const [found] = await Promise.allSettled([stat(path)]);
+  return found.status === "fulfilled" && found.value.isFile()
+    ? { fileTimeMs: found.value.mtimeMs }
+    : {};
 }
 
 /**
@@ -96,7 +110,7 @@ async function fromFolder(
     progress: progressNotes(context),
   });
   terminal.note(`found ${positionText(snapshot)} (${timeText(timeMs)}), from ${base}`);
-  return snapshot;
+  return { ...snapshot, savedAtMs: timeMs };
 }
 
 /** @throws CliError */

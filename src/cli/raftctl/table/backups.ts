@@ -21,7 +21,16 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
   {
     name: "snapshot save",
     ...ONE_FILE,
-    options: ["serializable", "keep", "keep-days", "keep-forever", ...ENCRYPTION, ...S3, ...CLIENT],
+    options: [
+      "serializable",
+      "keep",
+      "keep-days",
+      "keep-forever",
+      "abandoned",
+      ...ENCRYPTION,
+      ...S3,
+      ...CLIENT,
+    ],
     explains: { timeout: TRANSFER_TIMEOUT },
     summary: "back up all keys and their history, or all rows",
     details:
@@ -112,6 +121,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       "from",
       ...EARLIER,
       "keep-revision",
+      "users-from-backup",
       "dry-run",
       "yes",
       "down",

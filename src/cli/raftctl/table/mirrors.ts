@@ -18,6 +18,7 @@ export const MIRROR_COMMANDS: readonly CommandRow[] = forTask("Migrate and fail 
       "copy-rate-mib",
       "data-dir",
       "id",
+      "promoted",
       "listen",
       ...CLIENT,
     ],

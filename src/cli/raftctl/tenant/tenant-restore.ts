@@ -1,5 +1,6 @@
 import { tmpdir } from "node:os";
 import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
+import { fitOf } from "../../../snapshot-files/file-fit.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { type TenantKeys, withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
@@ -241,16 +242,9 @@ class TenantRestore {
    * that is how a tenant is copied or renamed, but it may be a mistake.
    */
   #otherTenant(): string | null {
-    const { tenant } = this.#parts.snapshot;
     const { name, prefix } = this.#tenant;
-    if (tenant === undefined) {
-      return null;
-    }
-    // Decide whether the backup was saved for the tenant that is being restored. `tenant save` and
-    // `tenant restore` may each have named the tenant by its user name or by its key prefix, so
-    // both forms are compared.
-    const isSame = [name, prefix].includes(tenant) || prefix === `tenants/${tenant}/`;
-    return isSame ? null : escapeControls(tenant);
+    const fit = fitOf(this.#parts.snapshot, { kind: "tenant", names: [name, prefix] });
+    return fit.kind === "otherTenant" ? fit.tenant : null;
   }
 
   async #confirm({ presentKeys, puts, deletions }: Difference): Promise<boolean> {

@@ -65,6 +65,25 @@ export function storedAuth(view: KeyValueView): AuthState {
   return rows.length === 0 ? AuthState.EMPTY : new AuthState(withRows(AuthState.EMPTY, rows));
 }
 
+/** Returns all rows of an auth state as a text. Equal states have the same text. */
+export function authToText(state: AuthState): string {
+  const rows = [...authWrites(AuthState.EMPTY, state)].flatMap((write) =>
+    write.op === "put"
+      ? [[write.key, write.value].map((bytes) => Buffer.from(bytes).toString("base64")).join(" ")]
+      : [],
+  );
+  return rows.sort().join("\n");
+}
+
+/** Reads a result of `authToText`. @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW. */
+export function authFromText(text: string): AuthState {
+  const rows = (text === "" ? [] : text.split("\n")).map((line) => {
+    const [key = "", value = ""] = line.split(" ");
+    return { key: Buffer.from(key, "base64"), value: Buffer.from(value, "base64") };
+  });
+  return new AuthState(withRows(AuthState.EMPTY, rows));
+}
+
 export function storedGate(view: KeyValueView, keyspace: string): Gate {
   const row = view.get(gateKey(keyspace));
   return row === null ? NEVER_CLOSED : decodeGate(row);

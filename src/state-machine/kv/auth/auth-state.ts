@@ -82,6 +82,14 @@ export interface User {
   readonly managed?: Management;
 }
 
+/** Returns a managed user that cannot log in until it is declared again. Other users stay. */
+export function withoutCredentials(user: User): User {
+  const { managed } = user;
+  return managed === undefined
+    ? user
+    : { ...user, hash: null, managed: { ...managed, acceptsCertificates: false, previous: null } };
+}
+
 /** Returns true for a root user of etcd's API that a client certificate alone cannot log in. */
 export function needsPassword({ hash, roles, managed }: User): boolean {
   return managed === undefined && hash !== null && roles.includes(ROOT);

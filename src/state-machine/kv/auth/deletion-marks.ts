@@ -25,6 +25,10 @@ export function deletionMarkOf({ since, prefix }: Pick<Tenant, "since" | "prefix
   return `raft:deleted-tenant:${since}:${prefix}`;
 }
 
+export function isDeletionMark(role: string): boolean {
+  return MARK.test(role);
+}
+
 /**
  * Returns at most `countMax` roles that are deletion marks and are no longer needed, because their
  * prefix has no values left or has a later mark.

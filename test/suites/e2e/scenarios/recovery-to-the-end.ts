@@ -90,18 +90,23 @@ async function followRecovery(context: ScenarioContext, folder: string): Promise
       await expectValue(context, cluster, PAIR);
     },
   );
-  await step("each old volume read, and then deleted", async () => {
-    const [start = "", read = "", stop = "", release = ""] =
-      blockWith("member read demo-0").split("\n");
-    const ofPod = (command: string, pod: string): string => command.replaceAll("demo-0", pod);
-    await run(start);
+  await step("the old cluster saved, and each old volume read and then deleted", async () => {
+    const [save = "", release = ""] = blockWith("--abandoned CLUSTER-ID").split("\n");
+    const [oldId = ""] =
+      (await kubernetes.raftCluster(cluster))?.status?.abandoned?.clusterIDs ?? [];
+    const saved = await run(
+      `${save.replace("CLUSTER-ID", oldId)}\nkubectl raft snapshot status old.snapshot`,
+    );
+    check(saved.includes(oldId), `the snapshot is not of ${oldId}: ${saved}`);
+    await patchSpec(context, cluster, { membership: { runAbandonedMembers: true } });
     for (const pod of lost) {
       const data = await waitFor(`the data of ${pod}`, PATIENCE_MS, () =>
-        run(`${ofPod(read, pod)}\ncat ${pod}.txt`),
+        run(`kubectl raft member read ${pod} --cluster demo`),
       );
       check(data.includes(PAIR.value), `${pod} has only this: ${data}`);
     }
-    await run([stop, ...lost.map((pod) => ofPod(release, pod))].join("\n"));
+    await patchSpec(context, cluster, { membership: { runAbandonedMembers: false } });
+    await run(lost.map((pod) => release.replaceAll("demo-0", pod)).join("\n"));
     await waitSpread(context, cluster);
     check(
       (await claimsOfLost()).every((uid) => uid === undefined),

@@ -1313,9 +1313,9 @@ mutants:
     edits:
       - file: src/operator/backup/backup-reconciler.ts
         before: |-
-          if (!hasEnded(backup)) {
+          if (hasEnded(backup)) {
         after: |-
-          if (backup !== null) {
+          if (backup === null) {
   - name: oldest-kept-backup-forgotten
     group: operator
     rule: "the resource of a snapshot that is kept stays"
@@ -1512,6 +1512,30 @@ mutants:
           hidesHistory: true,
         after: |-
           hidesHistory: false,
+  - name: restore-drops-a-fence
+    group: operator
+    rule: "a tenant that is fenced stays fenced after a restore in place"
+    source: "docs/operating/restore.md"
+    killedBy: sim
+    profile: in-place
+    edits:
+      - file: src/state-machine/kv/auth/restored-access.ts
+        before: |-
+          if (present.state !== "open" && !isBeingRestored(present)) {
+        after: |-
+          if (present.state === "target" && !isBeingRestored(present)) {
+  - name: restore-skips-the-last-check-of-access
+    group: operator
+    rule: "the users and fences are read again once the old members have stopped"
+    source: "docs/operating/restore.md"
+    killedBy: sim
+    profile: in-place
+    edits:
+      - file: src/operator/plan/restore-access.ts
+        before: |-
+          const decision = carryStep(facts, fresh);
+        after: |-
+          const decision = access === undefined ? carryStep(facts, fresh) : null;
   - name: restore-takes-silence-for-a-stop
     group: operator
     rule: "a restored cluster begins only once each old member has stopped serving, or is known to be down"

@@ -124,9 +124,10 @@ export class ApiServer {
   }
 
   /** Of exactly the version that was seen. @throws HostError CONFLICT | NOT_FOUND */
-  removeAnnotation(seen: RaftCluster, name: string): void {
+  setAnnotation(seen: RaftCluster, name: string, value: string | null): void {
     const cluster = this.#same(seen);
-    const { [name]: _removed, ...annotations } = cluster.metadata.annotations ?? {};
+    const { [name]: _before, ...others } = cluster.metadata.annotations ?? {};
+    const annotations = value === null ? others : { ...others, [name]: value };
     this.#putCluster({ ...cluster, metadata: { ...cluster.metadata, annotations } });
   }
 

@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { BackupReconciler } from "../../../../src/operator/backup/backup-reconciler.ts";
+import { OwnSchedules } from "../../../../src/operator/backup/copied-backups.ts";
 import { ScheduleReconciler } from "../../../../src/operator/backup/schedule-reconciler.ts";
 import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
@@ -45,8 +46,9 @@ export class BackupLoop {
     setMaxListeners(0, this.#signal);
     const nowMs = (): number => calendar.nowMs;
     const events = { record: () => undefined };
-    this.#backups = new BackupReconciler({ client, events, nowMs, defaultImage: "node:2" });
-    this.#schedules = new ScheduleReconciler({ client, nowMs });
+    const own = new OwnSchedules();
+    this.#backups = new BackupReconciler({ client, events, nowMs, defaultImage: "node:2", own });
+    this.#schedules = new ScheduleReconciler({ client, nowMs, own });
   }
 
   /** Or sooner, where it is due sooner. */

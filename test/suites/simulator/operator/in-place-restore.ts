@@ -53,6 +53,12 @@ export class InPlaceRestore {
     this.#look();
   }
 
+  /** Whether the faults still go on, and no restored cluster has begun. */
+  get mayGoOn(): boolean {
+    const { restore, clusterID } = this.#api.state.cluster?.status ?? {};
+    return this.#phase === "faults" && (restore === undefined || restore.clusterID !== clusterID);
+  }
+
   rest(): void {
     this.#phase = this.#phase === "unused" ? "unused" : "held";
   }
@@ -93,7 +99,9 @@ export class InPlaceRestore {
     if (!volume.isFilled) {
       volume.fill(this.#rows);
     }
-    return { exitCode: EXIT_CODE.ok, message: JSON.stringify(REPORT) };
+    const { stateMachine } = this.#simulation.options;
+    const report = { ...REPORT, ...(stateMachine !== "kv" && { stateMachine }) };
+    return { exitCode: EXIT_CODE.ok, message: JSON.stringify(report) };
   }
 
   #look(): void {
@@ -121,7 +129,7 @@ export class InPlaceRestore {
     }
     if (this.#phase === "faults" && !isIrreversible(active) && this.#random.chance(3)) {
       this.#tell("cancels the restore");
-      this.#api.removeAnnotation(cluster, RESTORE);
+      this.#api.setAnnotation(cluster, RESTORE, null);
     } else if (RESTORE in (cluster.metadata.annotations ?? {}) && active.storeID !== undefined) {
       const down = (active.unreachable ?? []).filter((name) => this.#switchOff(name));
       if (request.confirm === undefined || down.length > 0) {

@@ -69,10 +69,7 @@ function patchMetadata(call: KubeCall, parts: KubeParts, seen: RaftCluster): voi
     }
   } else if (annotations !== undefined) {
     for (const [name, value] of Object.entries(annotations as object)) {
-      if (value !== null) {
-        throw notSimulated(call);
-      }
-      api.removeAnnotation(seen, name);
+      api.setAnnotation(seen, name, value === null ? null : String(value));
     }
   } else {
     throw notSimulated(call);

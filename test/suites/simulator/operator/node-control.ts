@@ -3,13 +3,19 @@ import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { initialClusterState } from "../../../../src/node.ts";
 import { createAdminService } from "../../../../src/api/services/admin-service.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
-import type { ProcessControl, ProcessStatus } from "../../../../src/api/process-control.ts";
+import type {
+  CarriedAccess,
+  MemberAccess,
+  ProcessControl,
+  ProcessStatus,
+} from "../../../../src/api/process-control.ts";
 import {
   checkVolume,
   type IdentityRequest,
   type RecoveryRequest,
   needsIdentity,
 } from "../../../../src/api/identity-request.ts";
+import { AccessCarrier } from "../../../../src/process/identity/carried-access.ts";
 import { planRecovery } from "../../../../src/process/identity/recovery-plan.ts";
 import { whyNotStartRestored } from "../../../../src/process/identity/identity-checks.ts";
 import {
@@ -33,6 +39,9 @@ import type { OperatorChecks } from "./operator-checks.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { wholeAnswer } from "../../../support/whole-answer.ts";
 
+/** This limit is so low that a few dozen users need several pages. */
+const REQUEST_BYTES_MAX = 4096;
+
 /**
  * What a node process wires around its node, without its ports: the admin service of one life, and
  * how it stops.
@@ -43,6 +52,8 @@ export class NodeControl implements ProcessControl {
   readonly #checks: OperatorChecks;
   readonly #service: RpcService;
   readonly #readiness: Readiness;
+  readonly #carrier: AccessCarrier;
+  #isCarrierLoaded = false;
   #isStopping = false;
   #assignments: Promise<void> = Promise.resolve();
 
@@ -55,9 +66,16 @@ export class NodeControl implements ProcessControl {
     this.#life = life;
     this.#simulation = simulation;
     this.#checks = dependencies.checks;
+    const file = this.#checks.inPlace.accessFileOf(life);
+    this.#carrier = new AccessCarrier({ storage: life.storage, file });
     this.#readiness = new Readiness({ clock: life.clock, condition: () => this.#condition() });
     this.#service = createAdminService(
-      { version: "0.1.0", formatVersions: { min: 1, max: 1 }, advertisePeerAddress: null },
+      {
+        version: "0.1.0",
+        formatVersions: { min: 1, max: 1 },
+        advertisePeerAddress: null,
+        requestBytesMax: REQUEST_BYTES_MAX,
+      },
       { control: this, access: { ...fakeAccess({}), running: () => this.#running() } },
     );
   }
@@ -67,6 +85,10 @@ export class NodeControl implements ProcessControl {
     const found = this.#service.methods.find(({ name }) => name === method);
     if (found?.kind !== "unary") {
       throw new RpcError(RPC_CODE.UNIMPLEMENTED, `there is no method ${method}`);
+    }
+    if (!this.#isCarrierLoaded && this.#life.volume.isFilled) {
+      await this.#carrier.load();
+      this.#isCarrierLoaded = true;
     }
     const ended = new AbortController();
     const context: RpcContext = {
@@ -138,6 +160,7 @@ export class NodeControl implements ProcessControl {
   status(): ProcessStatus {
     const identity = this.#life.storage.identity();
     const assigned = identity.kind === "assigned";
+    const isKv = this.#simulation.options.stateMachine === "kv";
     this.#checks.recovery.asked(this.#life);
     return {
       state: this.#isStopping ? "stopping" : assigned ? "running" : "unassigned",
@@ -157,8 +180,25 @@ export class NodeControl implements ProcessControl {
       revision: null,
       auth: null,
       holdsClients: this.#life.volume.isFilled,
+      access: this.#access(),
+      carriedAccess: this.#life.volume.isFilled && isKv ? this.#carrier.status : null,
       givenUpClusterIds: this.#simulation.abandonment.givenUpBy(this.#life),
     };
+  }
+
+  #access(): MemberAccess | null {
+    const { parts, hasNodeEnded: isFrozen } = this.#life;
+    const appliedIndex = parts?.kv?.appliedIndex() ?? 0;
+    return parts?.kv && appliedIndex > 0 && !parts.node.status().isStateMissing
+      ? { state: parts.kv.auth.state, appliedIndex, isFrozen }
+      : null;
+  }
+
+  async carryAccess(storeId: string, access: CarriedAccess): Promise<void> {
+    await this.#serially(async () => {
+      checkVolume(this.#life.storage.identity(), storeId);
+      await this.#carrier.carry(access);
+    });
   }
 
   async bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void> {
@@ -271,7 +311,15 @@ export class NodeControl implements ProcessControl {
         this.#checks.restore.bootstrapping(this.#life);
         this.#checks.inPlace.bootstrapping(this.#life, clusterId);
       }
-      await this.#life.assign({ clusterId, nodeId, initial });
+      const { rows } = this.#carrier;
+      await this.#life.assign({
+        clusterId,
+        nodeId,
+        initial: initial && rows ? { ...initial, rows } : initial,
+      });
+      if (step === "bootstrap") {
+        this.#checks.inPlace.bootstrapped(this.#life, clusterId);
+      }
     } else if (initial !== null && storage.initialState().confState.voters.length === 0) {
       throw new RpcError(
         RPC_CODE.FAILED_PRECONDITION,

@@ -123,6 +123,9 @@ export class OperatorDriver implements MembershipDriver {
     this.#jobs.start();
     if (options.restoresInPlace === true) {
       this.#inPlace.start();
+      if (options.stateMachine === "kv") {
+        this.#checks.inPlace.changes.start(() => this.#inPlace.mayGoOn);
+      }
     }
     if (this.options.backupMeanTicks < Infinity) {
       this.#backups.start(this.options);

@@ -16,6 +16,11 @@ import {
   statusFrom,
   type TransferLeadershipCall,
 } from "../../../../src/operator/facts/admin-client.ts";
+import type {
+  AccessPage,
+  CarryAccessCall,
+  ReadAccessCall,
+} from "../../../../src/operator/facts/node-access.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { Simulation } from "../simulation.ts";
 import { CallLost, type OperatorWire } from "./operator-wire.ts";
@@ -94,6 +99,25 @@ export class SimAdmin implements AdminApi {
   ): Promise<void> {
     const request = v1.RecoverRequest.encode(call).finish();
     await this.#change("GiveUpRecovery", request, { target, options, text: JSON.stringify(call) });
+  }
+
+  async readAccess(
+    target: AdminTarget,
+    call: ReadAccessCall,
+    options: AdminCallOptions,
+  ): Promise<AccessPage> {
+    const request = v1.ReadAccessRequest.encode(call).finish();
+    return v1.AccessPage.decode(await this.#call("ReadAccess", request, { target, options }));
+  }
+
+  async carryAccess(
+    target: AdminTarget,
+    call: CarryAccessCall,
+    options: AdminCallOptions,
+  ): Promise<void> {
+    const request = v1.CarryAccessRequest.encode(call).finish();
+    const text = `${call.page.version} from ${call.page.offset}`;
+    await this.#change("CarryAccess", request, { target, options, text });
   }
 
   async restart(target: AdminTarget, options: AdminCallOptions): Promise<void> {

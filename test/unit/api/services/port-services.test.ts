@@ -155,7 +155,9 @@ describe("the services of a node", () => {
     ]);
     expect(namesOf(admin)).toEqual([
       "etcdserverpb.KV",
+      "etcdserverpb.Maintenance",
       "raft.v1.Admin",
+      "raft.v1.Backups",
       "raft.v1.Checks",
       "raft.v1.Client",
       "raft.v1.ManagedUsers",

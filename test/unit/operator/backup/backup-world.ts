@@ -2,6 +2,7 @@ import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
 import { Registry } from "prom-client";
 import { onTestFinished } from "vitest";
 import { BackupReconciler } from "../../../../src/operator/backup/backup-reconciler.ts";
+import { OwnSchedules } from "../../../../src/operator/backup/copied-backups.ts";
 import { ScheduleReconciler } from "../../../../src/operator/backup/schedule-reconciler.ts";
 import type { KubeClient } from "../../../../src/operator/kube-runtime/kube-client.ts";
 import { valueAt } from "../../../../src/utils/json.ts";
@@ -48,8 +49,9 @@ export class BackupWorld {
     this.client = client;
     const events = { record: (_subject: unknown, event: ClusterEvent) => this.events.push(event) };
     const nowMs = (): number => this.nowMs;
-    this.#backups = new BackupReconciler({ client, events, nowMs, defaultImage: "node:2" });
-    this.#schedules = new ScheduleReconciler({ client, nowMs });
+    const own = new OwnSchedules();
+    this.#backups = new BackupReconciler({ client, events, nowMs, defaultImage: "node:2", own });
+    this.#schedules = new ScheduleReconciler({ client, nowMs, own });
   }
 
   static async start(spec: object = {}): Promise<BackupWorld> {

@@ -1,6 +1,11 @@
 import { expect, it, vi } from "vitest";
 import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
 import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapshot.ts";
+import {
+  RESTORED_FOR_ANNOTATION,
+  RESTORED_SPEC_ANNOTATION,
+} from "../../../../src/operator/crd/names.ts";
+import { eventually } from "../../../support/eventually.ts";
 import { OwnedObjects } from "../../../../src/operator/kubernetes-host/owned-objects.ts";
 import type { FakeObject } from "../../../support/fake-api-objects.ts";
 import {
@@ -220,7 +225,13 @@ it.each([
   world.server.create("pods", { metadata: { name, labels, ownerReferences: [{ uid }] }, status });
   const { client } = world.api;
   const nowMs = Date.parse(creationTimestamp) + seconds * 1000;
-  const dependencies = { client, objects: new OwnedObjects({ client }), image: "node:1", nowMs };
+  const dependencies = {
+    client,
+    objects: new OwnedObjects({ client }),
+    image: "node:1",
+    nowMs,
+    event: vi.fn(),
+  };
 
   const error = await errorOf(
     restoreSnapshot((await world.observe()).cluster, dependencies, SIGNAL),
@@ -294,11 +305,59 @@ it("never touches a volume that exists", async () => {
     metadata: { name: "data-demo-1", labels: LABELS },
   });
 
-  expect((await errorOf(ensure(world))).message).toBe(
-    "the volume claims data-demo-1 exist already, and a restore never overwrites a volume: delete them, or give the cluster another name",
+  const { message } = await errorOf(ensure(world));
+
+  expect(message).toMatch(
+    /^the volume claims data-demo-1 exist already[^:]*: to keep their data, remove spec.bootstrap/,
   );
+  expect(message).not.toContain("delete");
   expect(jobsIn(world)).toEqual([]);
 });
+
+it.each([
+  ["the same restore", {}, {}, true],
+  ["another revision", { toRevision: 18 }, {}, false],
+  [
+    "the same path, in an older release",
+    { toRevision: null },
+    { [RESTORED_SPEC_ANNOTATION]: null },
+    true,
+  ],
+  [
+    "a revision that an older release has not recorded",
+    {},
+    { [RESTORED_SPEC_ANNOTATION]: null },
+    false,
+  ],
+])(
+  "decides about the volumes of an earlier resource that has done %s",
+  async (_what, restore, annotations, isAdopted) => {
+    await using world = await startRestoring();
+    const { server } = world;
+    await errorOf(ensure(world));
+    end(world, "Complete");
+    await ensure(world);
+    server.remove("statefulsets", "demo");
+    const earlier = { ...annotations, [RESTORED_FOR_ANNOTATION]: "earlier" };
+    server.change("persistentvolumeclaims", "data-demo-0", { metadata: { annotations: earlier } });
+    server.change("raftclusters", KEY.name, { spec: { bootstrap: { restore } } });
+
+    const [outcome] = await Promise.allSettled([ensure(world)]);
+
+    expect([outcome.status === "fulfilled", server.get("statefulsets", "demo") !== null]).toEqual([
+      isAdopted,
+      isAdopted,
+    ]);
+    expect(jobsIn(world)).toEqual([]);
+    expect(server.get("persistentvolumeclaims", "data-demo-0")).not.toBeNull();
+    await eventually(() => {
+      const reasons = server.objects
+        .list(server.kind("events"), "default")
+        .map((event) => event["reason"]);
+      expect(reasons.includes("RestoreSkipped")).toBe(isAdopted);
+    });
+  },
+);
 
 it("restores a backup by its name, once that is complete", async () => {
   await using world = await startWorld();

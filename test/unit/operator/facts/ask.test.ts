@@ -13,6 +13,8 @@ const UNASKED: AdminApi = {
   join: refuse,
   recover: refuse,
   giveUpRecovery: refuse,
+  readAccess: refuse,
+  carryAccess: refuse,
   startScrub: refuse,
   restart: refuse,
   setAuthMode: refuse,

@@ -3,6 +3,7 @@ import { MirrorReconciler } from "../../../../src/operator/mirrors/mirror-reconc
 import type { RaftMirrorStatus } from "../../../../src/operator/mirrors/raft-mirror.ts";
 import { listAt, valueAt } from "../../../../src/utils/json.ts";
 import type { Json } from "../../../support/fake-api-objects.ts";
+import { createCopy } from "../../../support/copied-resource.ts";
 import { raftMirror } from "../../../support/raft-mirror.ts";
 import { BackupWorld } from "../backup/backup-world.ts";
 
@@ -143,6 +144,26 @@ describe("the pod of a RaftMirror", () => {
     await look();
     expect(server.get("raftmirrors", "move")).toBeNull();
     expect(server.get("deployments", "move-mirror")).toEqual(foreign);
+  });
+
+  it("guards the same promotion as a copy, but never copies again", async () => {
+    const { look, runPod, pod, setCluster, template, server, args } = await start();
+    const id = `--id=${server.get("raftmirrors", "move")?.metadata.uid}`;
+    pod.answer = PROMOTED;
+    await runPod();
+    await look();
+    expect(args()).not.toContain("--promoted");
+
+    createCopy(server, { plural: "raftmirrors", name: "move" });
+    pod.answer = FOLLOWING;
+    await look();
+    expect(await look()).toMatchObject({ phase: "Promoted", promoted: "True" });
+    expect(args()).toEqual(expect.arrayContaining([id, "--promoted"]));
+
+    createCopy(server, { plural: "raftmirrors", name: "move" });
+    setCluster({ clusterID: "id-2" });
+    expect(await look()).toMatchObject({ ready: "False/ClusterReplaced" });
+    expect(template()).toBeUndefined();
   });
 
   it("does not fill a new cluster after its promotion", async () => {

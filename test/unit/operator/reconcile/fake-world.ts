@@ -669,6 +669,10 @@ export class FakeWorld implements Host, AdminApi {
     return Promise.resolve();
   }
 
+  /** These nodes have no users. A test of the restore in place replaces both methods. */
+  readAccess: AdminApi["readAccess"] = () => Promise.reject(refused("there are no users"));
+  carryAccess: AdminApi["carryAccess"] = () => Promise.reject(refused("there are no users"));
+
   /** In its container: the pod stays, and does not answer until `silent` says otherwise. */
   restart(target: AdminTarget): Promise<void> {
     const ordinal = Number(target.address);

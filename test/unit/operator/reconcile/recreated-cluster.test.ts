@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { RECORD_ANNOTATION } from "../../../../src/operator/crd/record.ts";
 import { retainedOf } from "../../../../src/operator/crd/retention.ts";
 import type { ProtectionCheck } from "../../../../src/operator/facts/protection.ts";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
@@ -7,7 +8,7 @@ import type { FakeWorld } from "./fake-world.ts";
 import { expectReady, look, settle, startCluster } from "./scaling-world.ts";
 
 /** Deletes the resource and applies it again, with a host that retains its status. */
-async function recreate(world: FakeWorld): Promise<void> {
+async function recreate(world: FakeWorld, meanwhile = (): void => undefined): Promise<void> {
   const { spec, status } = world.current();
   const sharedFiles = world.sharedFiles.bind(world);
   world.sharedFiles = async () => ({ ...(await sharedFiles()), retained: retainedOf(status) });
@@ -17,6 +18,7 @@ async function recreate(world: FakeWorld): Promise<void> {
   // Nodes that have restarted no longer know their history limits.
   world.amendStatus = ({ historyBounds: _forgotten, ...answer }) => answer;
   world.cluster = world.newCluster(spec);
+  meanwhile();
   await settle(world);
 }
 
@@ -46,6 +48,47 @@ describe("a cluster that is created again on its volumes", () => {
     expectReady(world, [3, 4, 5]);
     expect(world.current().status).toMatchObject({ clusterID, abandoned });
     expect([...world.pods.keys()].toSorted((one, other) => one - other)).toEqual([3, 4, 5]);
+  });
+});
+
+describe("a cluster whose namespace is restored", () => {
+  it("still knows its abandoned volumes, although their claims have new uids", async () => {
+    const world = await startCluster(3);
+    world.starting.add(0).add(2);
+    await look(world);
+    world.askForRecovery(`demo-1/${world.volumes.get(1)?.storeId}`);
+    await settle(world);
+    world.starting.clear();
+
+    await recreate(world, () => {
+      for (const [ordinal, volume] of world.volumes) {
+        world.volumes.set(ordinal, { ...volume, uid: `copy-${ordinal}` });
+      }
+    });
+
+    expectReady(world, [3, 4, 5]);
+    const uids = world.current().status?.abandoned?.volumes.map(({ uid }) => uid);
+    expect(uids?.toSorted()).toEqual(["copy-0", "copy-2"]);
+  });
+
+  it("reports its volumes as lost instead of starting empty", async () => {
+    const world = await startCluster(1);
+    const { clusterID } = world.current().status ?? {};
+    const record = JSON.stringify({ name: "demo", uid: "original", clusterID });
+
+    await recreate(world, () => {
+      const copy = world.current();
+      world.cluster = {
+        ...copy,
+        metadata: { ...copy.metadata, annotations: { [RECORD_ANNOTATION]: record } },
+      };
+      world.volumes.clear();
+    });
+
+    expect(world.current().status?.clusterID).toBe(clusterID);
+    expect(world.condition("Stalled")).toBe("True/VolumeLost");
+    expect(world.message("Stalled")).toContain("kubectl raft restore");
+    expect(world.message("Stalled")).not.toContain("delete");
   });
 });
 

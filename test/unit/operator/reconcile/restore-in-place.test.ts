@@ -1,4 +1,5 @@
 import { assert, describe, expect, it } from "vitest";
+import { raft } from "../../../../src/gen/proto.js";
 import { outcomeOf } from "../../../../src/operator/backup/job-outcome.ts";
 import {
   type RaftCluster,
@@ -11,7 +12,8 @@ import type {
   Filling,
   RestoreHost,
 } from "../../../../src/operator/facts/restore-host.ts";
-import { ABANDONED_REASON } from "../../../../src/operator/members/restore-places.ts";
+import type { NodeCarriedAccess } from "../../../../src/operator/facts/node-access.ts";
+import { ABANDONED_REASON } from "../../../../src/operator/facts/abandoned-clusters.ts";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
 import { ABANDONED } from "../../../../src/process/identity/recovery-refusal.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
@@ -494,5 +496,182 @@ describe("another StorageClass", () => {
     await settle(world);
 
     expect(classesOfMembers(world)).toEqual([null, "fast", "fast"]);
+  });
+});
+
+/**
+ * Gives the old members users, whose version a test changes, and lets the new node receive them.
+ */
+function withAccess({ world, oldId }: Scene) {
+  const none = { isCurrent: false, isOwnBackup: false, usersFromBackup: false };
+  const state = {
+    /** The version and the applied index of each old member. */
+    members: [5, 5, 5],
+    isFrozen: true,
+    carried: {
+      pageBytesMax: 9,
+      version: "",
+      appliedIndex: 0,
+      choices: none,
+      differences: [],
+    } as NodeCarriedAccess,
+  };
+  const status = world.status.bind(world);
+  world.status = async (target, told) => {
+    const node = await status(target, told);
+    if (node.state === "Unassigned") {
+      return node.holdsClients === true ? { ...node, carriedAccess: state.carried } : node;
+    }
+    const appliedIndex = state.members[Number(target.address)] ?? 0;
+    const isFrozen = state.isFrozen && node.notReadyReason === ABANDONED;
+    const access = { version: `v${appliedIndex}`, appliedIndex, isFrozen };
+    return node.clusterId === oldId ? { ...node, access } : node;
+  };
+  world.readAccess = async ({ address }, { offset }) => {
+    const appliedIndex = state.members[Number(address)] ?? 0;
+    const page = { version: `v${appliedIndex}`, appliedIndex, offset, isLast: offset > 0 };
+    return new raft.v1.AccessPage({ ...page, content: Buffer.from("secret hash") });
+  };
+  world.carryAccess = async (_target, { page: { version, appliedIndex, isLast }, choices }) => {
+    const differences = [`as of ${version}`];
+    state.carried = isLast
+      ? { ...state.carried, version, appliedIndex, choices, differences }
+      : state.carried;
+  };
+  return state;
+}
+
+describe("the users and fences in a restore in place", () => {
+  it("are carried before the plan, again when they change, and after the old members stop", async () => {
+    const scene = await Scene.start();
+    const access = withAccess(scene);
+    const report = {
+      ...REPORT,
+      disabledUsers: ["a"],
+      warnings: ["old users", "other"],
+      accessWarnings: 1,
+    };
+    scene.outcome = { kind: "complete", report };
+    await scene.ask({ usersFromBackup: true });
+    expect(scene.restore).toMatchObject({
+      phase: "Prepared",
+      access: { state: "Carried", isCurrent: true, differences: ["as of v5"] },
+      report: { disabledUsers: [], warnings: ["other"] },
+    });
+    access.members = [6, 6, 6];
+    scene.nowMs += 3000;
+    await scene.run();
+    expect(scene.restore?.access?.differences).toEqual(["as of v6"]);
+
+    access.isFrozen = false;
+    await scene.confirm();
+    expect(scene.restore?.phase).toBe("Stopping");
+    access.members = [6, 6, 7];
+    access.isFrozen = true;
+    await scene.run();
+
+    scene.expectRestored([3, 4, 5]);
+    expect(access.carried).toMatchObject({ version: "v7", choices: { usersFromBackup: true } });
+    expect(scene.restore?.access).toMatchObject({ podName: "demo-2", isFinal: true });
+    expect(JSON.stringify([scene.world.current(), scene.world.events])).not.toContain("secret");
+  });
+
+  it("come from the most advanced member without a leader, and may then be outdated", async () => {
+    const scene = await Scene.start();
+    const access = withAccess(scene);
+    access.members = [9, 4, 5];
+    scene.world.cutOff.add(0);
+    const status = scene.world.status.bind(scene.world);
+    scene.world.status = async (target, told) => {
+      const node = await status(target, told);
+      return node.state === "Assigned" ? { ...node, leading: false } : node;
+    };
+
+    await scene.ask();
+
+    expect(scene.restore?.access).toMatchObject({
+      podName: "demo-2",
+      version: "v5",
+      isCurrent: false,
+    });
+  });
+
+  it("are not replaced by an older member's, and a warning names the silent one", async () => {
+    const scene = await Scene.start();
+    const access = withAccess(scene);
+    access.members = [9, 4, 5];
+    await scene.ask();
+    scene.world.cutOff.add(0);
+
+    await scene.confirm({ down: ["demo-0"] });
+
+    scene.expectRestored([3, 4, 5]);
+    expect(access.carried.version).toBe("v9");
+    expect(scene.restore?.report?.warnings).toEqual([
+      expect.stringContaining("demo-0 did not respond at the switch"),
+    ]);
+  });
+
+  it("are reported as unread without members, and as unsupported with an older image", async () => {
+    const [lost, older] = [await Scene.start(), await Scene.start()];
+    withAccess(lost);
+    [0, 1, 2].forEach((ordinal) => lost.world.loseVolume(ordinal));
+
+    await lost.ask();
+    await older.ask();
+
+    expect([lost.restore?.access, older.restore?.access]).toEqual([
+      { state: "NotRead" },
+      { state: "NotSupported" },
+    ]);
+  });
+
+  it("end with a warning about each RaftUser that the new cluster has refused", async () => {
+    const scene = await Scene.start();
+    scene.users = [{ name: "default/a", keyPrefix: null, isHandled: true, isRefused: true }];
+    await scene.ask();
+    await scene.confirm();
+
+    expect(scene.restore?.report?.warnings).toEqual([
+      expect.stringMatching(/not in force.*default\/a$/),
+    ]);
+  });
+});
+
+describe("a cluster that is deleted during the switch, and created again", () => {
+  async function recreated(): Promise<Scene> {
+    const scene = await Scene.start();
+    const { world } = scene;
+    withAccess(scene).isFrozen = false;
+    await scene.ask();
+    await scene.confirm();
+    expect(scene.restore?.phase).toBe("Stopping");
+    world.cluster = world.newCluster(world.current().spec);
+    await scene.run();
+    expect(world.message("Stalled")).toContain("kubectl raft recover or kubectl raft restore");
+    return scene;
+  }
+
+  it("can be restored again", async () => {
+    const scene = await recreated();
+
+    await scene.ask({ id: "two" });
+    await scene.confirm();
+    scene.nowMs += 31_000;
+    await scene.run();
+
+    scene.expectRestored([4, 5, 6]);
+  });
+
+  it("can be recovered from an old member, although all of them respond", async () => {
+    const scene = await recreated();
+    const { world } = scene;
+
+    world.askForRecovery(`demo-1/${world.volumes.get(1)?.storeId}`);
+    await scene.run();
+
+    const { clusterID, abandoned } = world.current().status ?? {};
+    expect([clusterID === undefined, abandoned?.clusterIDs]).toEqual([false, [scene.oldId]]);
+    expect(abandoned?.volumes.map(({ ordinal }) => ordinal)).toEqual([0, 2, 3]);
   });
 });

@@ -67,3 +67,27 @@ it("says what is wrong with a backup that cannot be used", () => {
     "--to-time needs the folder of a continuous backup",
   );
 });
+
+it("prefers the cluster's own destination to a newer RaftBackup that points elsewhere", () => {
+  const elsewhere: RaftBackup = {
+    ...NIGHTLY,
+    spec: { ...NIGHTLY.spec, destination: { s3: { bucket: "other" } } },
+    status: {
+      phase: "Complete",
+      completedAt: "2026-03-10",
+      location: `s3://other/${NEW}2.snapshot`,
+    },
+  };
+  const wish = {
+    from: undefined,
+    timeline: undefined,
+    skipHashCheck: false,
+    target: { kind: "newest" },
+  } as const;
+  const pathOf = (backups: readonly RaftBackup[], status: object = {}): string | undefined =>
+    chooseBackup({ ...CLUSTER, status: { clusterID: "new", ...status } }, backups, wish).path;
+
+  expect(pathOf([NIGHTLY, elsewhere])).toBe(`${OLD}1.snapshot`);
+  expect(pathOf([elsewhere], { backup: { lastSuccessTime: "2026-03-09" } })).toBe(NEW);
+  expect(pathOf([elsewhere])).toBe(`${NEW}2.snapshot`);
+});

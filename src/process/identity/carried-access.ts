@@ -1,0 +1,112 @@
+import { hash } from "node:crypto";
+import { readFile, rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { CarriedAccess, CarriedAccessStatus } from "../../api/process-control.ts";
+import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { accessDifferences } from "../../state-machine/kv/auth/access-differences.ts";
+import { authFromText, authWrites, storedAuth } from "../../state-machine/kv/auth/auth-rows.ts";
+import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import {
+  formatVersionOfAccess,
+  restoredAccess,
+} from "../../state-machine/kv/auth/restored-access.ts";
+import { storedRevision } from "../../state-machine/kv/rows/stored-state.ts";
+import type { IdentityAssignment, Storage } from "../../storage/types.ts";
+import { writeDurably } from "../../utils/durable-file.ts";
+import { errorCode } from "../../utils/thrown.ts";
+
+type Rows = NonNullable<NonNullable<IdentityAssignment["initial"]>["rows"]>;
+
+/** Keeps one text across restarts. */
+export interface AccessFile {
+  read(): Promise<string | null>;
+  write(text: string): Promise<void>;
+}
+
+/** This file in the data folder has password hashes. RocksDB ignores it. */
+const FILE = "carried-access";
+
+export function accessFileIn(dataDir: string): AccessFile {
+  const path = join(dataDir, FILE);
+  return {
+    read: () =>
+      readFile(path, "utf8").catch((error: unknown) => {
+        if (errorCode(error) === "ENOENT") {
+          return null;
+        }
+        throw error;
+      }),
+    write: (text) => writeDurably(path, text, 0o600),
+  };
+}
+
+export async function removeAccessFile(dataDir: string): Promise<void> {
+  await rm(join(dataDir, FILE), { force: true });
+}
+
+/**
+ * Holds the old cluster's users and fences on the new volume of a restore in place. The rows of the
+ * backup stay unchanged until a cluster begins, so that each new reading is compared with them.
+ */
+export class AccessCarrier {
+  readonly #storage: Pick<Storage, "stateView">;
+  readonly #file: AccessFile;
+  #status: CarriedAccessStatus = { carried: null, differences: [] };
+  #rows: Rows | null = null;
+
+  constructor(dependencies: { storage: Pick<Storage, "stateView">; file: AccessFile }) {
+    this.#storage = dependencies.storage;
+    this.#file = dependencies.file;
+  }
+
+  get status(): CarriedAccessStatus {
+    return this.#status;
+  }
+
+  /** The changes to the rows of the backup, or null if no access has been carried. */
+  get rows(): Rows | null {
+    return this.#rows;
+  }
+
+  /** Reads what an earlier process has received. Rejects if that is damaged. */
+  async load(): Promise<void> {
+    const content = await this.#file.read();
+    if (content === null) {
+      return;
+    }
+    const json = content.slice(content.indexOf("\n") + 1);
+    if (!content.startsWith(`${hash("sha256", json)}\n`)) {
+      throw new Error(`the file ${FILE} on the restored volume is damaged`);
+    }
+    const access: CarriedAccess = JSON.parse(json);
+    [this.#status, this.#rows] = this.#merge(access);
+  }
+
+  /** Stores the access, unless it is older than what was stored. Calls must not overlap. */
+  async carry(access: CarriedAccess): Promise<void> {
+    if (access.appliedIndex >= (this.#status.carried?.appliedIndex ?? 0)) {
+      const merged = this.#merge(access);
+      const json = JSON.stringify(access);
+      await this.#file.write(`${hash("sha256", json)}\n${json}`);
+      [this.#status, this.#rows] = merged;
+    }
+  }
+
+  #merge({ text, ...carried }: CarriedAccess): [CarriedAccessStatus, Rows] {
+    const view = this.#storage.stateView();
+    try {
+      const [saved, revision] = [storedAuth(view), storedRevision(view)];
+      const sources = { ...carried.choices, saved, revision, present: authFromText(text) };
+      const restored = restoredAccess(sources);
+      const formatVersion = formatVersionOfAccess(restored);
+      // A cluster that has never had users gets no row of them, which its first format lacks.
+      const isUnused = formatVersion === FORMAT_VERSIONS.min && saved === AuthState.EMPTY;
+      return [
+        { carried, differences: accessDifferences(sources, restored) },
+        { writes: isUnused ? [] : [...authWrites(saved, restored)], formatVersion },
+      ];
+    } finally {
+      view.close();
+    }
+  }
+}

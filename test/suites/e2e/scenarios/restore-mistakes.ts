@@ -1,0 +1,71 @@
+import { backUpToVolume } from "../backups.ts";
+import { messageWith, waitReady } from "../clients.ts";
+import { waitFor } from "../kubernetes.ts";
+import { MirrorBench, WAIT_MAX_MS, WITH_USERS } from "../mirror-bench.ts";
+import { check, type Scenario } from "../scenario.ts";
+
+const SPEC = { ...WITH_USERS, replicas: 3 };
+
+export const RESTORE_MISTAKES: Scenario = {
+  name: "restore in place: a wrong backup is undone, and a deletion during the switch loses nothing",
+  run: (context) => MirrorBench.within(context, "mistakes", makeMistakes),
+};
+
+async function makeMistakes(bench: MirrorBench): Promise<void> {
+  const { context } = bench;
+  const { step, operator, kubernetes } = context;
+  const cluster = bench.ref("demo");
+  const expectValue = async (value: string): Promise<void> => {
+    await waitReady(context, cluster, WAIT_MAX_MS);
+    const found = await bench.run("kubectl raft kv get key");
+    check(found.trim() === value, `the key is ${found} instead of ${value}`);
+  };
+  await step("a backup, and a user and a write after it", async () => {
+    await bench.createCluster("demo", SPEC);
+    await bench.run("kubectl raft kv put key saved");
+    await backUpToVolume(context, cluster, "early");
+    await bench.apply("RaftUser", "later", { clusterName: "demo" });
+    await bench.run(
+      "kubectl wait --for=condition=Ready raftuser/later --timeout=3m && kubectl raft kv put key latest",
+    );
+  });
+  await step("the old volumes give a snapshot, as the restore says", async () => {
+    const printed = await bench.run("kubectl raft restore demo --from early --yes 2>&1");
+    check(/^Saved: +at 20.*created after the backup, and stay: \S+later$/ms.test(printed), printed);
+    await expectValue("saved");
+    const command = /kubectl raft snapshot save FILE[^,]*/.exec(printed)?.[0] ?? "false";
+    await bench.run(`${command} && kubectl raft kv restore key FILE --yes`);
+    await expectValue("latest");
+    const { spec } = (await kubernetes.raftCluster(cluster)) ?? {};
+    check(spec?.membership.runAbandonedMembers !== true, "the old members still run");
+    await bench.run("kubectl delete pvc data-demo-0 data-demo-1 data-demo-2");
+  });
+  await step("the cluster is deleted and created again during the switch", async () => {
+    try {
+      await operator.restartWith("operator-before-abandon-cluster");
+      await bench.run(
+        "kubectl raft restore demo --from early --yes >restore.log 2>&1 & echo $! >restore.pid",
+      );
+      await waitFor("the switch", WAIT_MAX_MS, async () => {
+        const restarts = (await operator.pods()).map(
+          ({ status }) => status.containerStatuses?.[0]?.restartCount ?? 0,
+        );
+        return restarts.some((count) => count > 0) ? true : null;
+      });
+      await bench.run('kill "$(cat restore.pid)"; kubectl delete raft demo --wait=false');
+    } finally {
+      await operator.restartWith(null);
+    }
+    await bench.run("kubectl wait --for=delete raft/demo --timeout=3m");
+    await bench.apply("RaftCluster", "demo", SPEC);
+    await messageWith(context, cluster, { type: "Stalled", text: "kubectl raft recover" });
+  });
+  await step("a recovery brings its data back", async () => {
+    await bench.run("kubectl wait --for=jsonpath={.status.phase}=Running pod/demo-3 --timeout=3m");
+    await waitFor("demo-3 to respond", WAIT_MAX_MS, async () =>
+      /^demo-3 +\d/m.test(await bench.run("kubectl raft recover demo")) ? true : null,
+    );
+    await bench.run("kubectl raft recover demo --from demo-3 --yes");
+    await expectValue("latest");
+  });
+}

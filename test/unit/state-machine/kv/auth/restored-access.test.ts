@@ -1,0 +1,242 @@
+import { assert, describe, expect, it } from "vitest";
+import { type Gate, NEVER_CLOSED } from "../../../../../src/model/keyspaces.ts";
+import { isBeingRestored, RESTORE_PLAN } from "../../../../../src/model/restore-gate.ts";
+import { accessDifferences } from "../../../../../src/state-machine/kv/auth/access-differences.ts";
+import { authFromText, authToText } from "../../../../../src/state-machine/kv/auth/auth-rows.ts";
+import { AuthState } from "../../../../../src/state-machine/kv/auth/auth-state.ts";
+import {
+  type AccessChoices,
+  accessVersionOf,
+  formatVersionOfAccess,
+  restoredAccess,
+} from "../../../../../src/state-machine/kv/auth/restored-access.ts";
+import type { AuthChange } from "../../../../../src/state-machine/kv/commands/auth-change.ts";
+import {
+  type Access,
+  type ManagedChange,
+  NO_LIMITS,
+} from "../../../../../src/state-machine/kv/commands/managed-change.ts";
+
+type Change = AuthChange | ManagedChange;
+const BLUE = "tenants/blue/";
+
+function after(state: AuthState, ...changes: readonly Change[]): AuthState {
+  return changes.reduce((before, change) => {
+    const next = before.after(change, 5);
+    assert(next instanceof AuthState, JSON.stringify(next));
+    return next;
+  }, state);
+}
+
+function managed(name: string, access: Access, secret = 1): Change {
+  const declaration = {
+    access,
+    limits: NO_LIMITS,
+    acceptsCertificates: true,
+    notBeforeSeconds: 0,
+    revocation: "",
+    command: "edit",
+  };
+  return {
+    type: "putUser",
+    name,
+    declaration,
+    hash: `hash-of-${name}`,
+    secret,
+    overlapUntilSeconds: 0,
+  };
+}
+
+const tenant = (name: string, secret = 1): Change =>
+  managed(name, { kind: "tenant", prefix: `tenants/${name}/` }, secret);
+
+function gated(state: AuthState, gate: Partial<Gate>, keyspace = BLUE): AuthState {
+  const attempt = state.gateOf(keyspace).attempt + 1;
+  return state.withGate(keyspace, { ...NEVER_CLOSED, attempt, ...gate });
+}
+
+function restore(saved: AuthState, present: AuthState, choices: Partial<AccessChoices> = {}) {
+  const sources = {
+    saved,
+    present: authFromText(authToText(present)),
+    revision: 100,
+    isCurrent: true,
+    isOwnBackup: true,
+    usersFromBackup: false,
+    ...choices,
+  };
+  const state = restoredAccess(sources);
+  return { state, said: accessDifferences(sources, state).join("\n") };
+}
+
+const SAVED = after(
+  AuthState.EMPTY,
+  { type: "userAdd", name: "root", hash: "hash-leaked" },
+  { type: "userGrantRole", name: "root", role: "root" },
+  { type: "userAdd", name: "gone", hash: "hash-gone" },
+  { type: "roleAdd", name: "reader" },
+  { type: "enable" },
+  tenant("blue"),
+  managed("admin", { kind: "root" }),
+);
+const PRESENT = after(
+  SAVED,
+  { type: "userChangePassword", name: "root", hash: "hash-fresh" },
+  { type: "userDelete", name: "gone" },
+  { type: "userAdd", name: "added", hash: "hash-added" },
+  { type: "roleDelete", name: "reader" },
+  { type: "deleteUser", name: "admin" },
+  managed("admin", { kind: "ranges", permissions: [] }),
+);
+
+describe("the users of a restored cluster", () => {
+  it("are the present ones, and the differences name no hash", () => {
+    const { state, said } = restore(SAVED, PRESENT);
+
+    expect([state.users, state.roles, state.mode]).toEqual([
+      PRESENT.users,
+      PRESENT.roles,
+      "Require",
+    ]);
+    expect(said.split("\n").map((line) => line.split(": ")[1])).toEqual([
+      "gone",
+      "added",
+      "admin, root",
+      "reader",
+    ]);
+    expect(said).not.toContain("hash-");
+    expect(restore(SAVED, SAVED).said).toBe("");
+  });
+
+  it("come from the backup on request, except for the managed ones", () => {
+    const { state, said } = restore(SAVED, PRESENT, { usersFromBackup: true });
+
+    expect([...state.users.keys()].toSorted()).toEqual(["admin", "blue", "gone", "root"]);
+    expect(state.users.get("root")?.hash).toBe("hash-leaked");
+    expect(state.users.get("admin")).toEqual(PRESENT.users.get("admin"));
+    expect(said).toContain("can log in again, with the passwords of the backup: gone");
+    expect(restore(AuthState.EMPTY, PRESENT, { usersFromBackup: true }).said).toContain(
+      "has no root user",
+    );
+  });
+
+  it("lose their managed credentials if the member may have missed a revocation", () => {
+    const { users } = restore(SAVED, PRESENT, { isCurrent: false }).state;
+
+    expect(users.get("blue")).toMatchObject({
+      hash: null,
+      managed: { acceptsCertificates: false },
+    });
+    expect(users.get("root")?.hash).toBe("hash-fresh");
+  });
+
+  it("never come from a member that is older than its cluster's own backup", () => {
+    const fenced = gated(PRESENT, { state: "fenced" });
+    const { state } = restore(fenced, SAVED, { isCurrent: false });
+
+    expect([state.users.get("root")?.hash, state.gateOf(BLUE).state]).toEqual([
+      "hash-fresh",
+      "fenced",
+    ]);
+    const ofStranger = restore(fenced, SAVED, { isCurrent: false, isOwnBackup: false });
+    expect(ofStranger.state.users.get("root")?.hash).toBe("hash-leaked");
+  });
+
+  it("are all carried if there are many, while the differences stay short", () => {
+    const names = Array.from({ length: 9000 }, (_, at) => `${at}`.padEnd(200, "x"));
+    const users = new Map(names.map((name) => [name, { hash: "h", roles: [], since: 1 }]));
+    const many = new AuthState({ settings: SAVED.settings, users, roles: new Map() });
+    const { state, said } = restore(AuthState.EMPTY, many);
+
+    expect(state.users.size).toBe(9000);
+    expect(said).toContain("and 8990 more");
+    expect(said.length).toBeLessThan(1500);
+  });
+});
+
+describe("the tenants of a restored cluster", () => {
+  it("keep the secret of the backup's leases, and begin empty if the backup lacks them", () => {
+    const present = after(AuthState.EMPTY, tenant("blue", 2), tenant("green", 3));
+    const { tenants } = restore(SAVED, present).state;
+
+    expect([...tenants.values()]).toEqual([
+      { prefix: BLUE, secret: 1, since: 5 },
+      { prefix: "tenants/green/", secret: 3, since: 100 },
+    ]);
+  });
+
+  it("never share keys with a tenant of the backup", () => {
+    const present = after(AuthState.EMPTY, managed("all", { kind: "tenant", prefix: "tenants/" }));
+    const { state, said } = restore(SAVED, present);
+
+    expect([[...state.tenants.keys()], state.users.has("all")]).toEqual([[BLUE], false]);
+    expect(said).toContain("do not fit the backup: all");
+  });
+
+  it("keep the backup's marks of deleted tenants, which protect their history", () => {
+    const mark = "raft:deleted-tenant:3:tenants/old/";
+
+    expect(
+      restore(after(SAVED, { type: "roleAdd", name: mark }), PRESENT).state.roles.has(mark),
+    ).toBe(true);
+  });
+
+  const restoring = { state: "target", plan: `${RESTORE_PLAN}earlier` } as const;
+  it.each<[string, Partial<Gate>, Partial<Gate>, Partial<Gate>, string]>([
+    [
+      "has moved away",
+      {},
+      { state: "fenced", plan: "fence", closedAt: 900, historyFrom: 800 },
+      { state: "fenced", plan: "fence", closedAt: 100, historyFrom: 0 },
+      "are fenced",
+    ],
+    [
+      "has come back",
+      { state: "fenced" },
+      { plan: "back" },
+      { state: "open", plan: "back" },
+      "stay open",
+    ],
+    [
+      "is receiving a copy",
+      {},
+      { state: "target", plan: "mirror" },
+      { state: "target", plan: "mirror" },
+      "is copying",
+    ],
+    [
+      "was promoted",
+      { state: "target", plan: "mirroring" },
+      { plan: "promoted" },
+      { state: "target", plan: `${RESTORE_PLAN}promoted` },
+      "tenant restore",
+    ],
+    ["is half restored", {}, restoring, { state: "open", plan: "earlier", attempt: 3 }, ""],
+  ])("get the right gate if the tenant %s", (_what, saved, present, expected, text) => {
+    const backup = gated(SAVED, saved);
+    const { state, said } = restore(backup, gated(backup, present));
+
+    expect(state.gateOf(BLUE)).toMatchObject(expected);
+    expect(isBeingRestored(state.gateOf(BLUE))).toBe(text === "tenant restore");
+    expect(said).toContain(text);
+    expect(said.includes(BLUE)).toBe(text !== "");
+  });
+
+  it("stay fenced if they were deleted after their move, and so does a whole cluster", () => {
+    const { state } = restore(
+      gated(SAVED, { state: "fenced" }),
+      gated(AuthState.EMPTY, { state: "fenced" }, ""),
+    );
+
+    expect([state.gateOf(BLUE).state, state.gateOf("").state]).toEqual(["fenced", "fenced"]);
+  });
+});
+
+it("gives each state of a cluster another version, and the format that its rows need", () => {
+  const withUser = after(AuthState.EMPTY, { type: "userAdd", name: "a", hash: null });
+  const states = [AuthState.EMPTY, withUser, SAVED, gated(SAVED, { state: "fenced" })];
+  const allowed = after(SAVED, { type: "setMode", mode: "Allow", command: "edit" });
+
+  expect(new Set([...states, allowed].map(accessVersionOf)).size).toBe(5);
+  expect(states.map(formatVersionOfAccess)).toEqual([1, 11, 13, 15]);
+});
