@@ -116,6 +116,8 @@ async function setUp(bench: MirrorBench, destination: Destination): Promise<Logi
   });
   await bench.until("move", "Following");
   await bench.run("kubectl raft promote move --yes");
+  await patchSpec(context, bench.ref("demo"), { backup: { timeoutSeconds: 3000 } });
+  await bench.run("kubectl wait raft/demo --for=jsonpath={.status.backup.nextTime} --timeout=3m");
   for (let night = 1; night <= KEEP; night += 1) {
     // A next time in the past makes the schedule catch up, and a change of the spec wakes it.
     const status = JSON.stringify({

@@ -19,7 +19,7 @@ export class BackupChecks {
   readonly #isSaved: (location: string) => boolean;
   readonly #wasSaved: (location: string) => boolean;
   /** By uid. */
-  readonly #ends = new Map<string, string>();
+  readonly #ends = new Map<string, string | null>();
   /** Uids of backups that have had a Job. */
   readonly #started = new Set<string>();
   /** Those of them whose status has recorded a start. */
@@ -40,6 +40,10 @@ export class BackupChecks {
   }
 
   start(): void {
+    // The backup of an earlier cluster has ended before the simulation begins.
+    for (const backup of this.#kube.list("raftbackups")) {
+      this.#ends.set(backup.metadata.uid, endOf(backup));
+    }
     this.#kube.objects.onEvent(({ type, plural, object }) => {
       if (plural === "jobs" && type === "ADDED") {
         this.#checkJob(object);

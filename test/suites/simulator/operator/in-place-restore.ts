@@ -131,7 +131,10 @@ export class InPlaceRestore {
       this.#tell("cancels the restore");
       this.#api.setAnnotation(cluster, RESTORE, null);
     } else if (RESTORE in (cluster.metadata.annotations ?? {}) && active.storeID !== undefined) {
-      const down = (active.unreachable ?? []).filter((name) => this.#switchOff(name));
+      // A request that changed at every look would make each of the operator's writes conflict.
+      const down = (active.unreachable ?? []).filter(
+        (name) => request.down?.includes(name) !== true && this.#switchOff(name),
+      );
       if (request.confirm === undefined || down.length > 0) {
         this.#tell(`confirms the restore; down are: ${down.join(", ")}`);
         this.#ask({
@@ -180,7 +183,7 @@ export class InPlaceRestore {
     this.#pods.keepOff(ordinal, () => {
       const { cluster } = this.#api.state;
       const active = cluster && activeRestore(cluster);
-      return active !== null && !["Bootstrapping", "Opening"].includes(active.phase);
+      return active !== null && active.phase !== "Opening";
     });
     return true;
   }
