@@ -43,16 +43,15 @@ async function makeMistakes(bench: MirrorBench): Promise<void> {
   await step("the cluster is deleted and created again during the switch", async () => {
     try {
       await operator.restartWith("operator-before-abandon-cluster");
+      // The operator dies whenever it wants to go on from this phase.
       await bench.run(
-        "kubectl raft restore demo --from early --yes >restore.log 2>&1 & echo $! >restore.pid",
+        [
+          "kubectl raft restore demo --from early --yes &",
+          "kubectl wait raft/demo --for=jsonpath={.status.restore.phase}=Stopping --timeout=3m",
+          'kill "$!"',
+          "kubectl delete raft demo --wait=false",
+        ].join("\n"),
       );
-      await waitFor("the switch", WAIT_MAX_MS, async () => {
-        const restarts = (await operator.pods()).map(
-          ({ status }) => status.containerStatuses?.[0]?.restartCount ?? 0,
-        );
-        return restarts.some((count) => count > 0) ? true : null;
-      });
-      await bench.run('kill "$(cat restore.pid)"; kubectl delete raft demo --wait=false');
     } finally {
       await operator.restartWith(null);
     }
