@@ -1,7 +1,7 @@
 import { escapeControls } from "../utils/printable.ts";
 
 export interface SavedKeyspace {
-  /** The user name or prefix with which `tenant save` wrote the file. Other files have none. */
+  /** The user name or prefix of a tenant that was saved or exported. Other files have none. */
   readonly tenant?: string | undefined;
   /** True if the file is known to hold a whole cluster with tenants. */
   readonly hasTenants?: boolean;

@@ -14,7 +14,7 @@ export interface SnapshotFacts extends CheckedBytes {
   readonly formatVersion: number;
   /** Describes for users where the state comes from, such as a cluster, a tenant or "an etcd". */
   readonly origin: string;
-  /** The user name or prefix with which `tenant save` wrote the file. Other files have none. */
+  /** The user name or prefix of a tenant that was saved or exported. Other files have none. */
   readonly tenant?: string;
   /** True if no digest was checked, so damage inside a value would go unnoticed. */
   readonly isUnchecked?: boolean;
@@ -29,6 +29,8 @@ export interface CustomState {
 
 /** A file from which a new cluster can be made. */
 export interface Snapshot extends SnapshotFacts {
+  /** True for the export of a cluster with tenants, whose keys all have their prefixes. */
+  readonly hasTenants?: boolean;
   /** The id of the saved cluster. It is absent for a file of etcd, and empty for a tenant's. */
   readonly clusterId?: string;
   /** When the cluster had this state, if the names in a backup folder tell that. */

@@ -80,6 +80,11 @@ export async function withTenantKeys<T>(
   use: (keys: TenantKeys) => Promise<T>,
 ): Promise<T> {
   const { snapshot, signal } = request;
+  if (snapshot.hasTenants === true) {
+    throw new ConfigurationError(
+      "this file is the export of a whole cluster, and does not say which keys are whose: use the snapshot that it was exported from, or restore the keys with the tenant's prefix with kv restore as root",
+    );
+  }
   const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
   return await withKeys({ ...request, auth, tenant: chooseTenant(auth, request) }, use);
 }
@@ -99,7 +104,10 @@ export async function withPrefixKeys<T>(
 ): Promise<T> {
   const { snapshot, signal, prefix: only } = request;
   const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
-  const file = { tenant: snapshot.tenant, hasTenants: auth.tenants.size > 0 };
+  const file = {
+    tenant: snapshot.tenant,
+    hasTenants: snapshot.hasTenants ?? auth.tenants.size > 0,
+  };
   const fit = fitOf(file, await request.target(file));
   if (fit.kind !== "fits") {
     throw new ConfigurationError(fit.why);

@@ -24,6 +24,7 @@ export function tenantSnapshot({ name, revision, leases, pages }: TenantState): 
     revision,
     formatVersion: FORMAT_VERSION_LEASES,
     origin: `tenant ${name}`,
+    tenant: name,
     // The file size and the SHA-256 hash are left empty, because this snapshot is generated from a
     // tenant's keys and has not been written to a file yet.
     bytes: 0,

@@ -32,6 +32,8 @@ export interface RestoreRequest {
   readonly keepRevision?: boolean;
   /** Takes the roles and the users without a RaftUser from the backup, and not from the present. */
   readonly usersFromBackup?: boolean;
+  /** raftctl never confirms such a request, which only tests a backup. */
+  readonly dryRun?: boolean;
   /** The owner confirms the prepared restore by copying `status.restore.clusterID` here. */
   readonly confirm?: string;
   /** The pods that cannot be reached, and that the owner knows to be down. */
@@ -71,6 +73,7 @@ export function restoreRequestOf({
     ...(from === undefined ? {} : { from }),
     keepRevision: valueAt(found, "keepRevision") === true,
     ...(valueAt(found, "usersFromBackup") === true ? { usersFromBackup: true } : {}),
+    ...(valueAt(found, "dryRun") === true ? { dryRun: true } : {}),
     ...(confirm === null ? {} : { confirm }),
     down: listAt(found, "down").filter((name) => typeof name === "string"),
   };

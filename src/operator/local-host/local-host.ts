@@ -36,6 +36,8 @@ import { choosePorts } from "./ports.ts";
 import { probeReadiness } from "./readiness-probe.ts";
 import { errorCode } from "../../utils/thrown.ts";
 
+const RESTORE_GRACE_MS = 5000;
+
 export const TOKEN_FILE = "admin-token";
 
 export interface LocalHostOptions {
@@ -664,6 +666,8 @@ function outdatedBy(has: LocalTemplate, wanted: LocalTemplate): "spec" | "operat
   return isSame ? "operatorDefaults" : "spec";
 }
 
-function graceMsOf(cluster: RaftCluster): number {
-  return cluster.spec.terminationGracePeriodSeconds * 1000;
+/** Nobody is served while a restore stops the old members, so it does not wait long for one. */
+function graceMsOf({ spec, status }: RaftCluster): number {
+  const graceMs = spec.terminationGracePeriodSeconds * 1000;
+  return status?.restore?.phase === "Stopping" ? Math.min(graceMs, RESTORE_GRACE_MS) : graceMs;
 }

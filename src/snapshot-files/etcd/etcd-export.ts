@@ -16,6 +16,7 @@ import type { BboltEntry } from "./bbolt-format.ts";
 import { BboltWriter, emptyBucket, inlineBucket } from "./bbolt-writer.ts";
 import { eventKey } from "./etcd-keys.ts";
 import { etcdUserBuckets, lostInEtcd } from "./etcd-users.ts";
+import { keyspaceEntries } from "./exported-keyspace.ts";
 import { type ScratchRequest, type SortedState, withSortedState } from "../sorted-state.ts";
 
 /** The buckets that every etcd database has, and that an export leaves empty. */
@@ -39,7 +40,7 @@ export async function exportToEtcd(
   try {
     await unlink(path);
     const lost = await withSortedState(request, async (store) => {
-      await writeDatabase(new BboltWriter(file), { ...store, signal });
+      await writeDatabase(new BboltWriter(file), { ...store, ...request });
       return lostInEtcd(store.machine.auth.state);
     });
     await save(withDigest(file, signal));
@@ -69,7 +70,7 @@ async function* withDigest(
 
 async function writeDatabase(
   writer: BboltWriter,
-  { view, machine, signal }: SortedState & { readonly signal: AbortSignal },
+  { view, machine, signal, snapshot }: SortedState & ScratchRequest,
 ): Promise<void> {
   const compactedRevision = machine.compaction().revision;
   const past = { view, deletions: LargeDeletions.load(view) };
@@ -82,6 +83,8 @@ async function writeDatabase(
   const keys = await writer.writeBucket(entriesOf(past, { revision, compactedRevision, signal }));
   const leases = await writer.writeBucket(Readable.from(leaseEntries(view)));
   const auth = etcdUserBuckets(machine.auth.state, revision);
+  const hasTenants = snapshot.hasTenants === true || machine.auth.state.tenants.size > 0;
+  const keyspace = keyspaceEntries({ tenant: snapshot.tenant, hasTenants }, revision);
   const buckets: readonly (readonly [string, Buffer])[] = [
     ...EMPTY_BUCKETS.map((name) => [name, emptyBucket()] as const),
     ["auth", inlineBucket(auth.auth)],
@@ -89,13 +92,13 @@ async function writeDatabase(
     ["authUsers", await writer.writeBucket(Readable.from(auth.authUsers))],
     ["key", keys],
     ["lease", leases],
-    ["meta", metaBucket(compactedRevision)],
+    ["meta", metaBucket(compactedRevision, keyspace)],
   ];
   await writer.finish(buckets.toSorted(([left], [right]) => (left < right ? -1 : 1)));
 }
 
-function metaBucket(compactedRevision: number): Buffer {
-  const entries: BboltEntry[] = [];
+function metaBucket(compactedRevision: number, own: readonly BboltEntry[]): Buffer {
+  const entries = [...own];
   if (compactedRevision >= 0) {
     const value = eventKey({ revision: compactedRevision, sub: 0, isDeleted: false });
     for (const name of ["finishedCompactRev", "scheduledCompactRev"]) {
@@ -104,7 +107,7 @@ function metaBucket(compactedRevision: number): Buffer {
   }
   // The file declares the storage version of etcd 3.6, which etcd 3.7 can also open.
   const version = { key: Buffer.from("storageVersion"), value: Buffer.from(ETCD_3_6.storage) };
-  return inlineBucket([...entries, version]);
+  return inlineBucket([...entries, version].sort((left, right) => left.key.compare(right.key)));
 }
 
 async function* entriesOf(

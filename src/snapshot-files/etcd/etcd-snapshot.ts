@@ -20,6 +20,7 @@ import { ConfigurationError } from "../../process/process-outcome.ts";
 import { BboltFile } from "./bbolt-file.ts";
 import { type EventPosition, parseEventKey } from "./etcd-keys.ts";
 import { lostFromEtcd, readEtcdUsers } from "./etcd-users.ts";
+import { readKeyspace } from "./exported-keyspace.ts";
 import { readPieces, type SeekableFile } from "../seekable-file.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { SnapshotCheck } from "../snapshot-check.ts";
@@ -76,6 +77,7 @@ export async function openEtcdSnapshot(
   return {
     ...checked,
     ...(skipsCheck ? { isUnchecked: true } : {}),
+    ...(await reading(source, (file) => readKeyspace(file, facts.revision))),
     revision: facts.revision,
     formatVersion: formatVersionOf(facts),
     origin: "an etcd",

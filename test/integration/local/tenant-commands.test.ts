@@ -528,6 +528,24 @@ describe("raftctl tenant", () => {
     expect(await (await shared.logIn("gus", "other")).list()).toEqual(["a=fay"]);
   });
 
+  it("knows whose keys an exported file has", async () => {
+    const { raftctl, run } = await asRoot(shared);
+    await (await shared.add({ name: "ida" })).put("app/a", "secret");
+    const at = (name: string): string => join(raftctl.root, name);
+    await done(run("tenant", "export", "ida", at("ida.db")));
+    await done(run("snapshot", "save", at("all")));
+    await raftctl.succeed("snapshot", "export", at("all"), at("all.db"));
+
+    expect(await run("kv", "restore", "app/", at("ida.db"), "--prune", "--yes")).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining("only the keys of the tenant ida"),
+    });
+    expect(await run("tenant", "restore", "ida", at("all.db"), "--yes")).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining("the export of a whole cluster"),
+    });
+  });
+
   it("deletes nothing at a server that ignores the tenant", async () => {
     const { run } = await asRoot(shared);
     const endpoint = await serve({ Range: (_call, answer) => answer(null, {}) });

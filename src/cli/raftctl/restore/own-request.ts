@@ -41,8 +41,19 @@ export function withNewRequest(cluster: RaftCluster, request: RestoreRequest): s
   return JSON.stringify(request);
 }
 
+/** @throws CliError if the request belongs to a dry run, whose owner relies on nothing changing. */
+export function checkConfirmable({ dryRun }: RestoreRequest): void {
+  if (dryRun === true) {
+    throw new CliError(
+      "a dry run is in progress, which cannot be confirmed: wait until it ends, or end it with --cancel",
+      EXIT_CODE.failure,
+    );
+  }
+}
+
 /** @throws CliError if the request has been cancelled meanwhile. */
 export function withConfirmation(cluster: RaftCluster, request: RestoreRequest): string {
+  checkConfirmable(request);
   const [found, active] = [restoreRequestOf(cluster), activeRestore(cluster)];
   const goesOn = found === null && active?.id === request.id && isIrreversible(active);
   if (found?.id !== request.id && !goesOn) {

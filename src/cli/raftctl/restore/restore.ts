@@ -23,6 +23,7 @@ import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { resultLine } from "../shell/result.ts";
 import { askNodes } from "../status/node-answers.ts";
 import {
+  checkConfirmable,
   NotBegun,
   pendingRequest,
   TAKEN_AWAY,
@@ -86,9 +87,13 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
       terminal.out(resultLine(context, "nothing was changed", result));
       return EXIT_CODE.ok;
     }
+    if (!command.flags.has("cancel") && !isOnlyLooking(context)) {
+      checkConfirmable(run.request);
+    }
     return command.flags.has("cancel") ? await cancel(run) : await carryOut(run);
   }
   if (active !== null) {
+    checkConfirmable(requestOf(cluster, active));
     throw new CliError(
       `a restore is in progress (${active.message}): follow it with ${again(context, cluster, "--continue")}, or end it with --cancel`,
       EXIT_CODE.failure,
@@ -104,6 +109,7 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
     ...(from && { from }),
     keepRevision,
     ...(command.flags.has("users-from-backup") && { usersFromBackup: true }),
+    ...(command.flags.has("dry-run") && { dryRun: true }),
   };
   const run = { context, target, request };
   terminal.note(`testing ${backupOf(run)} on a new volume; nothing is changed until you confirm`);
@@ -214,7 +220,7 @@ async function carryOut(run: Run): Promise<ExitCode> {
     }
     const end = await follow(run, isServing);
     await withdraw(run, { keepsConfirmed: false });
-    for (const note of closingNotes(context, { seen, end })) {
+    for (const note of closingNotes(run, { seen, end })) {
       terminal.note(note);
     }
     const sentence = `${end.cluster.metadata.name} is restored: ${end.restore.message}`;
@@ -227,7 +233,7 @@ async function carryOut(run: Run): Promise<ExitCode> {
 
 /** Says what has changed since the plan was shown, and how to get the old data back. */
 function closingNotes(
-  context: CommandContext,
+  { context, request }: Run,
   { seen, end }: { seen: Seen; end: Seen },
 ): readonly string[] {
   const findingsOf = ({ restore: { report, access } }: Seen): readonly string[] => [
@@ -238,7 +244,7 @@ function closingNotes(
   const save = `snapshot save FILE --abandoned ${end.restore.replacedClusterID} --cluster ${end.cluster.metadata.name}`;
   return [
     ...findingsOf(end).flatMap((sentence) => (shown.has(sentence) ? [] : [`warning: ${sentence}`])),
-    `to undo this, save the old data with ${hintLine(context, save)}${givenOptions(context.command, KUBECTL_OPTIONS)}, and restore that file`,
+    `to undo this, save the old data with ${hintLine(context, save)}${givenOptions(context.command, KUBECTL_OPTIONS)}, and restore that file${request.usersFromBackup === true ? " with --users-from-backup, which brings the users back too" : ""}`,
   ];
 }
 
@@ -316,7 +322,9 @@ async function cancel(run: Run): Promise<ExitCode> {
 
 async function interrupted(run: Run): Promise<CliError> {
   const signal = AbortSignal.timeout(WITHDRAW_MAX_MS);
-  if (!(await withdraw(run, { keepsConfirmed: true, signal }))) {
+  // With --continue, the request is another command's, which may still be waiting at its prompt.
+  const isOwn = !run.context.command.flags.has("continue");
+  if (!isOwn || !(await withdraw(run, { keepsConfirmed: true, signal }))) {
     const message = "stopped, but the operator continues the restore: follow it with --continue";
     return new CliError(message, EXIT_CODE.interrupted);
   }

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { saveFromAnyMember } from "../../../backup/adapters/member-snapshot.ts";
 import { EtcdError } from "../../../etcd-client/etcd-error.ts";
@@ -116,7 +117,7 @@ function isStarting({ status }: NodeAnswer): boolean {
   );
 }
 
-/** A restore sets the old folders aside, and a recovery leaves the old members running. */
+/** A restore sets the old folders aside, and a recovery leaves them where they are. */
 async function localOnes(context: CommandContext): Promise<readonly OldVolume[]> {
   const { terminal, signal } = context;
   const cluster = await findCluster(context);
@@ -133,7 +134,13 @@ async function localOnes(context: CommandContext): Promise<readonly OldVolume[]>
     signal,
   });
   const volumes = [...running(context, answers)];
-  for (const dataDir of await localVolumes(cluster.folder).keptDataFolders()) {
+  const { metadata, status } = cluster.state.resource ?? {};
+  const folders = localVolumes(cluster.folder);
+  const stopped = (status?.abandoned?.volumes ?? [])
+    .filter(({ ordinal }) => !volumes.some(({ name }) => name === `${metadata?.name}-${ordinal}`))
+    .map(({ ordinal }) => folders.dataFolder(ordinal));
+  // Opening a folder that is gone would create a database in it.
+  for (const dataDir of [...stopped.filter(existsSync), ...(await folders.keptDataFolders())]) {
     const from = { dataDir, choice, signal };
     try {
       const { clusterId, appliedIndex } = await withStoppedVolume(from, async (volume) => volume);

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isBeingRestored } from "../../../model/restore-gate.ts";
 import { someNames } from "../../../utils/some-names.ts";
-import { type AuthState, ROOT, type User } from "./auth-state.ts";
+import { type AuthState, type User } from "./auth-state.ts";
 import { isDeletionMark } from "./deletion-marks.ts";
 import { type AccessSources, isBackupNewer } from "./restored-access.ts";
 
@@ -18,10 +18,6 @@ export function accessDifferences(sources: AccessSources, restored: AuthState): 
     ...takenFromBackup(sources, restored),
     ...closedTenants(sources, restored),
   ];
-  const isLockedOut =
-    restored.mode === "Require" &&
-    sources.present.users.has(ROOT) &&
-    restored.users.get(ROOT)?.roles.includes(ROOT) !== true;
   return [
     ...(isBackupNewer(sources)
       ? ["the backup has newer users than that member, so they apply"]
@@ -32,7 +28,6 @@ export function accessDifferences(sources: AccessSources, restored: AuthState): 
         const short = names.map((name) => name.slice(0, NAME_CHARACTERS_MAX));
         return `${sentence}: ${someNames(short, NAMES_MAX)}`;
       }),
-    ...(isLockedOut ? ["authentication stays required, but the backup has no root user"] : []),
   ];
 }
 
@@ -74,6 +69,10 @@ function closedTenants({ saved, present }: AccessSources, restored: AuthState): 
     [
       "these tenants were receiving a copy when the backup was made, so they may be incomplete, and stay closed until you run tenant restore for them",
       where((one) => saved.gateOf(one).state === "target" && !isMirrored(one)),
+    ],
+    [
+      "these tenants were deleted after the backup, and their keys come back without a user; delete them again if they have moved to another cluster",
+      where((one) => !present.tenants.has(one)),
     ],
     [
       "these tenants are fenced in the backup but open now, and stay open",

@@ -12,7 +12,7 @@ import {
 import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
 import { NO_LIMITS } from "../commands/managed-change.ts";
-import { AuthState, withoutCredentials } from "./auth-state.ts";
+import { AuthState, ROOT, withoutCredentials } from "./auth-state.ts";
 import { isDeletionMark } from "./deletion-marks.ts";
 import { prefixOf } from "./managed-users.ts";
 
@@ -66,6 +66,16 @@ export function restoredAccess(sources: AccessSources): AuthState {
     // These roles protect the history of deleted tenants, so they belong to the data.
     ...[...saved.roles].filter(([name]) => isDeletionMark(name)),
   ]);
+  // Without root, nobody could administer the users of a cluster that requires a login.
+  const root = newest.users.get(ROOT);
+  if (newest.mode === "Require" && root && users.get(ROOT)?.roles.includes(ROOT) !== true) {
+    users.set(ROOT, root);
+    for (const [name, role] of newest.roles) {
+      if (root.roles.includes(name) && !roles.has(name)) {
+        roles.set(name, role);
+      }
+    }
+  }
   const keyspaces = [WHOLE_KEYSPACE, ...tenants.keys()].filter(
     (keyspace) => saved.gates.has(keyspace) || present.gates.has(keyspace),
   );

@@ -6,7 +6,7 @@ import {
 } from "../../../../../src/cli/raftctl/restore/own-request.ts";
 import { planLines } from "../../../../../src/cli/raftctl/restore/restore-plan.ts";
 import type { RaftCluster, RestoreStatus } from "../../../../../src/operator/crd/api-types.ts";
-import { RESTORE } from "../../../../../src/operator/crd/restore.ts";
+import { RESTORE, restoreRequestOf } from "../../../../../src/operator/crd/restore.ts";
 import { FakeWorld, makeSpec } from "../../../operator/reconcile/fake-world.ts";
 
 const [MINE, OTHER] = [
@@ -45,6 +45,14 @@ function clusterWith(request: object | null, restore?: RestoreStatus): RaftClust
 }
 
 describe("the request of a command", () => {
+  it("cannot be confirmed by another command if it is a dry run", () => {
+    const dry = { ...OTHER, dryRun: true };
+    const cluster = clusterWith(dry, PREPARED);
+
+    expect(restoreRequestOf(cluster)).toMatchObject(dry);
+    expect(() => withConfirmation(cluster, { ...dry, confirm: "new" })).toThrow("a dry run");
+  });
+
   it("replaces only a request that has ended, or that is for another cluster", () => {
     expect(() => withNewRequest(clusterWith(OTHER), MINE)).toThrow("another restore");
     expect(() => withNewRequest(clusterWith(null, PREPARED), MINE)).toThrow("another restore");

@@ -115,9 +115,20 @@ describe("the users of a restored cluster", () => {
     expect(state.users.get("root")?.hash).toBe("hash-leaked");
     expect(state.users.get("admin")).toEqual(PRESENT.users.get("admin"));
     expect(said).toContain("can log in again, with the passwords of the backup: gone");
-    expect(restore(AuthState.EMPTY, PRESENT, { usersFromBackup: true }).said).toContain(
-      "has no root user",
-    );
+  });
+
+  it("keep the present root if a login is required and the backup has none", () => {
+    const { users } = restore(AuthState.EMPTY, PRESENT, { usersFromBackup: true }).state;
+
+    expect(users.get("root")).toEqual(PRESENT.users.get("root"));
+    expect(users.has("added")).toBe(false);
+  });
+
+  it("do not include a tenant that was deleted, whose keys the plan names", () => {
+    const { state, said } = restore(SAVED, AuthState.EMPTY);
+
+    expect(state.users.has("blue")).toBe(false);
+    expect(said).toContain(`if they have moved to another cluster: ${BLUE}`);
   });
 
   it("lose their managed credentials if the member may have missed a revocation", () => {
