@@ -1,3 +1,5 @@
+import "./state-machine/rows/at-import.ts";
+
 export {
   ApplicationError,
   type ClientSession,

@@ -163,9 +163,18 @@ export class RaftNode {
   async query(
     ...args: Parameters<RaftNodeDependencies["stateMachine"]["query"]>
   ): Promise<Uint8Array> {
-    const { stateMachine } = this.#dependencies;
+    const { stateMachine, applyWatch } = this.#dependencies;
+    // Only the part before a query's first wait can hang the member.
+    const start = (): Promise<Uint8Array> => {
+      applyWatch?.queries?.begin();
+      try {
+        return stateMachine.query(...args);
+      } finally {
+        applyWatch?.queries?.end();
+      }
+    };
     if (this.#parts.queries === null) {
-      return await stateMachine.query(...args);
+      return await start();
     }
     const [, { signal }] = args;
     this.#checkRunning();
@@ -176,7 +185,7 @@ export class RaftNode {
       this.#leaveSoon(reader);
     }
     using _reader = reader;
-    return await stateMachine.query(...args);
+    return await start();
   }
 
   /** Lets the next batch begin once a reader's caller has run up to its first real wait. */

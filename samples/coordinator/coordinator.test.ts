@@ -7,7 +7,9 @@ const ANN = { group: "billing", consumer: "ann", topic: "orders" };
 const BOB = { ...ANN, consumer: "bob" };
 
 async function withTopic() {
-  const cluster = createTestCluster(coordinator);
+  const cluster = createTestCluster(coordinator, {
+    module: new URL("./coordinator.ts", import.meta.url),
+  });
   await cluster.client.createTopic({ topic: "orders", partitions: 4 });
   return cluster;
 }

@@ -1,7 +1,7 @@
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import type { HistoryHold, SharedHold } from "../model/history-holds.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
-import type { RowInspection } from "../state-machine/row-inspection.ts";
+import type { QueryLimits, RowInspection } from "../state-machine/row-inspection.ts";
 import type { StateMachine } from "../state-machine/types.ts";
 import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { NodeLeases } from "./lease/node-leases.ts";
@@ -49,6 +49,9 @@ export interface ApplicationPort {
       readonly failsFast?: boolean;
     },
   ): Uint8Array | Promise<Uint8Array>;
+  /** Returns the bytes that open a session, which from format version 18 on is the caller's. */
+  openSession(call: Parameters<ApplicationPort["stamp"]>[1]): Promise<Uint8Array>;
+  readonly queryLimits: Omit<QueryLimits, "roundMs">;
 }
 
 /** A Raft node that has been assigned a cluster id and a node id, with its state machine. */

@@ -1,3 +1,4 @@
+import type { QueryWatch } from "../state-machine/row-inspection.ts";
 import type { CommandRange } from "../utils/failed-command.ts";
 
 /**
@@ -13,6 +14,7 @@ export interface ApplyWatch {
   end(): void;
   /** Called instead of `end` with the error that stops the node. */
   failed(error: Error): void;
+  readonly queries?: QueryWatch;
 }
 
 /** Makes a failure name the exact command after a restart, and does nothing else. */

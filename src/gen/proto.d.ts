@@ -14101,6 +14101,12 @@ export namespace raft {
             /** MachineStatus writeDifferences. */
             writeDifferences: raft.v1.WriteDifference.$Properties[];
 
+            /** MachineStatus timeZone. */
+            timeZone: string;
+
+            /** MachineStatus locale. */
+            locale: string;
+
             /**
              * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
              * @param message MachineStatus message or plain object to encode
@@ -14145,6 +14151,12 @@ export namespace raft {
 
                 /** MachineStatus writeDifferences */
                 writeDifferences?: (raft.v1.WriteDifference.$Properties[]|null);
+
+                /** MachineStatus timeZone */
+                timeZone?: (string|null);
+
+                /** MachineStatus locale */
+                locale?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

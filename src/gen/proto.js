@@ -34691,6 +34691,8 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.Timers.$Properties|null} [timers] MachineStatus timers
              * @property {number|null} [clockSkewMs] MachineStatus clockSkewMs
              * @property {Array.<raft.v1.WriteDifference.$Properties>|null} [writeDifferences] MachineStatus writeDifferences
+             * @property {string|null} [timeZone] MachineStatus timeZone
+             * @property {string|null} [locale] MachineStatus locale
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -34780,6 +34782,22 @@ export const raft = $root.raft = (() => {
             MachineStatus.prototype.writeDifferences = $util.emptyArray;
 
             /**
+             * MachineStatus timeZone.
+             * @member {string} timeZone
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.timeZone = "";
+
+            /**
+             * MachineStatus locale.
+             * @member {string} locale
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.locale = "";
+
+            /**
              * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.MachineStatus
@@ -34810,6 +34828,10 @@ export const raft = $root.raft = (() => {
                 if (message.writeDifferences != null && message.writeDifferences.length)
                     for (let i = 0; i < message.writeDifferences.length; ++i)
                         $root.raft.v1.WriteDifference.encode(message.writeDifferences[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.timeZone != null && $Object.hasOwnProperty.call(message, "timeZone") && message.timeZone !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.timeZone);
+                if (message.locale != null && $Object.hasOwnProperty.call(message, "locale") && message.locale !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.locale);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -34911,6 +34933,24 @@ export const raft = $root.raft = (() => {
                             if (!(message.writeDifferences && message.writeDifferences.length))
                                 message.writeDifferences = [];
                             message.writeDifferences.push($root.raft.v1.WriteDifference.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.timeZone = value;
+                            else
+                                delete message.timeZone;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.locale = value;
+                            else
+                                delete message.locale;
                             continue;
                         }
                     }

@@ -632,6 +632,8 @@ export interface SpecFields {
     readonly "watch-progress-seconds"?: number;
     /** How many seconds your own state machine may take to apply commands before the member names them and exits. The default is 45, and 0 means no limit. */
     readonly "command-timeout-seconds"?: number;
+    /** How many seconds a query of your own state machine may run before it fails. The member does nothing else meanwhile. The default is 2, and 0 means no limit. */
+    readonly "query-timeout-seconds"?: number;
     /** How many seconds all members must have supported a new disk format before the cluster switches to it by itself. After the switch, you cannot downgrade to a release without that format. The default is 86400, which is one day. */
     readonly "new-formats-after-seconds"?: number;
     /** Whether each batch of log entries is written and synced in the main thread or in a worker thread. */

@@ -2392,6 +2392,11 @@ export const RESOURCE_SCHEMA = {
        "minimum": 0,
        "maximum": 86400
       },
+      "query-timeout-seconds": {
+       "type": "integer",
+       "minimum": 0,
+       "maximum": 86400
+      },
       "new-formats-after-seconds": {
        "type": "integer",
        "minimum": 0,

@@ -74,21 +74,32 @@ export function ownedPart(bytes: Buffer): Buffer {
 }
 
 /**
+ * Some clients drop a response whose headers have more than 8 KiB, and then never see its status.
+ */
+const STATUS_MESSAGE_BYTES_MAX = 4096;
+const CUT_MARK = "...";
+
+/**
  * Encodes a status message for the header `grpc-message`: `%` and everything outside printable
- * ASCII become %XX, one for each UTF-8 byte.
+ * ASCII become %XX, one for each UTF-8 byte. A long message is cut between two characters.
  */
 export function encodeStatusMessage(text: string): string {
-  if (/^[ -$&-~]*$/.test(text)) {
+  if (text.length <= STATUS_MESSAGE_BYTES_MAX && /^[ -$&-~]*$/.test(text)) {
     return text;
   }
   let encoded = "";
-  for (const byte of Buffer.from(text, "utf8")) {
+  let cutAt = 0;
+  for (const byte of Buffer.from(text.slice(0, STATUS_MESSAGE_BYTES_MAX + 1), "utf8")) {
+    const beginsCharacter = (byte & 0xc0) !== 0x80;
+    if (beginsCharacter && encoded.length + CUT_MARK.length <= STATUS_MESSAGE_BYTES_MAX) {
+      cutAt = encoded.length;
+    }
     const isPlain = byte >= 0x20 && byte <= 0x7e && byte !== 0x25;
     encoded += isPlain
       ? String.fromCharCode(byte)
       : `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
   }
-  return encoded;
+  return encoded.length > STATUS_MESSAGE_BYTES_MAX ? encoded.slice(0, cutAt) + CUT_MARK : encoded;
 }
 
 /** Reverses `encodeStatusMessage`; text with an invalid escape is returned as it is. */

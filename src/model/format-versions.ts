@@ -22,6 +22,7 @@
  * | 15 | closing, filling and opening keyspaces; revisions that are not consecutive |
  * | 16 | checkpoints of long leases |
  * | 17 | custom state machines: stamps with the time and the caller, timers, idempotency keys |
+ * | 18 | custom state machines: checks of values and sizes, sessions that have an owner |
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;
@@ -39,10 +40,11 @@ export const FORMAT_VERSION_COMPARES = 14;
 export const FORMAT_VERSION_KEYSPACES = 15;
 export const FORMAT_VERSION_CHECKPOINTS = 16;
 export const FORMAT_VERSION_STAMPS = 17;
+export const FORMAT_VERSION_CHECKS = 18;
 
 /** Returns true if only a cluster with the key-value store can use this format version. */
 export function isKvFormat(used: number): boolean {
-  return used >= FORMAT_VERSION_VALUE_FILES && used !== FORMAT_VERSION_STAMPS;
+  return used >= FORMAT_VERSION_VALUE_FILES && used < FORMAT_VERSION_STAMPS;
 }
 
 /**
@@ -56,5 +58,5 @@ export function formatVersionOfBackup(used: number): number {
 /** The format versions that this program supports, and reports to its peers and in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
-  max: FORMAT_VERSION_STAMPS,
+  max: FORMAT_VERSION_CHECKS,
 };

@@ -26,6 +26,11 @@ function isKeyBelow(rows: Chunk, position: number, key: Uint8Array): boolean {
   return row !== undefined && Buffer.compare(row.key, key) < 0;
 }
 
+export interface RowsEditor {
+  readonly rows: OrderedRows;
+  put(row: KeyValue): void;
+}
+
 /**
  * Immutable rows in key order. A write returns a new object that shares all chunks except the
  * changed one, so a view is simply a reference to an older object.
@@ -59,10 +64,24 @@ export class OrderedRows {
   written(writes: readonly KeyValueWrite[]): OrderedRows {
     const chunks = [...this.#chunks];
     for (const write of writes) {
-      const number = Math.min(findChunk(chunks, write.key), Math.max(chunks.length - 1, 0));
-      chunks.splice(number, 1, ...rewrite(chunks[number] ?? [], write));
+      // The caller of a put may reuse its key and value buffers afterwards, so copies are stored,
+      // as a disk would do.
+      const copy =
+        write.op === "put"
+          ? { key: new Uint8Array(write.key), value: new Uint8Array(write.value) }
+          : null;
+      replace(chunks, write.key, copy);
     }
     return new OrderedRows(chunks);
+  }
+
+  /**
+   * Returns a copy that `put` changes in place, which for many single writes takes far less time
+   * and memory than `written`. A row that is put must not be changed afterwards.
+   */
+  edit(): RowsEditor {
+    const chunks = [...this.#chunks];
+    return { rows: new OrderedRows(chunks), put: (row) => replace(chunks, row.key, row) };
   }
 
   scan({ start, end, reverse = false, limit, bytesMax }: ScanRange): readonly KeyValue[] {
@@ -125,25 +144,17 @@ function findChunk(chunks: readonly Chunk[], key: Uint8Array): number {
 }
 
 /**
- * Applies a write to a chunk (a small sorted array of rows) and returns the chunks that replace it:
- * none if it has become empty, two halves if it has become too large, and otherwise one.
+ * Replaces the row with this key, or deletes it if `row` is null. Its chunk is not changed but
+ * replaced: by none if it has become empty, by two halves if it is too large, and otherwise by one.
  */
-function rewrite(chunk: Chunk, write: KeyValueWrite): readonly Chunk[] {
-  const at = partition(chunk.length, (position) => isKeyBelow(chunk, position, write.key));
-  const row = chunk[at];
-  const found = row !== undefined && Buffer.compare(row.key, write.key) === 0;
-  const rows = [...chunk];
-  if (write.op === "delete") {
-    rows.splice(at, found ? 1 : 0);
-  } else {
-    // The caller of a put may reuse its key and value buffers afterwards, so copies are stored, as
-    // a disk would do.
-    const copy = { key: new Uint8Array(write.key), value: new Uint8Array(write.value) };
-    rows.splice(at, found ? 1 : 0, copy);
-  }
-  if (rows.length === 0) {
-    return [];
-  }
+function replace(chunks: Chunk[], key: Uint8Array, row: KeyValue | null): void {
+  const number = Math.min(findChunk(chunks, key), Math.max(chunks.length - 1, 0));
+  const rows = [...(chunks[number] ?? [])];
+  const at = partition(rows.length, (position) => isKeyBelow(rows, position, key));
+  const old = rows[at];
+  const found = old !== undefined && Buffer.compare(old.key, key) === 0;
+  rows.splice(at, found ? 1 : 0, ...(row === null ? [] : [row]));
   const half = rows.length >>> 1;
-  return rows.length > CHUNK_ROWS_MAX ? [rows.slice(0, half), rows.slice(half)] : [rows];
+  const parts = rows.length > CHUNK_ROWS_MAX ? [rows.slice(0, half), rows.slice(half)] : [rows];
+  chunks.splice(number, 1, ...(rows.length === 0 ? [] : parts));
 }

@@ -256,6 +256,7 @@ export class AssignedNode {
               formatUsed,
               knownBy: (nodeId) => transport.rulesVersionOf(nodeId),
               wallMs: () => observer.exchange.wallMs(),
+              queryWatch: dependencies.applyWatch?.queries,
               clock,
               logger,
             },

@@ -94,6 +94,8 @@ export interface NodeProcessOptions {
   readonly shutdownGraceMs: number;
   /** How long one call of a module's `apply` may take, or 0 for no limit. */
   readonly commandTimeoutSeconds: number;
+  /** How long a query of a state machine with rows may take, or 0 for no limit. */
+  readonly queryTimeoutSeconds: number;
   readonly logRetainEntries: number;
   readonly logRetainBytes: number;
   /** The limits beyond which the history of the key-value store is compacted automatically. */
@@ -220,6 +222,11 @@ const SPECS = {
     placeholder: "SECONDS",
     default: "45",
     help: "how long a module may take to apply commands before the node names them and exits; 0 for no limit",
+  },
+  "query-timeout-seconds": {
+    placeholder: "SECONDS",
+    default: "2",
+    help: "how long a query of a state machine with rows may run before it fails; 0 for no limit",
   },
   "auth-mode": {
     placeholder: "Off|Allow|Require",
@@ -486,6 +493,7 @@ function readOptions(reader: OptionReader, isEmbedded: boolean): NodeProcessOpti
       reader.text("request-timeout-ms", { required: false }) === null
         ? 5000 + 2 * electionTicks * tickMs
         : reader.integer("request-timeout-ms", { min: 10, max: 600_000 }),
+    queryTimeoutSeconds: reader.integer("query-timeout-seconds", { min: 0, max: 86_400 }),
     commandTimeoutSeconds: reader.integer("command-timeout-seconds", { min: 0, max: 86_400 }),
     shutdownGraceMs: reader.integer("shutdown-grace-ms", { min: 0, max: 3_600_000 }),
     logRetainEntries: reader.integer("log-retain-entries", { min: 1, max: 10_000_000 }),

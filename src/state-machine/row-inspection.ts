@@ -18,6 +18,29 @@ export interface DueTimer {
   readonly firing: Uint8Array;
 }
 
+export interface QueryAnswer {
+  readonly index: LogIndex;
+  readonly result: Uint8Array;
+}
+
+/** A single query, or the next run of a live one. */
+export type PendingQuery = (QueryOrigin & { readonly request: Uint8Array }) | LiveQuery;
+
+/** Lets another thread see a query that hangs where it cannot be interrupted. */
+export interface QueryWatch {
+  begin(): void;
+  name(name: string): void;
+  end(): void;
+}
+
+export interface QueryLimits {
+  /** How long one query may run, or 0 for no limit. */
+  readonly timeoutMs: number;
+  /** No further query is started once this much time has passed. */
+  readonly roundMs: number;
+  readonly watch?: QueryWatch | undefined;
+}
+
 /** A query that knows when its result may have changed. */
 export interface LiveQuery extends Disposable {
   /**
@@ -25,7 +48,7 @@ export interface LiveQuery extends Disposable {
    *
    * @throws StateMachineError REJECTED if the application refuses the query.
    */
-  run(): { readonly index: LogIndex; readonly result: Uint8Array };
+  run(): QueryAnswer;
 }
 
 /** What a row machine offers to the member that runs it, beyond the methods of any machine. */
@@ -52,4 +75,13 @@ export interface RowInspection {
   }): readonly { readonly key: string; readonly value: string }[];
   /** Creates a live query. After each `run`, `changed` is called at most once. */
   follow(request: Uint8Array, options: QueryOrigin & { readonly changed: () => void }): LiveQuery;
+  /**
+   * Runs as many of the first queries as fit into a round, which may be none. For each, it returns
+   * a function that gives the answer or throws like `LiveQuery.run`, to be called at once. The
+   * method is missing if a module has built its machine with an older copy of this package.
+   */
+  answerSome?(
+    queries: readonly PendingQuery[],
+    limits: QueryLimits,
+  ): readonly (() => QueryAnswer)[];
 }

@@ -9,6 +9,8 @@ export interface Stamp {
   readonly timeMs: number;
   /** The name of the authenticated caller, or null if the caller is anonymous. */
   readonly caller: string | null;
+  /** True from format version 18 on, which changes the effect of some commands. */
+  readonly hasChecks?: boolean;
 }
 
 /**
@@ -137,9 +139,9 @@ export interface RulesVersions {
   /**
    * Returns the command that switches the cluster to `version` of the state machine's code. A
    * member that does not know this version must not apply it, and throws a StateMachineError
-   * NEWER_FORMAT.
+   * NEWER_FORMAT. `stamp.hasChecks` is that of the entry that will carry the command.
    */
-  switchTo(version: number): Uint8Array;
+  switchTo(version: number, stamp?: Pick<Stamp, "hasChecks">): Uint8Array;
 }
 
 /**

@@ -3,11 +3,13 @@ import { type Calls, type StateMachineClient, typedClient } from "../client/type
 import type { RequestLimits } from "../client/types.ts";
 import type { StateMachineDefinition } from "../state-machine/definition/types.ts";
 import { StateMachineError } from "../state-machine/errors.ts";
+import { COMMAND_BYTES_DEFAULT } from "../state-machine/rows/checks.ts";
 import { decodeRowEntry, encodeSwitch } from "../state-machine/rows/row-entry.ts";
 import type { CommandResult } from "../state-machine/types.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
+import { loadAfresh } from "./fresh-module.ts";
 import { TwinMachines } from "./twin-machines.ts";
 
 const START_MS: number = Date.UTC(2030, 0, 1);
@@ -19,6 +21,11 @@ export interface TestClusterOptions {
   readonly now?: number;
   /** The version that is in force until `upgrade`. The default is that of the definition. */
   readonly version?: number;
+  /**
+   * The URL or the absolute path of the module that exports the definition. The second copy is then
+   * loaded from it again and again, which reveals state that is kept in a variable.
+   */
+  readonly module?: URL | string;
 }
 
 /** A state machine in memory, with a clock that moves only when the test says so. */
@@ -47,14 +54,14 @@ export function createTestCluster<Definition extends StateMachineDefinition>(
 class MemoryCluster<Definition extends StateMachineDefinition> implements TestCluster<Definition> {
   readonly client: StateMachineClient<Definition>;
   readonly #twins: TwinMachines;
-  readonly #version: number;
+  readonly #upgrade: Uint8Array;
   #now: number;
   #queue: Promise<unknown>;
   /** The last error of the application's code that a real member would only write to its log. */
   #logged: unknown;
 
   constructor(definition: Definition, options: TestClusterOptions) {
-    const { now = START_MS, version = definition.version } = options;
+    const { now = START_MS, version = definition.version, module } = options;
     checkInteger("now", now, { min: 0, max: Number.MAX_SAFE_INTEGER });
     checkInteger("version", version, { min: 1, max: definition.version });
     const logger: Logger = {
@@ -63,10 +70,14 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
         this.#logged = fields?.["err"];
       },
     };
-    this.#twins = new TwinMachines(definition, { logger });
-    this.#version = definition.version;
+    const { commandBytesMax = COMMAND_BYTES_DEFAULT } = definition;
+    this.#twins = new TwinMachines(definition, {
+      logger,
+      loadAfresh: module === undefined ? undefined : () => loadAfresh(module),
+    });
+    this.#upgrade = encodeSwitch(definition.version, commandBytesMax);
     this.#now = now;
-    this.#queue = this.#twins.apply(encodeSwitch(version), { timeMs: now, caller: null });
+    this.#queue = this.#apply(encodeSwitch(version, commandBytesMax), null);
     this.client = typedClient(this.#callsOf(null));
   }
 
@@ -99,7 +110,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
   }
 
   async upgrade(): Promise<void> {
-    await this.#serially(() => this.#apply(encodeSwitch(this.#version), null));
+    await this.#serially(() => this.#apply(this.#upgrade, null));
   }
 
   rows(prefix = ""): Record<string, unknown> {
@@ -129,7 +140,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
 
   #apply(data: Uint8Array, caller: string | null): Promise<CommandResult> {
     this.#logged = undefined;
-    return this.#twins.apply(data, { timeMs: this.#now, caller });
+    return this.#twins.apply(data, { timeMs: this.#now, caller, hasChecks: true });
   }
 
   #serially<T>(work: () => Promise<T>): Promise<T> {

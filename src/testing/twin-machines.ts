@@ -11,6 +11,9 @@ import { crc32 } from "../utils/crc32.ts";
 import type { Logger } from "../utils/logger.ts";
 
 const CHARACTERS_SHOWN = 300;
+/** A module cannot be unloaded, so after this many commands it is loaded less and less often. */
+const ALWAYS_FRESH = 100;
+const FRESH_GROWTH = 1.05;
 
 /** A command had different effects on two copies of a state machine. Members would then differ. */
 export class NondeterminismError extends Error {
@@ -27,17 +30,25 @@ export class TwinMachines {
   /** The copy that answers queries. */
   readonly machine: StateMachine;
   readonly rows: RowInspection;
-  readonly #copies: readonly Copy[];
+  readonly #logger: Logger;
+  readonly #loadAfresh: (() => Promise<StampedRowRules>) | undefined;
+  #copies: readonly [Copy, Copy];
   #index = 0;
+  #nextFreshIndex = 0;
 
-  constructor(rules: StampedRowRules, { logger }: { readonly logger: Logger }) {
-    const create = (): Copy => {
-      const store = new MemoryStateStore();
-      return { store, machine: rowStateMachine(rules)({}, { store, logger }) };
-    };
-    const first = create();
+  /** With `loadAfresh`, the second copy behaves like a member that restarts between commands. */
+  constructor(
+    rules: StampedRowRules,
+    dependencies: {
+      readonly logger: Logger;
+      readonly loadAfresh?: (() => Promise<StampedRowRules>) | undefined;
+    },
+  ) {
+    this.#logger = dependencies.logger;
+    this.#loadAfresh = dependencies.loadAfresh;
+    const first = this.#start(rules, new MemoryStateStore());
     assert(first.machine.rowInspection !== undefined, "a row machine can be inspected");
-    this.#copies = [first, create()];
+    this.#copies = [first, this.#start(rules, new MemoryStateStore())];
     this.machine = first.machine;
     this.rows = first.machine.rowInspection;
   }
@@ -50,6 +61,12 @@ export class TwinMachines {
   async apply(data: Uint8Array, stamp: Stamp): Promise<CommandResult> {
     this.#index += 1;
     const index = this.#index;
+    // The first entry only sets the version, and nobody waits for it who could get an error.
+    if (this.#loadAfresh !== undefined && index > 1 && index >= this.#nextFreshIndex) {
+      const [first, { store }] = this.#copies;
+      this.#copies = [first, this.#start(await this.#loadAfresh(), store)];
+      this.#nextFreshIndex = index < ALWAYS_FRESH ? 0 : index * FRESH_GROWTH;
+    }
     const runs = [];
     for (const copy of this.#copies) {
       const batch = new MemoryStateBatch();
@@ -74,6 +91,10 @@ export class TwinMachines {
       machine.applied(index);
     }
     return one.result;
+  }
+
+  #start(rules: StampedRowRules, store: MemoryStateStore): Copy {
+    return { store, machine: rowStateMachine(rules)({}, { store, logger: this.#logger }) };
   }
 }
 

@@ -1172,6 +1172,11 @@ spec:
                       type: integer
                       minimum: 0
                       maximum: 86400
+                    query-timeout-seconds:
+                      description: How many seconds a query of your own state machine may run before it fails. The member does nothing else meanwhile. The default is 2, and 0 means no limit.
+                      type: integer
+                      minimum: 0
+                      maximum: 86400
                     new-formats-after-seconds:
                       description: How many seconds all members must have supported a new disk format before the cluster switches to it by itself. After the switch, you cannot downgrade to a release without that format. The default is 86400, which is one day.
                       type: integer

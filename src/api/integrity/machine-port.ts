@@ -30,6 +30,8 @@ export interface MachineStatus {
   readonly knownRulesVersion: number;
   readonly codeHash: string;
   readonly isEmbedded: boolean;
+  readonly timeZone: string;
+  readonly locale: string;
   readonly timers: { readonly pending: number; readonly failed: number } | null;
   readonly clockSkewMs: number;
   readonly writeDifferences: readonly WriteDifference[];

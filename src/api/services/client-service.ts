@@ -22,7 +22,7 @@ import {
 } from "../../state-machine/sessions/session-envelope.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
 import { nameOfCaller } from "../../model/caller.ts";
-import type { Clock } from "../../utils/clock.ts";
+import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { checkAnonymousAccess, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
@@ -35,6 +35,7 @@ import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts
 import { LiveQueryStreams } from "./live-query-streams.ts";
 import { locateMembers } from "./member-list.ts";
 import { ProposalStream } from "./proposal-stream.ts";
+import { RowQueries } from "./row-queries.ts";
 import { checkRawCommand } from "./raw-command.ts";
 import { checkOpen } from "../keyspaces/closed-calls.ts";
 
@@ -51,8 +52,10 @@ export interface ClientServiceDependencies {
    * machine.
    */
   readonly queryBudget: { readonly budget: FairBudget; readonly readBytesMax: number } | null;
-  /** The memory budget for results of live queries that their clients have not read yet. */
+  /** The memory budget for results of a row machine that their clients have not read yet. */
   readonly liveBudget?: FairBudget;
+  /** Calls the function once pending input has been handled. The default is a timer of `clock`. */
+  readonly later?: (callback: () => void) => void;
 }
 
 export const registration: ServiceRegistration = {
@@ -66,6 +69,7 @@ export const registration: ServiceRegistration = {
         ? { budget: environment.rangeBudget, readBytesMax: environment.rangeReadBytesMax }
         : null,
       liveBudget: environment.rangeBudget,
+      later: (callback) => void yieldToIo().then(callback),
     }),
 };
 
@@ -78,6 +82,7 @@ export function createClientService(
   dependencies: ClientServiceDependencies,
 ): RpcService {
   const live = new LiveQueryStreams(options, dependencies);
+  const ofQueries = { ...dependencies, rowQueries: new RowQueries(dependencies) };
   return {
     name: CLIENT.name,
     toStatus: toRaftStatus,
@@ -95,7 +100,7 @@ export function createClientService(
       ),
       unaryMethod(
         CLIENT.Query,
-        async (request, context) => await query(request, context, dependencies),
+        async (request, context) => await query(request, context, ofQueries),
       ),
       streamMethod({ ...CLIENT.LiveQuery, mayPause: true }, async function* (requests, context) {
         yield* live.serve((await onlyRequest("LiveQuery", requests)).data, context);
@@ -111,12 +116,14 @@ export function createClientService(
  * session.
  */
 async function openSession(
-  { deadlineMs, peer }: ProposalCall,
+  { deadlineMs, peer, caller }: ProposalCall,
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.OpenSessionResponse.$Shape> {
-  const { node, stateMachine } = access.running();
+  const { node, stateMachine, application } = access.running();
   checkSessionsKept(stateMachine);
-  const outcome = await node.propose(encodeOpenSession(), { deadlineMs, client: peer });
+  const call = { deadlineMs, caller: nameOfCaller(caller), failsFast: true };
+  const data = (await application?.openSession(call)) ?? encodeOpenSession();
+  const outcome = await node.propose(data, { deadlineMs, client: peer });
   return { clientId: decodeOpenResult(appliedResult(outcome)) };
 }
 
@@ -281,11 +288,12 @@ function appliedResult({ result }: ProposalResult): Uint8Array {
 async function query(
   request: raft.v1.QueryRequest,
   context: RpcContext,
-  { access, clock, queryBudget }: ClientServiceDependencies,
+  dependencies: ClientServiceDependencies & { readonly rowQueries: RowQueries },
 ): Promise<raft.v1.QueryResponse.$Shape> {
+  const { access, clock, queryBudget, rowQueries } = dependencies;
   const limit = new ClientLimit(context, { clock });
   try {
-    const { node, stateMachine, kv } = access.running();
+    const { node, stateMachine, kv, application } = access.running();
     context.trace?.enter("consensus");
     const index = request.serializable
       ? stateMachine.appliedIndex()
@@ -300,6 +308,9 @@ async function query(
       checkAnonymousAccess(() => decodeKvQuery(request.data), context, kv);
     }
     context.trace?.enter("reading");
+    if (application?.rows?.answerSome !== undefined) {
+      return { index, result: await rowQueries.answer(request.data, { context, limit }) };
+    }
     const result = await node.query(
       request.data,
       kv === null ? { signal: limit.signal, caller: nameOfCaller(context.caller) } : limit,

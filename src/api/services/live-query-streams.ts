@@ -1,8 +1,6 @@
 import { createHash } from "node:crypto";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
-import { FairQueue } from "../../fairness/fair-queue.ts";
 import type { Hold } from "../../fairness/holds.ts";
-import type { Party } from "../../fairness/party.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
@@ -15,15 +13,12 @@ import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { PolledStreams } from "../polled-streams.ts";
 import { checkServedState } from "../served-state.ts";
+import { QueryRounds } from "./query-rounds.ts";
 
 /** The most live queries of one member. */
 export const LIVE_QUERIES_MAX = 50_000;
 /** A live query keeps its request in memory for as long as it runs. */
 const REQUEST_BYTES_MAX = 16 * 1024;
-/** How long queries may run before the member attends to its sockets and its log again. */
-const SLICE_MS = 2;
-/** The same limit as a number of queries, because sending their results takes time too. */
-const SLICE_QUERIES = 64;
 const LOOK_INTERVAL_MS = 250;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
@@ -50,14 +45,15 @@ export class LiveQueryStreams {
   readonly #options: { readonly requestTimeoutMs: number };
   readonly #dependencies: LiveQueryDependencies;
   readonly #open: PolledStreams<Stream>;
-  readonly #runs = new FairQueue<() => void>();
-  #isRunning = false;
+  readonly #rounds: QueryRounds;
   #leaderSeenMs = 0;
 
   constructor(options: { readonly requestTimeoutMs: number }, dependencies: LiveQueryDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#open = new PolledStreams(LOOK_INTERVAL_MS, dependencies.clock, () => this.#look());
+    const { access, clock } = dependencies;
+    this.#rounds = new QueryRounds({ access, later: (round) => void clock.after(0, round) });
   }
 
   async *serve(
@@ -140,16 +136,17 @@ export class LiveQueryStreams {
     return { [Symbol.dispose]: () => this.#open.delete(stream) };
   }
 
-  /** Runs the query once it has a permit, and there is memory for results. */
+  /** Runs the query once it is its turn, and there is memory for results. */
   async #run(query: LiveQuery, context: RpcContext): Promise<Answer> {
     const { liveBudget } = this.#dependencies;
     for (;;) {
-      const answer = await this.#withPermit(context.party, () => {
-        if (liveBudget !== undefined && liveBudget.roomFor(context.party) < 1) {
-          return null;
-        }
-        const { index, result } = query.run();
-        return { index, result, hold: liveBudget?.hold(context.party, result.byteLength) ?? null };
+      const { party, signal } = context;
+      const answer = await this.#rounds.run({
+        query,
+        party,
+        signal,
+        roomIn: liveBudget,
+        take: (ran) => ({ ...ran, hold: liveBudget?.hold(party, ran.result.byteLength) ?? null }),
       });
       if (answer !== null) {
         return answer;
@@ -178,36 +175,6 @@ export class LiveQueryStreams {
         hold.release();
       },
     };
-  }
-
-  /** One command can change the results of all queries, which must not stop the member. */
-  #withPermit<T>(party: Party, run: () => T): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.#runs.push(party, () => {
-        try {
-          resolve(run());
-        } catch (error) {
-          reject(error);
-        }
-      });
-      this.#scheduleRuns();
-    });
-  }
-
-  #scheduleRuns(): void {
-    if (this.#isRunning || this.#runs.size === 0) {
-      return;
-    }
-    const { clock } = this.#dependencies;
-    this.#isRunning = true;
-    clock.after(0, () => {
-      const endMs = clock.now() + SLICE_MS;
-      for (let count = 0; count < SLICE_QUERIES && clock.now() < endMs; count += 1) {
-        this.#runs.shift()?.();
-      }
-      this.#isRunning = false;
-      this.#scheduleRuns();
-    });
   }
 
   /** A member that is cut off learns of no changes, so its clients must go to another. */

@@ -7,6 +7,9 @@ export interface NodeMachine {
   readonly knownRulesVersion: number | null;
   readonly codeHash: string;
   readonly isEmbedded: boolean;
+  /** These are missing before release 0.6.0. */
+  readonly timeZone?: string;
+  readonly locale?: string;
   /** It is null unless the state machine keeps its state in rows. */
   readonly timers: { readonly pending: number; readonly failed: number } | null;
   readonly clockSkewMs: number;
@@ -27,13 +30,14 @@ export function machineFrom({ machine }: raft.v1.StatusResponse): {
   if (machine === null || machine === undefined) {
     return {};
   }
-  const { timers } = machine;
+  const { timers, timeZone, locale } = machine;
   return {
     machine: {
       rulesVersion: machine.rulesVersion || null,
       knownRulesVersion: machine.knownRulesVersion || null,
       codeHash: machine.codeHash ?? "",
       isEmbedded: machine.isEmbedded ?? false,
+      ...(timeZone && locale && { timeZone, locale }),
       timers: timers ? { pending: timers.pending ?? 0, failed: timers.failed ?? 0 } : null,
       clockSkewMs: machine.clockSkewMs ?? 0,
       writeDifferences: (machine.writeDifferences ?? []).map(({ nodeId, index, isFirst }) => ({

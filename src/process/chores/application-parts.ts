@@ -1,11 +1,15 @@
-import { FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
 import type { RaftNode } from "../../node.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { FormatSwitch } from "./format-switch.ts";
 import { RulesSwitch } from "./rules-switch.ts";
 import { TimerFiring } from "./timer-firing.ts";
-import { Application, type ApplicationDependencies } from "../hosting/application.ts";
+import {
+  Application,
+  type ApplicationDependencies,
+  type ApplicationOptions,
+} from "../hosting/application.ts";
 
 export interface ApplicationParts {
   readonly application: Application;
@@ -14,7 +18,7 @@ export interface ApplicationParts {
 
 /** Creates what a member needs beside a custom state machine, and starts its periodic work. */
 export function createApplicationParts(
-  options: { readonly keepsOwnStore: boolean; readonly newFormatsAfterMs: number },
+  options: ApplicationOptions & { readonly newFormatsAfterMs: number },
   dependencies: ApplicationDependencies & {
     readonly node: Pick<RaftNode, "isLeader" | "useFormat">;
     readonly clock: Clock;
@@ -23,18 +27,19 @@ export function createApplicationParts(
 ): ApplicationParts {
   const { rules, rows } = dependencies;
   const application = new Application(options, dependencies);
-  const wrap = (command: Uint8Array): Uint8Array | null => application.stampSwitch(command);
-  const format = { version: FORMAT_VERSION_STAMPS, delayMs: options.newFormatsAfterMs };
-  return {
-    application,
-    chores: [
-      ...(rules === null ? [] : [new RulesSwitch({ ...dependencies, rules, wrap })]),
-      ...(rows === null
-        ? []
-        : [
-            new FormatSwitch(format, dependencies),
-            new TimerFiring({ ...dependencies, application }),
-          ]),
-    ],
-  };
+  const switchTo = (version: number): FormatSwitch =>
+    new FormatSwitch({ version, delayMs: options.newFormatsAfterMs }, dependencies);
+  const chores: Disposable[] = [];
+  if (rules !== null) {
+    const encode = (version: number): Uint8Array | null => application.encodeSwitch(rules, version);
+    chores.push(new RulesSwitch({ ...dependencies, rules, encode }));
+  }
+  if (rows !== null) {
+    chores.push(switchTo(FORMAT_VERSION_STAMPS), new TimerFiring({ ...dependencies, application }));
+  }
+  // Every machine that has sessions needs this version, which gives them owners.
+  if (!options.keepsOwnStore) {
+    chores.push(switchTo(FORMAT_VERSION_CHECKS));
+  }
+  return { application, chores };
 }

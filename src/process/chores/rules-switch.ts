@@ -15,8 +15,8 @@ export interface RulesSwitchDependencies {
    * the peer is not connected.
    */
   readonly knownBy: (nodeId: NodeId) => number | null;
-  /** Returns the bytes to propose for the command that switches the rules, or null to wait. */
-  readonly wrap?: (command: Uint8Array) => Uint8Array | null;
+  /** Returns the bytes to propose for the switch to a version, or null to wait. */
+  readonly encode?: (version: number) => Uint8Array | null;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -59,9 +59,9 @@ export class RulesSwitch implements Disposable {
   }
 
   async #switch(call: { readonly deadlineMs: number }): Promise<void> {
-    const { node, rules, logger, wrap = (command) => command } = this.#dependencies;
+    const { node, rules, logger, encode = (next) => rules.switchTo(next) } = this.#dependencies;
     const version = this.#knownByAll();
-    const proposal = version > rules.used() ? wrap(rules.switchTo(version)) : null;
+    const proposal = version > rules.used() ? encode(version) : null;
     if (proposal !== null) {
       await node.propose(proposal, call);
       logger.info("all members use a new version of the state machine's rules", { version });

@@ -13,7 +13,10 @@ const ROUND_TIMEOUT_MS = 10_000;
 
 export interface TimerFiringDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
-  readonly application: Pick<Application, "rows" | "nowMs" | "needsBeginning" | "begin">;
+  readonly application: Pick<
+    Application,
+    "rows" | "nowMs" | "needsBeginning" | "begin" | "hasChecks"
+  >;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -59,10 +62,9 @@ export class TimerFiring implements Disposable {
       }
       const due = application.rows?.dueTimers({ nowMs, limit: IN_FLIGHT_MAX }) ?? [];
       const call = { deadlineMs: clock.now() + ROUND_TIMEOUT_MS, client: "timers" };
+      const stamp = { timeMs: nowMs, caller: null, hasChecks: application.hasChecks() };
       const outcomes = await Promise.allSettled(
-        due.map(({ firing }) =>
-          node.propose(encodeStamped({ timeMs: nowMs, caller: null }, firing), call),
-        ),
+        due.map(({ firing }) => node.propose(encodeStamped(stamp, firing), call)),
       );
       const failed = outcomes.find((outcome) => outcome.status === "rejected");
       if (failed !== undefined) {

@@ -1,13 +1,14 @@
 import type { ApplicationPort } from "../../api/node-access.ts";
 import { RaftError } from "../../core/errors.ts";
 import { INITIAL_SNAPSHOT_INDEX } from "../../core/members/initial-cluster-state.ts";
-import { FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
 import type { RaftNode, RequestOptions } from "../../node.ts";
 import type { NodeId } from "../../raft/index.ts";
-import type { RowInspection } from "../../state-machine/row-inspection.ts";
-import { encodeStamped } from "../../state-machine/sessions/session-envelope.ts";
+import type { QueryWatch, RowInspection } from "../../state-machine/row-inspection.ts";
+import { encodeOpenSession, encodeStamped } from "../../state-machine/sessions/session-envelope.ts";
 import type { RulesVersions } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { mayBeDebugged } from "../../utils/debugging.ts";
 
 /** How long one attempt to prepare the cluster for stamps may take. */
 const PREPARE_MS_MAX = 10_000;
@@ -34,6 +35,15 @@ export interface ApplicationDependencies {
    */
   readonly wallMs: () => number | Promise<unknown>;
   readonly clock: Pick<Clock, "now" | "after">;
+  /** Returns a number in [0, 1) for the id of a session. */
+  readonly random?: () => number;
+  readonly queryWatch?: QueryWatch | undefined;
+}
+
+export interface ApplicationOptions {
+  readonly keepsOwnStore: boolean;
+  /** How long a query of a row machine may run. There is no limit if this is 0 or missing. */
+  readonly queryTimeoutSeconds?: number;
 }
 
 type StampedCall = Parameters<ApplicationPort["stamp"]>[1];
@@ -41,7 +51,10 @@ type StampedCall = Parameters<ApplicationPort["stamp"]>[1];
 /** Stamps the commands of a custom state machine with the time and the caller. */
 export class Application implements ApplicationPort {
   readonly rows: RowInspection | null;
+  readonly queryLimits: ApplicationPort["queryLimits"];
   readonly #canBeStamped: boolean;
+  /** Unlike `#isFounder`, this stays true if another member was late. */
+  readonly #hasFounded: boolean;
   readonly #dependencies: ApplicationDependencies;
   /** The latest time that was seen in the state, and when that was on the monotonic clock. */
   #seen = { timeMs: 0, atMs: 0 };
@@ -53,7 +66,7 @@ export class Application implements ApplicationPort {
   #isFounder: boolean;
 
   /** This must be called before the node runs, while the log of a new cluster is still empty. */
-  constructor(options: { readonly keepsOwnStore: boolean }, dependencies: ApplicationDependencies) {
+  constructor(options: ApplicationOptions, dependencies: ApplicationDependencies) {
     // The session layer takes the stamps off, and a machine with its own store does not have one.
     this.#canBeStamped = !options.keepsOwnStore;
     this.#dependencies = dependencies;
@@ -63,6 +76,9 @@ export class Application implements ApplicationPort {
       this.rows !== null &&
       lastIndex === INITIAL_SNAPSHOT_INDEX &&
       confState.voters.includes(nodeId);
+    this.#hasFounded = this.#isFounder;
+    const timeoutMs = mayBeDebugged() ? 0 : 1000 * (options.queryTimeoutSeconds ?? 0);
+    this.queryLimits = { timeoutMs, watch: dependencies.queryWatch };
   }
 
   stamp(proposal: Uint8Array, call: StampedCall): Uint8Array | Promise<Uint8Array> {
@@ -73,7 +89,18 @@ export class Application implements ApplicationPort {
     const timeMs = this.#preparing === null && this.#hasBegun() ? this.nowMs() : null;
     return timeMs === null
       ? this.#whenPrepared(call).then(() => this.stamp(proposal, call))
-      : encodeStamped({ timeMs, caller: call.caller }, proposal);
+      : encodeStamped({ timeMs, caller: call.caller, hasChecks: this.hasChecks() }, proposal);
+  }
+
+  async openSession(call: StampedCall): Promise<Uint8Array> {
+    // A new cluster chooses its format with its first entry, and a session must not come before it.
+    while (this.#hasFounded && !this.#hasBegun() && this.#usesStamps(call.caller)) {
+      await this.#whenPrepared(call);
+    }
+    const { random = Math.random } = this.#dependencies;
+    return this.#canBeStamped && this.hasChecks()
+      ? await this.stamp(encodeOpenSession(Math.floor(random() * 2 ** 52)), call)
+      : encodeOpenSession();
   }
 
   /**
@@ -81,11 +108,16 @@ export class Application implements ApplicationPort {
    * one, so that the new version of a module can rely on them from its first command. Returns null
    * while this member does not know the time.
    */
-  stampSwitch(command: Uint8Array): Uint8Array | null {
+  encodeSwitch(rules: RulesVersions, version: number): Uint8Array | null {
     const { knownByAll } = this.#dependencies.node.status().formats;
     return this.rows !== null && knownByAll >= FORMAT_VERSION_STAMPS
-      ? this.#stampOwn(command)
-      : command;
+      ? this.#stampSwitch(rules, { version, hasChecks: this.hasChecks() })
+      : rules.switchTo(version);
+  }
+
+  /** Returns true if new stamps are those of format version 18. */
+  hasChecks(): boolean {
+    return this.#dependencies.formatUsed() >= FORMAT_VERSION_CHECKS;
   }
 
   /** Returns the cluster's time, or null while this member does not know it yet. */
@@ -127,14 +159,15 @@ export class Application implements ApplicationPort {
     if (this.#hasBegun() || !this.#usesStamps(call.caller ?? null)) {
       return;
     }
-    const { nodeId, memberBook } = node.status();
+    const { nodeId, memberBook, formats } = node.status();
     // A new cluster does not wait for a member that is down, because all began with one module.
     const absent = this.rows?.isEmpty() === true ? rules.known : 0;
     const known = memberBook.members.map((member) =>
       member.nodeId === nodeId ? rules.known : (knownBy(member.nodeId) ?? absent),
     );
-    const command = rules.switchTo(Math.max(rules.used(), Math.min(rules.known, ...known)));
-    const stamped = this.#stampOwn(command);
+    const version = Math.max(rules.used(), Math.min(rules.known, ...known));
+    const isNew = this.#hasFounded && formats.knownByAll >= FORMAT_VERSION_CHECKS;
+    const stamped = this.#stampSwitch(rules, { version, hasChecks: isNew || this.hasChecks() });
     if (stamped !== null) {
       await node.propose(stamped, call);
     }
@@ -144,9 +177,13 @@ export class Application implements ApplicationPort {
    * The cluster's first stamp needs the true time, because commands without a stamp may still be on
    * their way from other members, and they get the time of the last stamp.
    */
-  #stampOwn(command: Uint8Array): Uint8Array | null {
+  #stampSwitch(
+    rules: RulesVersions,
+    { version, hasChecks }: { readonly version: number; readonly hasChecks: boolean },
+  ): Uint8Array | null {
     const timeMs = this.nowMs();
-    return timeMs === null ? null : encodeStamped({ timeMs, caller: null }, command);
+    const stamp = timeMs === null ? null : { timeMs, caller: null, hasChecks };
+    return stamp && encodeStamped(stamp, rules.switchTo(version, stamp));
   }
 
   async #allSupportStamps(): Promise<boolean> {

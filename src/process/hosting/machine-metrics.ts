@@ -65,6 +65,19 @@ export function registerMachineMetrics(
       }
     },
   });
+  const region: Gauge<"time_zone" | "locale"> = new Gauge({
+    name: "raft_rules_region_info",
+    help: "Always 1. The labels are the time zone and the locale that a custom state machine runs with",
+    labelNames: ["time_zone", "locale"],
+    registers,
+    collect: () => {
+      const machine = status();
+      region.reset();
+      if (machine !== null) {
+        region.set({ time_zone: machine.timeZone, locale: machine.locale }, 1);
+      }
+    },
+  });
   const differing: Gauge<"peer" | "first"> = new Gauge({
     name: "raft_writes_differ_index",
     help: "Log index at which a custom state machine's writes differ from a peer's; missing while they are equal. The label first is false if an earlier entry may be the cause",

@@ -22,7 +22,7 @@ interface Identity {
   readonly clusterId: string;
 }
 
-type Code = Pick<MachineStatus, "codeHash" | "isEmbedded">;
+type Code = Pick<MachineStatus, "codeHash" | "isEmbedded" | "timeZone" | "locale">;
 
 interface ObserverDependencies extends RemoteExchangeDependencies {
   readonly stateMachine: Pick<StateMachine, "appliedIndex">;
@@ -42,7 +42,14 @@ export async function createObserver(
   if (choice.kind === "kv") {
     return null;
   }
-  const code = { codeHash: await codeHashOf(choice), isEmbedded: choice.kind === "function" };
+  // Node.js reports no time zone if TZ names one that it does not know, and then uses UTC.
+  const { timeZone, locale } = new Intl.DateTimeFormat().resolvedOptions();
+  const code = {
+    codeHash: await codeHashOf(choice),
+    isEmbedded: choice.kind === "function",
+    timeZone: timeZone || "UTC",
+    locale,
+  };
   // The key-value store does not need the gRPC client. Here it is loaded before the node runs,
   // because the first command waits for the exchange and must not spend its timeout on that.
   const { RemoteExchange } = await import("../../api/integrity/remote-exchange.ts");

@@ -1,4 +1,5 @@
 import { pathToFileURL } from "node:url";
+import { installLastingGlobals } from "../../state-machine/rows/lasting-globals.ts";
 import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../../state-machine/rows/types.ts";
 import type {
@@ -8,6 +9,7 @@ import type {
   StateStore,
 } from "../../state-machine/types.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { valueAt } from "../../utils/json.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 
@@ -81,7 +83,9 @@ export async function importStateMachine({
         name: path,
       });
   }
-  const rules = [module, Reflect.get(module, "default")].find(isRowRules);
+  // The default export of a module that was compiled to CommonJS is wrapped twice.
+  const exported: unknown = Reflect.get(module, "default");
+  const rules = [module, exported, valueAt(exported, "default")].find(isRowRules);
   if (rules === undefined) {
     throw new ConfigurationError(
       `the state machine ${path} must export two functions, apply and query, or one, createStateMachine, or the result of defineStateMachine as its default; found ${listExports(module)}`,
@@ -130,6 +134,7 @@ export async function createStateMachine(
 }
 
 async function importModule(path: string): Promise<object> {
+  installLastingGlobals();
   try {
     const imported: unknown = await import(pathToFileURL(path).href);
     return typeof imported === "object" && imported !== null ? imported : {};
@@ -184,6 +189,7 @@ function complete(machine: object, store: StateStore): StateMachine {
       Object.defineProperty(machine, name, { value: method });
     }
   }
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- each method was checked or added
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- each method was checked or
+  // added
   return machine as StateMachine;
 }

@@ -1,6 +1,6 @@
 import { initialClusterState } from "../../node.ts";
 import type { IdentityAssignment } from "../../storage/types.ts";
-import { FORMAT_VERSION_STAMPS, FORMAT_VERSION_VALUE_FILES } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_VALUE_FILES } from "../../model/format-versions.ts";
 import type { IdentityRequest } from "../../api/identity-request.ts";
 import type { StateMachineChoice } from "../options.ts";
 
@@ -15,6 +15,6 @@ export function newClusterState(
   const { nodeId, peerAddress: address, storeId } = member;
   const initial = initialClusterState({ nodeId, address, storeId });
   const formatVersion =
-    stateMachine.kind === "kv" ? FORMAT_VERSION_VALUE_FILES : FORMAT_VERSION_STAMPS;
+    stateMachine.kind === "kv" ? FORMAT_VERSION_VALUE_FILES : FORMAT_VERSION_CHECKS;
   return { ...initial, memberBook: { ...initial.memberBook, formatVersion } };
 }

@@ -63,7 +63,7 @@ export async function recoverVolume(
     const { nodeId, clusterId } = identity;
     const { members, formatVersion = FORMAT_VERSIONS.min } = storage.memberBook();
     const isKv = isKvFormat(formatVersion);
-    const other = formatVersion === FORMAT_VERSION_STAMPS ? "none" : "unknown";
+    const other = formatVersion >= FORMAT_VERSION_STAMPS ? "none" : "unknown";
     const keys = isKv ? (mayBeClosed(storage) ? "closed" : "open") : other;
     const chosen = await decide({
       clusterId,

@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
 import type { ApplyWatch } from "../../core/apply-watch.ts";
+import type { QueryWatch } from "../../state-machine/row-inspection.ts";
 import type { Storage } from "../../storage/types.ts";
 import {
   type CommandRange,
@@ -8,6 +9,7 @@ import {
   FAILED_COMMAND_ADVICE,
   readCommandNote,
 } from "../../utils/failed-command.ts";
+import { mayBeDebugged } from "../../utils/debugging.ts";
 import { finishLogs } from "../../utils/log-output.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { failedOutcome } from "../process-outcome.ts";
@@ -37,6 +39,7 @@ export interface CommandWatchDependencies {
 export class CommandWatch implements ApplyWatch {
   readonly #logger: Logger;
   readonly #memory = new WatchdogMemory();
+  readonly queries: QueryWatch = this.#memory.queries;
   readonly #note: LastNote;
   /** The index of the last command that the previous run has blamed, until it is applied. */
   #blamed: number | null = null;
@@ -55,9 +58,7 @@ export class CommandWatch implements ApplyWatch {
     if (note !== null) {
       this.#reportPrevious(note, dependencies);
     }
-    // A command that waits at a debugger's breakpoint does not hang.
-    const flags = [...process.execArgv, process.env["NODE_OPTIONS"]].join(" ");
-    if (timeoutSeconds > 0 && !flags.includes("--inspect")) {
+    if (timeoutSeconds > 0 && !mayBeDebugged()) {
       this.#startWatchdog({ memory: this.#memory.buffer, dataDir, timeoutSeconds });
     }
   }

@@ -1,3 +1,5 @@
+import type { QueryWatch } from "../../state-machine/row-inspection.ts";
+
 /** What the main thread gives to the watchdog's thread. */
 export interface WatchdogData {
   readonly memory: SharedArrayBuffer;
@@ -10,17 +12,34 @@ export const END_HUNG = "raftcluster.endHung";
 
 const CALLS = 0;
 const IS_NOTED = 1;
+const QUERIES = 2;
+const NAME_BYTES = 3;
+const NAME_AT = 32;
+const NAME_BYTES_MAX = 256;
 
-/** The memory in which the main thread shows the watchdog what the state machine is applying. */
+/** The memory in which the main thread shows the watchdog what the state machine is doing. */
 export class WatchdogMemory {
   readonly buffer: SharedArrayBuffer;
   readonly #counters: Int32Array;
   readonly #indexes: Float64Array;
+  readonly #name: Buffer;
+  /** The main thread calls these around a query, or around several in a row. */
+  readonly queries: QueryWatch = {
+    begin: () => {
+      this.#counters[NAME_BYTES] = 0;
+      Atomics.add(this.#counters, QUERIES, 1);
+    },
+    name: (name) => {
+      this.#counters[NAME_BYTES] = this.#name.write(name);
+    },
+    end: () => void Atomics.add(this.#counters, QUERIES, 1),
+  };
 
-  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(24)) {
+  constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(NAME_AT + NAME_BYTES_MAX)) {
     this.buffer = buffer;
-    this.#counters = new Int32Array(buffer, 0, 2);
-    this.#indexes = new Float64Array(buffer, 8, 2);
+    this.#counters = new Int32Array(buffer, 0, 4);
+    this.#indexes = new Float64Array(buffer, 16, 2);
+    this.#name = Buffer.from(buffer, NAME_AT);
   }
 
   begin(first: number, last: number): void {
@@ -39,6 +58,13 @@ export class WatchdogMemory {
   runningCall(): number | null {
     const calls = Atomics.load(this.#counters, CALLS);
     return calls % 2 === 0 ? null : calls;
+  }
+
+  /** Returns a number that identifies the running queries and the current one's name, or null. */
+  runningQuery(): { readonly id: number; readonly name: string } | null {
+    const id = Atomics.load(this.#counters, QUERIES);
+    const name = this.#name.toString("utf8", 0, this.#counters[NAME_BYTES]) || "a query";
+    return id % 2 === 0 ? null : { id, name };
   }
 
   commands(): { readonly first: number; readonly last: number } {

@@ -1,6 +1,6 @@
 /**
- * The thread that notices a command that never ends. It shares nothing but a few numbers with the
- * main thread, which may be stuck in an endless loop.
+ * The thread that notices a command or a query that never ends. It shares nothing but a few numbers
+ * with the main thread, which may be stuck in an endless loop.
  */
 import { writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,8 +20,25 @@ const note = new LastNote(dataDir, (error) => log(`no note was left: ${errorText
 let observed: number | null = null;
 // Seconds are counted and not measured, so that a process that was suspended does not look hung.
 let seconds = 0;
+let query = { id: 0, seconds: 0 };
 
 setInterval(() => {
+  watchCommands();
+  watchQueries();
+}, 1000);
+
+/** No note is left, because the member does not meet the query again after its restart. */
+function watchQueries(): void {
+  const running = memory.runningQuery();
+  query = { id: running?.id ?? 0, seconds: running?.id === query.id ? query.seconds + 1 : 0 };
+  if (running !== null && query.seconds === timeoutSeconds) {
+    const sentence = `the state machine hangs: ${running.name} took longer than the ${timeoutSeconds} s of --command-timeout-seconds, and cannot be interrupted`;
+    log(sentence);
+    end(sentence);
+  }
+}
+
+function watchCommands(): void {
   const running = memory.runningCall();
   seconds = running !== null && running === observed ? seconds + 1 : 0;
   observed = running;
@@ -29,16 +46,20 @@ setInterval(() => {
   if (seconds === timeoutSeconds) {
     const sentence = `the state machine hangs: ${applying} took longer than the ${timeoutSeconds} s of --command-timeout-seconds; ${FAILED_COMMAND_ADVICE}`;
     leaveNote(sentence);
-    endProcess(sentence).catch((error: unknown) => {
-      log(`the main thread cannot be interrupted: ${errorText(error)}`);
-      process.kill(process.pid, "SIGKILL");
-    });
+    end(sentence);
   } else if (seconds === WARN_AFTER_SECONDS && seconds < timeoutSeconds) {
     leaveNote(
       `${applying} takes more than ${seconds} s; if the process has died, it probably ran out of memory`,
     );
   }
-}, 1000);
+}
+
+function end(sentence: string): void {
+  endProcess(sentence).catch((error: unknown) => {
+    log(`the main thread cannot be interrupted: ${errorText(error)}`);
+    process.kill(process.pid, "SIGKILL");
+  });
+}
 
 function leaveNote(sentence: string): void {
   note.write(sentence);

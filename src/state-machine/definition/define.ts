@@ -1,12 +1,14 @@
 import { types } from "node:util";
+import { checksOf } from "../rows/checks.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
-import { ruleError } from "../rows/row-refusal.ts";
+import { builtInTypeOf, messageOf, ruleError } from "../rows/row-refusal.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
 import { typedTimers } from "./timer.ts";
 import type {
   Commands,
   Context,
+  NotAsync,
   Queries,
   ReadContext,
   SchemaIssue,
@@ -14,21 +16,16 @@ import type {
   StateMachineDefinition,
   Timer,
 } from "./types.ts";
-import { encodeError, fieldOf, RESERVED_NAMES } from "./wire.ts";
+import { encodeError, fieldOf, looksCoded, RESERVED_NAMES } from "./wire.ts";
 
 const ISSUES_SHOWN = 5;
 const NAME_CHARACTERS_SHOWN = 100;
+const REASON_CHARACTERS_SHOWN = 400;
 
 /** Makes the compiler refuse an async function. */
 type Synchronous<Functions> = {
   readonly [Name in keyof Functions]: Functions[Name] extends (...given: never) => infer Result
-    ? [Result] extends [never]
-      ? unknown
-      : 0 extends 1 & Result
-        ? unknown
-        : Result extends PromiseLike<unknown>
-          ? "must not be async"
-          : unknown
+    ? NotAsync<Result>
     : never;
 };
 
@@ -46,14 +43,16 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
   readonly timers?: readonly Timer<never>[];
   /** Raise this number, 1 by default, whenever a command or a timer gets a new effect. */
   readonly version?: number;
+  /** What one command may write: 4 MiB by default, up to 64 MiB. A change needs a new version. */
+  readonly commandBytesMax?: number;
   /** The commands and timers that mainly delete rows. A nearly full volume prefers these. */
   readonly freeingSpace?: readonly (NoInfer<keyof C & string> | Timer<never>)[];
 }): StateMachineDefinition<C, Q> {
-  const { version = 1, timers: timerList = [], freeingSpace = [] } = definition;
+  const { version = 1, timers: timerList = [], freeingSpace = [], commandBytesMax } = definition;
   const commands = functionsOf("commands", definition.commands);
   const queries = functionsOf("queries", definition.queries);
   const timers = new Map(timerList.map((timer) => [timer.name, timer]));
-  const timerFunctions = new Map(timerList.map(({ name, run }) => [name, run]));
+  const timerFunctions = new Map(timerList.map(({ name, run }) => [name, notStarted(run)]));
   const reserved = [...commands.keys(), ...queries.keys()].find((name) => RESERVED_NAMES.has(name));
   if (reserved !== undefined) {
     throw new TypeError(`a command or query cannot be named ${reserved}: clients use that name`);
@@ -70,6 +69,7 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
   }
   return {
     version,
+    ...(commandBytesMax === undefined ? {} : { commandBytesMax }),
     needsStamps: true,
     commands: definition.commands,
     queries: definition.queries,
@@ -82,7 +82,7 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
         now: context.now,
         random: () => context.random(),
         caller: context.caller,
-        timers: typedTimers(context.timers, timers),
+        timers: typedTimers(context.timers, { known: timers, checks: checksOf(rows) }),
       };
       return context.timer === null
         ? run({ kind: "command", functions: commands }, call, given)
@@ -111,6 +111,7 @@ export function validated<Input, Output, Result, Given extends ReadContext = Con
   schema: StandardSchema<Input, Output>,
   call: (input: Output, context: Given) => Result,
 ): (input: Input, context: Given) => Result {
+  const start = notStarted(call);
   return wrapping(call, (input: Input, context: Given) => {
     const result = schema["~standard"].validate(input);
     if (types.isPromise(result)) {
@@ -120,7 +121,7 @@ export function validated<Input, Output, Result, Given extends ReadContext = Con
       const issues = result.issues.slice(0, ISSUES_SHOWN).map(describeIssue);
       throw ruleError("INVALID_ARGUMENT", issues.join("; "));
     }
-    return call(result.value, context);
+    return start(result.value, context);
   });
 }
 
@@ -132,11 +133,12 @@ export function since<Input, Result>(
   version: number,
   call: (input: Input, context: Context) => Result,
 ): (input: Input, context: Context) => Result {
+  const start = notStarted(call);
   const guarded = (input: Input, context: Context): Result => {
     if (context.version < version) {
       throw NOT_IN_FORCE;
     }
-    return call(input, context);
+    return start(input, context);
   };
   return Object.assign(wrapping(call, guarded), { sinceVersion: version });
 }
@@ -154,6 +156,15 @@ function sinceVersionOf(call: unknown): number {
 /** Keeps the application's function visible to the hash of an embedded member's code. */
 function wrapping<Wrapper extends object>(wrapped: unknown, wrapper: Wrapper): Wrapper {
   return Object.assign(wrapper, { wrapped });
+}
+
+/**
+ * An async function would do its I/O on every member before its promise is noticed. It is replaced
+ * by one that only returns a promise, which is refused with the same text as on older releases.
+ */
+function notStarted<Call extends Handler>(call: Call): Call {
+  const isAsync = types.isAsyncFunction(call) && !types.isGeneratorFunction(call);
+  return isAsync ? new Proxy(call, { apply: () => Promise.resolve() }) : call;
 }
 
 const NOT_IN_FORCE = new Error("this command is not known yet");
@@ -174,10 +185,16 @@ function run(
     throw ruleError("INVALID_ARGUMENT", `a ${kind} must be {"${kind}": NAME, "input": INPUT}`);
   }
   const handler = functions.get(name);
+  const checks = checksOf(context.rows);
   let result: unknown;
   try {
     if (handler === undefined) {
       throw NOT_IN_FORCE;
+    }
+    const forbidden = fieldOf(call, "forbidden");
+    if (typeof forbidden === "string") {
+      const sentence = `in the ${kind} ${name}, ${forbidden.slice(0, REASON_CHARACTERS_SHOWN)}`;
+      checks?.raise({ about: "input", sentence });
     }
     result = Reflect.apply(handler, undefined, [fieldOf(call, "input"), context]);
   } catch (error) {
@@ -187,14 +204,24 @@ function run(
           "UNIMPLEMENTED",
           `version ${context.version} of the state machine has no ${kind} ${JSON.stringify(name.slice(0, NAME_CHARACTERS_SHOWN))}`,
         )
-      : encodeError(error);
+      : encodeError((checks?.mode ?? "off") === "off" ? error : withoutFalseCode(error));
   }
   checkReturned(result, `the ${kind} ${name}`);
-  const lost = findLostValue({ result }, encodeJson(result));
+  const lost = checks?.coversResult ? null : findLostValue({ result }, encodeJson(result));
   if (lost !== null) {
     throw ruleError("INVALID_ARGUMENT", `in the ${kind} ${name}, ${lost}; nothing was written`);
   }
   return result;
+}
+
+/** A message may begin with a client's text, which must not pass for the code of an error. */
+function withoutFalseCode(error: unknown): unknown {
+  const message = messageOf(error);
+  return builtInTypeOf(error) === undefined && looksCoded(error, message)
+    ? Object.assign(new Error(`Error: ${message}`), {
+        code: error instanceof Error ? fieldOf(error, "code") : undefined,
+      })
+    : error;
 }
 
 function functionsOf(
@@ -209,7 +236,7 @@ function functionsOf(
       throw new TypeError(`${field}.${name} must be a function, found ${typeof value}`);
     }
   }
-  return new Map(Object.entries(functions));
+  return new Map(Object.entries(functions).map(([name, call]) => [name, notStarted(call)]));
 }
 
 function describeIssue({ path = [], message }: SchemaIssue): string {

@@ -1,3 +1,4 @@
+import { checkKey, checksOf } from "../rows/checks.ts";
 import type { ReadableRows, RowBounds, Rows } from "../rows/types.ts";
 
 /** The rows with one prefix, whose values all have one type. Keys are given without the prefix. */
@@ -12,20 +13,25 @@ export interface Table<Value> {
 /** Declares a table, whose rows have the keys `NAME/KEY`. */
 export function defineTable<Value>(name: string): Table<Value> {
   checkName("table", name);
-  const stored = (key: string): string => `${name}/${key}`;
+  const stored = (rows: ReadableRows, key: string): string => {
+    if (typeof key !== "string") {
+      checkKey(key, checksOf(rows));
+    }
+    return `${name}/${key}`;
+  };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only `put` writes these rows
   const typed = (rows: ReadableRows): ReadableRows<Value> => rows as ReadableRows<Value>;
   return {
-    get: (rows, key) => typed(rows).get(stored(key)),
+    get: (rows, key) => typed(rows).get(stored(rows, key)),
     *entries(rows, { prefix = "", start = "", end, reverse = false } = {}) {
-      const bounds = { prefix: stored(prefix), start: stored(start), reverse };
-      const last = end === undefined ? {} : { end: stored(end) };
+      const bounds = { prefix: stored(rows, prefix), start: stored(rows, start), reverse };
+      const last = end === undefined ? {} : { end: stored(rows, end) };
       for (const [key, value] of typed(rows).entries({ ...bounds, ...last })) {
         yield [key.slice(name.length + 1), value];
       }
     },
-    put: (rows, key, value) => rows.put(stored(key), value),
-    delete: (rows, key) => rows.delete(stored(key)),
+    put: (rows, key, value) => rows.put(stored(rows, key), value),
+    delete: (rows, key) => rows.delete(stored(rows, key)),
   };
 }
 

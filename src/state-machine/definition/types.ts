@@ -35,6 +35,15 @@ export interface Timers {
   dueAt(timer: Timer<never>, id: string): number | undefined;
 }
 
+/** Makes the compiler refuse a function with this result if it is a promise. */
+export type NotAsync<Result> = [Result] extends [never]
+  ? unknown
+  : 0 extends 1 & Result
+    ? unknown
+    : Result extends PromiseLike<unknown>
+      ? "must not be async"
+      : unknown;
+
 export type Commands = Readonly<Record<string, (input: never, context: Context) => unknown>>;
 export type Queries = Readonly<Record<string, (input: never, context: ReadContext) => unknown>>;
 

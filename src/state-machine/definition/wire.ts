@@ -1,5 +1,6 @@
 /** The wire format of a definition's calls and errors, as in docs/extending/clients.md. */
 import type { Buffer } from "node:buffer";
+import { findForbidden } from "../rows/allowed-values.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 
@@ -46,6 +47,13 @@ export function encodeError(error: unknown): unknown {
     : error;
 }
 
+/** Returns true if a client would mistake the message of another error for one with a code. */
+export function looksCoded(error: unknown, message: string): boolean {
+  // The session layer's refusals have no trailer in a stream, so their texts count as codes too.
+  const isCoded = CODED_MESSAGE.test(message) || /^(?:session|sequence) \d/.test(message);
+  return isCoded && !(error instanceof Error && BRAND in error);
+}
+
 /** Returns the ApplicationError that a refusal's message stands for, or null. */
 export function decodeError(error: Error): ApplicationError | null {
   const [, code, message = ""] = CODED_MESSAGE.exec(error.message) ?? [];
@@ -56,9 +64,21 @@ export type WireCall =
   | { readonly command: string; readonly input: unknown; readonly idempotencyKey?: unknown }
   | { readonly query: string; readonly input: unknown };
 
-/** @throws TypeError if JSON would lose part of the input. */
+/**
+ * Only the cluster knows whether it refuses the values that older releases have sent, such as an
+ * `Error` or bytes. So the call says that it had one.
+ *
+ * @throws TypeError if the input has a value that no release has sent, such as a `Map`.
+ */
 export function encodeCall(call: WireCall): Buffer {
-  const encoded = encodeJson(call);
+  const found = findForbidden(call, { bytesMax: Infinity, isPassive: false });
+  const forbidden = found?.kind === "forbidden" ? found.sentence : null;
+  let encoded: Buffer;
+  try {
+    encoded = encodeJson(forbidden === null ? call : { ...call, forbidden });
+  } catch (error) {
+    throw forbidden === null ? error : new TypeError(forbidden, { cause: error });
+  }
   const lost = findLostValue(call, encoded);
   if (lost !== null) {
     throw new TypeError(lost);

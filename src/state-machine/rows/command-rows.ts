@@ -1,5 +1,5 @@
+import { type CallChecks, CHECKS } from "./checks.ts";
 import type { DraftRows } from "./draft-rows.ts";
-import { rowKey } from "./row-layout.ts";
 import type { RowBounds, Rows } from "./types.ts";
 
 /**
@@ -10,9 +10,16 @@ export class CommandRows implements Rows {
   readonly #draft: DraftRows;
   readonly #encode: (key: string, value: unknown) => Uint8Array;
 
-  constructor(draft: DraftRows, encode: (key: string, value: unknown) => Uint8Array) {
+  constructor(
+    draft: DraftRows,
+    parts: {
+      readonly encode: (key: string, value: unknown) => Uint8Array;
+      readonly checks: CallChecks;
+    },
+  ) {
     this.#draft = draft;
-    this.#encode = encode;
+    this.#encode = parts.encode;
+    Object.defineProperty(this, CHECKS, { value: parts.checks });
   }
 
   get(key: string): unknown {
@@ -24,10 +31,10 @@ export class CommandRows implements Rows {
   }
 
   put(key: string, value: unknown): void {
-    this.#draft.putRaw(rowKey(key), this.#encode(key, value));
+    this.#draft.putRaw(this.#draft.keyOf(key), this.#encode(key, value));
   }
 
   delete(key: string): void {
-    this.#draft.deleteRaw(rowKey(key));
+    this.#draft.deleteRaw(this.#draft.keyOf(key));
   }
 }

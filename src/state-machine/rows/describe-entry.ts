@@ -15,7 +15,7 @@ export interface RowEntryDescription {
 /** @throws StateMachineError UNDECODABLE or NEWER_FORMAT. */
 export function describeRowEntry(data: Uint8Array): RowEntryDescription {
   const { stamp, proposal } = decodeStamped(data);
-  const envelope = decodeSessionEnvelope(proposal);
+  const envelope = decodeSessionEnvelope(proposal, stamp);
   const entry = envelope.kind === "open" ? null : decodeRowEntry(envelope.data);
   return {
     time: stamp?.timeMs ?? null,

@@ -1,10 +1,13 @@
 import { Buffer } from "node:buffer";
 import type { KeyValue, KeyValueView, ScanRange } from "../../model/key-value.ts";
-import { OrderedRows } from "../../model/ordered-rows.ts";
+import { OrderedRows, type RowsEditor } from "../../model/ordered-rows.ts";
 import type { StateBatch } from "../types.ts";
+import { type CallChecks, checkKey } from "./checks.ts";
+import { weightOf } from "./json-scan.ts";
 import { decodeStored } from "./json.ts";
 import { LateUseError } from "./late-use.ts";
 import { keyAfter, keyOfRow, rangeOf, rowKey } from "./row-layout.ts";
+import { ruleError } from "./row-refusal.ts";
 import type { ReadableRows, RowBounds } from "./types.ts";
 
 /**
@@ -25,6 +28,13 @@ const PAGE_BYTES_MAX: number = 1024 * 1024;
  */
 const WRITE_OVERHEAD_BYTES = 64;
 
+interface DraftDependencies {
+  readonly view: Pick<KeyValueView, "get" | "scan" | "close">;
+  readonly checks?: Pick<CallChecks, "raise">;
+  /** Is called with the `weightOf` a row before the application gets it, and may throw. */
+  readonly reading?: (weight: number) => void;
+}
+
 interface Range {
   readonly start: Uint8Array;
   readonly end: Uint8Array;
@@ -36,9 +46,13 @@ interface Range {
  * whether a row is already stored or only pending.
  */
 export class DraftRows implements ReadableRows {
-  readonly #view: KeyValueView;
-  readonly #commandBytesMax: number;
+  /** What one command may write, and the advice that its refusal ends with. */
+  limit: { readonly bytes: number; readonly advice: string };
+  readonly #view: DraftDependencies["view"];
+  readonly #dependencies: DraftDependencies;
   #changes = OrderedRows.EMPTY;
+  /** This changes `#changes` in place, from the current command's first write on. */
+  #editor: RowsEditor | null = null;
   #bytes = 0;
   /**
    * The unwritten changes as they were before the current command, so that the command can be
@@ -54,9 +68,15 @@ export class DraftRows implements ReadableRows {
   #commandWrites: KeyValue[] = [];
   #isOpen = true;
 
-  constructor(options: { readonly commandBytesMax: number }, { view }: { view: KeyValueView }) {
-    this.#commandBytesMax = options.commandBytesMax;
-    this.#view = view;
+  constructor(options: { readonly commandBytesMax: number }, dependencies: DraftDependencies) {
+    this.limit = { bytes: options.commandBytesMax, advice: "" };
+    this.#view = dependencies.view;
+    this.#dependencies = dependencies;
+  }
+
+  /** The size in bytes of what the current command has written. */
+  get commandBytes(): number {
+    return this.#bytes - this.#before.bytes;
   }
 
   /** The size in bytes of all changes that are not written to the store yet. */
@@ -69,13 +89,20 @@ export class DraftRows implements ReadableRows {
   }
 
   get(key: string): unknown {
-    const value = this.getRaw(rowKey(key));
+    const stored = this.keyOf(key);
+    const value = this.getRaw(stored);
+    this.#dependencies.reading?.(weightOf(stored, value));
     return value === null ? undefined : decodeStored(value);
   }
 
   *entries(bounds: RowBounds = {}): IterableIterator<[string, unknown]> {
     const reverse = bounds.reverse === true;
     let range: Range = rangeOf(bounds);
+    for (const bound of [bounds.prefix, bounds.start, bounds.end]) {
+      checkKey(bound ?? "", this.#dependencies.checks);
+    }
+    // A loop that reads only empty ranges must reach its limits too.
+    this.#dependencies.reading?.(0);
     const stored = new StoredPages(reverse, (request: ScanRange) =>
       this.#read(() => this.#view.scan(request)),
     );
@@ -84,9 +111,27 @@ export class DraftRows implements ReadableRows {
       if (row === undefined) {
         return;
       }
+      this.#dependencies.reading?.(weightOf(row.key, row.value));
       yield [keyOfRow(row.key), decodeStored(row.value)];
       range = pastOf(range, { key: row.key, reverse });
     }
+  }
+
+  /** Returns the stored form of an application's key. */
+  keyOf(key: string): Uint8Array {
+    checkKey(key, this.#dependencies.checks);
+    return rowKey(key);
+  }
+
+  /** Refuses the current call for its size, even if the application catches the error. */
+  refuse(message: string): never {
+    const error = ruleError("RESOURCE_EXHAUSTED", message);
+    this.#failure ??= { kind: "tooLarge", error };
+    throw error;
+  }
+
+  refuseWrites(): never {
+    this.refuse(`a command may write at most ${this.limit.bytes} bytes${this.limit.advice}`);
   }
 
   getRaw(key: Uint8Array): Uint8Array | null {
@@ -112,12 +157,14 @@ export class DraftRows implements ReadableRows {
 
   beginCommand(): void {
     this.#commandWrites = [];
+    this.#editor = null;
     this.#before = { changes: this.#changes, bytes: this.#bytes };
     this.#failure = null;
   }
 
   undoCommand(): void {
     this.#commandWrites = [];
+    this.#editor = null;
     this.#changes = this.#before.changes;
     this.#bytes = this.#before.bytes;
   }
@@ -143,13 +190,13 @@ export class DraftRows implements ReadableRows {
   #write(key: Uint8Array, value: Uint8Array): void {
     this.#checkOpen();
     this.#bytes += key.length + value.length + WRITE_OVERHEAD_BYTES;
-    if (this.#bytes - this.#before.bytes > this.#commandBytesMax) {
-      const error = new Error(`a command may write at most ${this.#commandBytesMax} bytes`);
-      this.#failure ??= { kind: "tooLarge", error };
-      throw error;
+    if (this.commandBytes > this.limit.bytes) {
+      this.refuseWrites();
     }
-    const write = { op: "put", key, value } as const;
-    this.#changes = this.#changes.written([write]);
+    const write = { key, value };
+    this.#editor ??= this.#changes.edit();
+    this.#editor.put(write);
+    this.#changes = this.#editor.rows;
     this.#commandWrites.push(write);
   }
 

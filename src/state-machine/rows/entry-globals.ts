@@ -23,6 +23,15 @@ export function seededRandom(index: number, timeMs: number): () => number {
   return () => (next() * 2 ** 21 + (next() >>> 11)) / 2 ** 53;
 }
 
+/**
+ * Returns the values for functions that a library has kept. Their numbers are a sequence of their
+ * own, so that a library that draws one on its first use does not move those of the command.
+ */
+export function libraryValues({ index, now }: { index: number; now: number }): EntryValues {
+  let next: (() => number) | null = null;
+  return { now, random: () => (next ??= seededRandom(index, -now - 1))() };
+}
+
 let current: EntryValues | null = null;
 /** The class that `globalThis.Date` was last seen to be, and what stands in for it. */
 let dates: { readonly real: DateConstructor; readonly standIn: DateConstructor } | null = null;

@@ -47,6 +47,9 @@ function isDeeper(value: unknown, levels: number): boolean {
   return (
     typeof value === "object" &&
     value !== null &&
-    (levels === 0 || Object.values(value).some((inner) => isDeeper(inner, levels - 1)))
+    (levels === 0 ||
+      (Array.isArray(value) ? value : Object.values(value)).some((inner) =>
+        isDeeper(inner, levels - 1),
+      ))
   );
 }

@@ -2,9 +2,9 @@ import { Buffer } from "node:buffer";
 import { assert } from "../../utils/assert.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import { ByteWriter } from "../../utils/bytes.ts";
-import { crc32 } from "../../utils/crc32.ts";
 import { decodeResult, encodeResult, toStoredResult } from "../sessions/session-rows.ts";
 import type { CommandResult } from "../types.ts";
+import { checksumOf } from "./command-checksum.ts";
 import type { DraftRows } from "./draft-rows.ts";
 import { corruptOwnRow, type Ledger, ownRowReader } from "./ledger.ts";
 import { ownKey } from "./row-layout.ts";
@@ -44,15 +44,7 @@ export function keyedCommand(key: unknown, caller: string | null, command: unkno
       `an idempotency key must be a string of 1 to ${KEY_BYTES_MAX} bytes, found ${typeof key === "string" ? `${bytes} bytes` : typeof key}`,
     );
   }
-  // A retry from another program may write the same object with its properties in another order.
-  const checksum = crc32(Buffer.from(JSON.stringify(command, sortProperties)));
-  return { key, name: JSON.stringify([caller, key]), checksum };
-}
-
-function sortProperties(_name: string, value: unknown): unknown {
-  return typeof value === "object" && value !== null && !Array.isArray(value)
-    ? Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)))
-    : value;
+  return { key, name: JSON.stringify([caller, key]), checksum: checksumOf(command) };
 }
 
 /**
@@ -98,7 +90,7 @@ export class KeptResults {
     const ledger = this.#ledger;
     const value = Buffer.concat([
       new ByteWriter(4).uint32(checksum).finish(),
-      encodeResult(index, toStoredResult(result)),
+      encodeResult(index, toStoredResult(result, { hasChecks: ledger.checks !== "off" })),
     ]);
     const key = ownKey("results", null, name);
     const bytes = value.length + 2 * key.length;

@@ -2,6 +2,7 @@ import type { Buffer } from "node:buffer";
 import type { KeyValueView } from "../../model/key-value.ts";
 import { ByteReader, ByteWriter } from "../../utils/bytes.ts";
 import { StateMachineError } from "../errors.ts";
+import { type CheckMode, COMMAND_BYTES_MAX } from "./checks.ts";
 import { ownKey } from "./row-layout.ts";
 
 /**
@@ -21,6 +22,9 @@ export interface Ledger {
   firstResult: number;
   nextResult: number;
   resultBytes: number;
+  /** These are stored only from the first entry of format version 18 on. */
+  checks: CheckMode;
+  commandBytesMax: number;
 }
 
 export const LEDGER_KEY: Buffer = ownKey("ledger", null);
@@ -35,11 +39,13 @@ export function emptyLedger(index: number): Ledger {
     firstResult: 0,
     nextResult: 0,
     resultBytes: 0,
+    checks: "off",
+    commandBytesMax: COMMAND_BYTES_MAX,
   };
 }
 
 export function encodeLedger(ledger: Ledger): Uint8Array {
-  return new ByteWriter(64)
+  const writer = new ByteWriter(64)
     .varint(ledger.timeMs)
     .byte(ledger.isStrict ? 1 : 0)
     .uint32(ledger.digest)
@@ -47,8 +53,11 @@ export function encodeLedger(ledger: Ledger): Uint8Array {
     .varint(ledger.timerCount)
     .varint(ledger.firstResult)
     .varint(ledger.nextResult)
-    .varint(ledger.resultBytes)
-    .finish();
+    .varint(ledger.resultBytes);
+  if (ledger.checks !== "off") {
+    writer.byte(ledger.checks === "refuse" ? 1 : 0).varint(ledger.commandBytesMax);
+  }
+  return writer.finish();
 }
 
 /**
@@ -71,6 +80,12 @@ export function readLedger(view: Pick<KeyValueView, "get">): Ledger | null {
     firstResult: reader.varint("the first idempotency key"),
     nextResult: reader.varint("the next idempotency key"),
     resultBytes: reader.varint("the size of the kept results"),
+    ...(reader.left() === 0
+      ? { checks: "off", commandBytesMax: COMMAND_BYTES_MAX }
+      : {
+          checks: reader.boolean("the mode of the checks") ? "refuse" : "warn",
+          commandBytesMax: reader.varint("the limit of a command"),
+        }),
   };
 }
 

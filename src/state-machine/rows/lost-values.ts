@@ -23,7 +23,7 @@ interface LostValue {
 }
 
 function search(value: unknown, level: number): LostValue | null {
-  const lost = describe(value);
+  const lost = describeLost(value);
   if (lost !== null) {
     return { path: "", what: lost[0], advice: lost[1] };
   }
@@ -39,7 +39,12 @@ function search(value: unknown, level: number): LostValue | null {
   return null;
 }
 
-function describe(value: unknown): readonly [what: string, advice: string] | null {
+export type Description = readonly [what: string, advice: string];
+
+/**
+ * Describes a value of a kind that format version 17 refuses. The texts are part of that format.
+ */
+export function describeLost(value: unknown): Description | null {
   if (typeof value === "number") {
     return Number.isFinite(value) ? null : [String(value), "use a finite number, or null"];
   }

@@ -6,38 +6,49 @@ import { MIB } from "../../utils/byte-units.ts";
 import { crc32 } from "../../utils/crc32.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { WriteDigest } from "../row-inspection.ts";
-import type { Command, CommandResult, ProposalRefusal, StateBatch } from "../types.ts";
+import type { Command, CommandResult, ProposalRefusal, Stamp, StateBatch } from "../types.ts";
+import { callName } from "./call-name.ts";
+import {
+  type CallChecks,
+  checkKey,
+  type CheckMode,
+  COMMAND_BYTES_DEFAULT,
+  COMMAND_BYTES_MAX,
+  READS_PER_WRITE,
+} from "./checks.ts";
 import { EntryContext, type MissingParts, needsStamps } from "./command-context.ts";
 import { CommandRows } from "./command-rows.ts";
 import { DraftRows } from "./draft-rows.ts";
-import { withEntryGlobals } from "./entry-globals.ts";
-import { encodeJson } from "./json.ts";
+import { libraryValues, withEntryGlobals } from "./entry-globals.ts";
+import { objectionToInput } from "./json-scan.ts";
+import { decodeStored, encodeJson } from "./json.ts";
 import { KeptResults, type KeyedCommand, keyedCommand } from "./kept-results.ts";
+import { withLastingGlobals } from "./lasting-globals.ts";
 import { emptyLedger, encodeLedger, type Ledger, LEDGER_KEY } from "./ledger.ts";
-import { decodeRowEntry } from "./row-entry.ts";
+import { decodeRowEntry, type RowEntry } from "./row-entry.ts";
 import { checkVersion, encodeVersion, readVersion, VERSION_KEY } from "./row-layout.ts";
-import { refusalOf } from "./row-refusal.ts";
+import { isOutOfResources, refusalOf } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 import { checkTimerName, DraftTimers } from "./timer-rows.ts";
 import type { StampedRowRules, Rows, RowTimers } from "./types.ts";
-import { checkReturned, type ValueEncoder, type ValuePlace } from "./value-encoder.ts";
+import {
+  checkReturned,
+  type ValueEncoder,
+  type ValuePlace,
+  type ValueRules,
+} from "./value-encoder.ts";
 
-/**
- * The most bytes that one command may write. It is not configurable, because all members must
- * refuse the same commands.
- */
-export const COMMAND_BYTES_MAX: number = 64 * MIB;
-/** A batch of commands ends once their writes together reach this size. */
+/** A batch of commands ends once their writes and results together reach this size. */
 const BATCH_BYTES_MAX: number = 8 * MIB;
+/** It also ends at this many writes, each of which takes several hundred bytes of the heap. */
+const BATCH_WRITES_MAX = 5000;
+const DIVIDE = "divide the work among several commands, or raise commandBytesMax in a new version";
 export const NOT_JSON: ProposalRefusal = {
   code: "INVALID_ARGUMENT",
   message: "a command must be JSON with at most 100 levels",
 };
-const TOO_LARGE: ProposalRefusal = {
-  code: "RESOURCE_EXHAUSTED",
-  message: `a command may write at most ${COMMAND_BYTES_MAX} bytes`,
-};
-const NOTHING: CommandResult = { kind: "applied", result: encodeJson(null) };
+const NULL: Buffer = encodeJson(null);
+const NOTHING: CommandResult = { kind: "applied", result: NULL };
 
 /** What a batch has done. The machine takes note of it once the batch is stored. */
 export interface BatchEffects {
@@ -70,47 +81,65 @@ export class RowBatch implements Disposable {
   readonly #dependencies: RowBatchDependencies;
   readonly #draft: DraftRows;
   readonly #rows: Rows;
+  readonly #checks: { -readonly [Name in keyof CallChecks]: CallChecks[Name] };
   readonly #digests: WriteDigest[] = [];
   readonly #isEmpty: () => boolean;
   /** This is null until the cluster's first stamped entry. */
   #books: Books | null;
   #version: number;
   #failedTimers = 0;
+  #writes = 0;
+  #resultBytes = 0;
+  /** What the current command has read, as `weightOf` counts it. */
+  #readBytes = 0;
 
   constructor(
     { view, ledger }: { readonly view: KeyValueView; readonly ledger: Ledger | null },
     dependencies: RowBatchDependencies,
   ) {
-    const draft = new DraftRows({ commandBytesMax: COMMAND_BYTES_MAX }, { view });
+    const { objections } = dependencies.values;
+    const checks: CallChecks = (this.#checks = {
+      mode: "off",
+      coversResult: false,
+      raise: (objection) => objections.raise(objection, this.#mode),
+    });
+    const draft = new DraftRows(
+      { commandBytesMax: COMMAND_BYTES_MAX },
+      { view, checks, reading: (weight) => this.#reading(weight) },
+    );
     this.#dependencies = dependencies;
     this.#draft = draft;
     this.#books = ledger && this.#openBooks({ ...ledger });
     this.#version = readVersion(view);
     this.#isEmpty = () => draft.entries().next().done === true;
-    this.#rows = new CommandRows(draft, (key, value) => this.#encode(value, { kind: "row", key }));
+    const encode = (key: string, value: unknown): Buffer =>
+      this.#encode(value, { kind: "row", key });
+    this.#rows = new CommandRows(draft, { encode, checks });
+    this.#followLedger();
   }
 
   get isFull(): boolean {
-    return this.#draft.bytes >= BATCH_BYTES_MAX;
+    return (
+      this.#draft.bytes + this.#resultBytes >= BATCH_BYTES_MAX || this.#writes >= BATCH_WRITES_MAX
+    );
+  }
+
+  get #mode(): CheckMode {
+    return this.#checks.mode;
   }
 
   apply({ data, index, stamp }: Command): CommandResult {
     this.#draft.beginCommand();
+    const isFirst = this.#books === null;
     if (stamp !== undefined) {
-      if (this.#books === null) {
-        // A cluster without any rows has no earlier behaviour to preserve.
-        this.#books = this.#openBooks({ ...emptyLedger(index), isStrict: this.#isEmpty() });
-        this.#digests.push({ index, digest: 0 });
-      }
-      const { ledger } = this.#books;
-      ledger.timeMs = Math.max(ledger.timeMs, stamp.timeMs);
+      this.#takeStamp(stamp, index);
     }
     const entry = decodeRowEntry(data);
     switch (entry.kind) {
       case "command":
-        return this.#applyOnce(entry.command, { index, caller: stamp?.caller ?? null });
+        return this.#applyOnce(entry.command, { index, caller: stamp?.caller ?? null, data });
       case "switch":
-        return this.#switch(entry.version);
+        return this.#switch(entry, { isFirst });
       case "timer":
         return this.#books === null
           ? { kind: "rejected", ...NOT_JSON }
@@ -135,19 +164,57 @@ export class RowBatch implements Disposable {
     this.#draft.close();
   }
 
+  #takeStamp({ timeMs, hasChecks = false }: Stamp, index: number): void {
+    if (this.#books === null) {
+      // A cluster without any rows has no earlier behaviour to preserve.
+      const isNew = this.#isEmpty();
+      const checks = { checks: "refuse", commandBytesMax: COMMAND_BYTES_DEFAULT } as const;
+      const first = { ...emptyLedger(index), isStrict: isNew, ...(isNew && hasChecks && checks) };
+      this.#books = this.#openBooks(first);
+      this.#digests.push({ index, digest: 0 });
+    }
+    const { ledger } = this.#books;
+    ledger.timeMs = Math.max(ledger.timeMs, timeMs);
+    if (hasChecks && this.#mode === "off") {
+      ledger.checks = ledger.checks === "off" ? "warn" : ledger.checks;
+      this.#followLedger();
+    }
+  }
+
+  #followLedger(): void {
+    const { checks = "off", commandBytesMax = COMMAND_BYTES_MAX } = this.#books?.ledger ?? {};
+    this.#checks.mode = checks;
+    this.#checks.coversResult = checks !== "off";
+    const advice = checks === "refuse" ? `, counting 64 more for each write: ${DIVIDE}` : "";
+    this.#draft.limit = { bytes: commandBytesMax, advice };
+  }
+
+  /** Unlike a query's budget, this limit must be the same on all members. */
+  #reading(weight: number): void {
+    this.#readBytes += weight;
+    const bytesMax = READS_PER_WRITE * this.#draft.limit.bytes;
+    if (this.#readBytes > bytesMax && this.#mode === "refuse") {
+      this.#draft.refuse(`a command may read at most ${bytesMax} bytes: ${DIVIDE}`);
+    }
+  }
+
   #openBooks(ledger: Ledger): Books {
     const timers = new DraftTimers(this.#draft, ledger);
+    const checkName = (name: string): void => {
+      checkTimerName(name);
+      checkKey(name, this.#checks);
+    };
     const commandTimers: RowTimers = {
       set: (name, atMs, command) => {
-        checkTimerName(name);
+        checkName(name);
         timers.set(name, atMs, this.#encode(command, { kind: "timer", key: name }));
       },
       cancel: (name) => {
-        checkTimerName(name);
+        checkName(name);
         timers.cancel(name);
       },
       dueAt: (name) => {
-        checkTimerName(name);
+        checkName(name);
         return timers.get(name)?.atMs;
       },
     };
@@ -155,19 +222,52 @@ export class RowBatch implements Disposable {
   }
 
   #encode(value: unknown, place: ValuePlace): Buffer {
-    return this.#dependencies.values.encode(value, place, this.#books?.ledger.isStrict === true);
+    return this.#dependencies.values.encode(value, place, {
+      mode: this.#mode,
+      lost: this.#books?.ledger.isStrict === true ? "refuse" : "warn",
+      bytesMax: this.#mode === "refuse" ? this.#draft.limit.bytes : Infinity,
+      tooLarge: () => this.#draft.refuseWrites(),
+    });
   }
 
-  #switch(next: number): CommandResult {
-    checkVersion(next, this.#dependencies.known);
-    if (next > this.#version) {
-      this.#version = next;
-      this.#draft.putRaw(VERSION_KEY, encodeVersion(next));
-      if (this.#books !== null) {
-        this.#books.ledger.isStrict = true;
+  #encodeResult(answer: unknown, name: string): Buffer {
+    const { rules, values } = this.#dependencies;
+    const bytesMax = this.#mode === "refuse" ? this.#draft.limit.bytes : Infinity;
+    // Until the switch, a definition refuses these values itself.
+    const isRefused = rules.needsStamps === true && this.#checks.coversResult;
+    const valueRules: ValueRules = {
+      mode: this.#mode,
+      lost: isRefused ? "refuse" : "ignore",
+      bytesMax,
+      tooLarge: () =>
+        this.#draft.refuse(`a command may return at most ${bytesMax} bytes: ${DIVIDE}`),
+    };
+    return values.encode(answer, { kind: "result", name }, valueRules);
+  }
+
+  #switch(
+    { version, commandBytesMax }: RowEntry & { readonly kind: "switch" },
+    { isFirst }: { readonly isFirst: boolean },
+  ): CommandResult {
+    if (commandBytesMax !== undefined && this.#mode === "off") {
+      return { kind: "rejected", ...NOT_JSON };
+    }
+    checkVersion(version, this.#dependencies.known);
+    const isRaised = version > this.#version;
+    if (isRaised) {
+      this.#version = version;
+      this.#draft.putRaw(VERSION_KEY, encodeVersion(version));
+    }
+    const ledger = this.#books?.ledger;
+    if (ledger !== undefined) {
+      ledger.isStrict ||= isRaised;
+      if (commandBytesMax !== undefined && (isRaised || (isFirst && this.#mode === "refuse"))) {
+        ledger.checks = "refuse";
+        ledger.commandBytesMax = commandBytesMax;
+        this.#followLedger();
       }
     }
-    return { kind: "applied", result: encodeVersion(next) };
+    return { kind: "applied", result: encodeVersion(version) };
   }
 
   /** Applies a client's command, unless its idempotency key is known. */
@@ -175,8 +275,9 @@ export class RowBatch implements Disposable {
     const { rules, logger } = this.#dependencies;
     const books = this.#books;
     let keyed: KeyedCommand | null = null;
+    const keyOf = (): unknown => rules.idempotencyKeyOf?.(command, { version: this.#version });
     try {
-      const key = rules.idempotencyKeyOf?.(command, { version: this.#version });
+      const key = keyOf();
       if (types.isPromise(key)) {
         // The command is refused below. An unhandled rejection would also end the process.
         key.catch((err: unknown) => logger.warn("idempotencyKeyOf must not be async", { err }));
@@ -186,6 +287,9 @@ export class RowBatch implements Disposable {
       }
       keyed = key === undefined ? null : keyedCommand(key, origin.caller, command);
     } catch (error) {
+      if (isOutOfResources(error, keyOf)) {
+        throw error;
+      }
       return { kind: "rejected", ...refusalOf(error, logger) };
     }
     if (keyed === null || books === null) {
@@ -202,6 +306,7 @@ export class RowBatch implements Disposable {
     }
     this.#draft.beginCommand();
     books.results.keep(keyed, origin.index, result);
+    this.#writes += this.#draft.commandWrites.length;
     return result;
   }
 
@@ -216,7 +321,7 @@ export class RowBatch implements Disposable {
     }
     timers.cancel(name);
     this.#draft.beginCommand();
-    const result = this.#run(timer.command(), { index, caller: null, timer: name });
+    const result = this.#run(timer.command(), { index, caller: null, timer: name, data: null });
     if (result.kind === "rejected") {
       this.#failedTimers += 1;
       this.#dependencies.logger.error("a timer of the state machine has failed, and is dropped", {
@@ -229,28 +334,28 @@ export class RowBatch implements Disposable {
   }
 
   /** Calls the application, and undoes its writes if it refuses the command. */
-  #run(command: unknown, { index, caller, timer }: Origin): CommandResult {
-    const { rules, logger } = this.#dependencies;
+  #run(command: unknown, origin: Origin): CommandResult {
+    const { logger } = this.#dependencies;
     const [draft, books] = [this.#draft, this.#books];
     const timerCount = books?.ledger.timerCount ?? 0;
-    const parts =
-      books === null
-        ? this.#dependencies.missing
-        : { now: books.ledger.timeMs, caller, timer, timers: books.commandTimers };
-    const context = new EntryContext(index, this.#version, parts);
-    const call = (): Buffer => {
-      const answer = rules.apply(command, this.#rows, context);
-      // Client sessions store the text of a refusal, so older members must get the same one.
+    const undo = (): void => {
+      draft.undoCommand();
       if (books !== null) {
-        checkReturned(answer, "apply");
+        books.ledger.timerCount = timerCount;
       }
-      return encodeJson(answer);
     };
     let result: CommandResult;
     try {
-      const guarded = books === null ? call : () => withEntryGlobals(context, call);
-      result = { kind: "applied", result: withoutStrayPromises(guarded, logger) };
+      result = { kind: "applied", result: this.#call(command, origin) };
     } catch (error) {
+      // The application may have changed its input, so a client's command is parsed again.
+      const runAgain = (): unknown => {
+        undo();
+        return this.#call(origin.data === null ? command : decodeStored(origin.data), origin);
+      };
+      if (isOutOfResources(error, runAgain)) {
+        throw error;
+      }
       result = { kind: "rejected", ...refusalOf(error, logger) };
     }
     const { failure } = draft;
@@ -258,17 +363,62 @@ export class RowBatch implements Disposable {
       throw failure.error;
     }
     if (failure?.kind === "tooLarge") {
-      result = { kind: "rejected", ...TOO_LARGE };
+      result = { kind: "rejected", ...refusalOf(failure.error, logger) };
     }
     if (result.kind === "rejected") {
-      draft.undoCommand();
+      undo();
+      this.#resultBytes += result.message.length;
+      return result;
     }
-    if (books !== null && result.kind === "rejected") {
-      books.ledger.timerCount = timerCount;
-    } else if (books !== null) {
-      this.#addToDigest(index, books.ledger);
+    this.#warnAboutSize(result.result.length);
+    this.#writes += draft.commandWrites.length;
+    this.#resultBytes += result.result.length;
+    if (books !== null) {
+      this.#addToDigest(origin.index, books.ledger);
     }
     return result;
+  }
+
+  #call(command: unknown, { index, caller, timer, data }: Origin): Buffer {
+    const { rules, logger, missing } = this.#dependencies;
+    const books = this.#books;
+    this.#readBytes = 0;
+    const objection = data && objectionToInput(data);
+    if (objection !== null) {
+      this.#checks.raise(objection);
+    }
+    const parts =
+      books === null
+        ? missing
+        : { now: books.ledger.timeMs, caller, timer, timers: books.commandTimers };
+    const context = new EntryContext(index, this.#version, parts);
+    const name = callName(timer === null ? "command" : "timer", command);
+    const call = (): Buffer => {
+      const answer = rules.apply(command, this.#rows, context);
+      // Client sessions store the text of a refusal, so older members must get the same one.
+      if (books !== null) {
+        checkReturned(answer, "apply");
+      }
+      // Nobody gets the result of a timer.
+      return timer !== null && this.#mode !== "off" ? NULL : this.#encodeResult(answer, name);
+    };
+    const stamped = books === null ? call : () => withEntryGlobals(context, call);
+    return withoutStrayPromises(
+      this.#mode === "off" ? stamped : () => withLastingGlobals(libraryValues(context), stamped),
+      logger,
+    );
+  }
+
+  #warnAboutSize(resultBytes: number): void {
+    if (this.#mode === "refuse") {
+      return;
+    }
+    const { commandBytesMax = COMMAND_BYTES_DEFAULT } = this.#dependencies.rules;
+    const [written, read] = [this.#draft.commandBytes, this.#readBytes];
+    if (Math.max(written, resultBytes, read / READS_PER_WRITE) > commandBytesMax) {
+      const sentence = `a command has written ${written} bytes, read ${read} and returned ${resultBytes}, which needs a commandBytesMax above ${commandBytesMax}`;
+      this.#checks.raise({ about: "size", sentence });
+    }
   }
 
   #addToDigest(index: number, ledger: Ledger): void {
@@ -287,4 +437,6 @@ interface Origin {
   readonly index: number;
   readonly caller: string | null;
   readonly timer: string | null;
+  /** The JSON that a client has sent, or null for a timer. */
+  readonly data: Uint8Array | null;
 }

@@ -1,4 +1,3 @@
-import { assertNever } from "../../utils/assert.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { CommandRejection, ProposalRefusal } from "../types.ts";
 
@@ -24,23 +23,11 @@ const CODES: Readonly<Record<RuleCode, true>> = {
  */
 const BUILT_IN = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError];
 
-/** Matches the errors for running out of stack or memory, which may happen on only some members. */
-const OUT_OF_RESOURCES = /call stack|allocation failed/i;
-
-/** How an error that the user's state machine code has thrown is handled. */
-type RulesFailure =
-  /** The user's state machine code refuses the command or the query. */
-  | { readonly kind: "refused"; readonly refusal: ProposalRefusal }
-  /**
-   * The user's state machine code failed unexpectedly. Every member gets the same error, so the
-   * node continues.
-   */
-  | { readonly kind: "unexpected"; readonly refusal: ProposalRefusal }
-  /**
-   * The user's state machine code ran out of stack or memory. Other members may get another result,
-   * so this member must stop.
-   */
-  | { readonly kind: "outOfResources" };
+/** V8's messages for running out of stack or memory, which may happen on only some members. */
+const OUT_OF_RESOURCES: ReadonlySet<unknown> = new Set([
+  "Maximum call stack size exceeded",
+  "Array buffer allocation failed",
+]);
 
 /** Returns an error that refuses a command or a query with this code and message. */
 export function ruleError(code: RuleCode, message: string): Error {
@@ -49,39 +36,67 @@ export function ruleError(code: RuleCode, message: string): Error {
 
 /**
  * Converts an error that the user's state machine code has thrown into a refusal of the command or
- * query.
- *
- * @throws The error itself if this member must stop.
+ * query. Every member gets the same one.
  */
 export function refusalOf(error: unknown, logger: Logger): ProposalRefusal {
-  const failure = explainFailure(error);
-  switch (failure.kind) {
-    case "refused":
-      return failure.refusal;
-    case "unexpected":
-      logger.warn("the state machine failed", { err: error });
-      return failure.refusal;
-    case "outOfResources":
-      throw error;
-    default:
-      return assertNever(failure);
+  const type = builtInTypeOf(error);
+  if (type === undefined) {
+    const code = error instanceof Error ? codeOf(error) : "FAILED_PRECONDITION";
+    return { code, message: messageOf(error) };
+  }
+  logger.warn("the state machine failed", { err: error });
+  const message = `the state machine failed with a ${type.name}, which the node's log explains; nothing was written`;
+  return { code: "INVALID_ARGUMENT", message };
+}
+
+export function builtInTypeOf(error: unknown): { readonly name: string } | undefined {
+  return BUILT_IN.find((type) => error instanceof type);
+}
+
+/** An application may throw a client's input, even one that cannot be turned into a string. */
+export function messageOf(error: unknown): string {
+  try {
+    return String(error instanceof Error ? error.message : error);
+  } catch (failure) {
+    if (failure instanceof TypeError) {
+      return "the state machine has thrown a value without a message; nothing was written";
+    }
+    throw failure;
   }
 }
 
-function explainFailure(error: unknown): RulesFailure {
-  if (!(error instanceof Error)) {
-    const message = String(error);
-    return { kind: "refused", refusal: { code: "FAILED_PRECONDITION", message } };
+/**
+ * Returns true if a command has run out of stack or memory. Other members may get another result
+ * then, so this member must stop. An application may throw the same text, which can come from a
+ * client. So the command is run once more, to see whether it constructs the error itself.
+ */
+export function isOutOfResources(error: unknown, runAgain: () => unknown): boolean {
+  const real = globalThis.RangeError;
+  const isAlike =
+    error instanceof real &&
+    Object.getPrototypeOf(error) === real.prototype &&
+    OUT_OF_RESOURCES.has(error.message);
+  if (!isAlike) {
+    return false;
   }
-  const type = BUILT_IN.find((type) => error instanceof type);
-  if (type === undefined) {
-    return { kind: "refused", refusal: { code: codeOf(error), message: error.message } };
+  const constructed = new Set<unknown>();
+  const construct = (given: readonly unknown[], newTarget: Function): object => {
+    const made: object = Reflect.construct(real, given, newTarget);
+    constructed.add(made);
+    return made;
+  };
+  globalThis.RangeError = new Proxy(real, {
+    construct: (_target, given, newTarget) => construct(given, newTarget),
+    apply: (target, _this, given) => construct(given, target),
+  });
+  try {
+    runAgain();
+    return true;
+  } catch (again) {
+    return !constructed.has(again);
+  } finally {
+    globalThis.RangeError = real;
   }
-  if (type === RangeError && OUT_OF_RESOURCES.test(error.message)) {
-    return { kind: "outOfResources" };
-  }
-  const message = `the state machine failed with a ${type.name}, which the node's log explains; nothing was written`;
-  return { kind: "unexpected", refusal: { code: "INVALID_ARGUMENT", message } };
 }
 
 function codeOf(error: Error): CommandRejection {

@@ -6,7 +6,15 @@ import { asBuffer } from "../bytes.ts";
 import { corruptSnapshot, StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import { type ChunkFormat, rowChunks, stageRowChunks } from "../row-chunks.ts";
-import type { LiveQuery, QueryOrigin, RowInspection, WriteDigest } from "../row-inspection.ts";
+import type {
+  LiveQuery,
+  PendingQuery,
+  QueryAnswer,
+  QueryLimits,
+  QueryOrigin,
+  RowInspection,
+  WriteDigest,
+} from "../row-inspection.ts";
 import type {
   Command,
   CommandResult,
@@ -17,14 +25,16 @@ import type {
   StateStage,
   StateStore,
 } from "../types.ts";
+import { assert } from "../../utils/assert.ts";
+import { COMMAND_BYTES_DEFAULT, COMMAND_BYTES_MAX } from "./checks.ts";
 import { type MissingParts, missingParts } from "./command-context.ts";
-import { DraftRows } from "./draft-rows.ts";
-import { decodeJson, encodeJson } from "./json.ts";
 import { type Ledger, readLedger } from "./ledger.ts";
-import { LiveQueries } from "./live-queries.ts";
+import { type Follower, LiveQueries } from "./live-queries.ts";
+import { queryMemoryOfHeap } from "./query-memory.ts";
+import { QueryRun, type QueryRunDependencies } from "./query-run.ts";
 import { ReadRanges } from "./read-ranges.ts";
 import { RecentDigests } from "./recent-digests.ts";
-import { type BatchEffects, COMMAND_BYTES_MAX, NOT_JSON, RowBatch } from "./row-batch.ts";
+import { type BatchEffects, NOT_JSON, RowBatch } from "./row-batch.ts";
 import { decodeRowEntry, encodeSwitch } from "./row-entry.ts";
 import {
   checkVersion,
@@ -36,18 +46,19 @@ import {
   RULES_VERSION_FIRST,
   VERSION_KEY,
 } from "./row-layout.ts";
-import { refusalOf } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
+import { TimedQueries } from "./timed-queries.ts";
 import { readTimer, TimerSchedule } from "./timer-rows.ts";
-import type { ReadableRows, StampedRowRules } from "./types.ts";
-import { checkReturned, ValueEncoder } from "./value-encoder.ts";
+import type { StampedRowRules } from "./types.ts";
+import { ValueEncoder } from "./value-encoder.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
 const PAGE_ROWS = 256;
 const PAGE_BYTES_MAX: number = MIB;
 const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's rows" };
-/** The size of the largest row that a command can write, including its key. */
+/** The size of the largest row that a command of any release can write, including its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
+const NO_LIMITS: QueryLimits = { timeoutMs: 0, roundMs: 0 };
 const ignore = (): void => undefined;
 /** Importing `SILENT_LOGGER` would load the logging library with every state machine. */
 const NO_LOG: Logger = {
@@ -74,6 +85,12 @@ export function rowStateMachine(
       `the version of a state machine's rules must be an integer from 1, found ${String(version)}`,
     );
   }
+  const { commandBytesMax: bytes = COMMAND_BYTES_DEFAULT } = rules;
+  if (!Number.isInteger(bytes) || bytes < COMMAND_BYTES_DEFAULT || bytes > COMMAND_BYTES_MAX) {
+    throw new RangeError(
+      `commandBytesMax must be an integer from ${COMMAND_BYTES_DEFAULT} to ${COMMAND_BYTES_MAX}, found ${String(bytes)}`,
+    );
+  }
   return (_options, dependencies) => new RowStateMachine({ rules, version }, dependencies);
 }
 
@@ -90,17 +107,19 @@ class RowStateMachine implements StateMachine {
   readonly #schedule = new TimerSchedule();
   readonly #digests = new RecentDigests();
   readonly #live = new LiveQueries();
+  readonly #followed = new WeakMap<PendingQuery, Query>();
+  readonly #timed: TimedQueries;
+  readonly #ofQueries: QueryRunDependencies;
   #appliedIndex: LogIndex;
   #ledger: Ledger | null = null;
   /** The batch that has been applied, but may not be stored yet. */
   #pending: BatchEffects | null = null;
   #failedTimers = 0;
   /**
-   * The version of the user's state machine code that this member, as the leader, last proposed
-   * switching to, having found that all members know it; 0 if none. A proposal to switch to any
-   * other version is refused.
+   * The switch of the version that this member last proposed, having found that all members know
+   * it. A proposal of any other switch is refused.
    */
-  #offered = 0;
+  #offered: Buffer | null = null;
 
   constructor(
     { rules, version }: { readonly rules: StampedRowRules; readonly version: number },
@@ -111,6 +130,9 @@ class RowStateMachine implements StateMachine {
     this.#store = store;
     this.#logger = logger ?? NO_LOG;
     this.#values = new ValueEncoder({ logger: this.#logger });
+    this.#timed = new TimedQueries({ logger: this.#logger });
+    const memory = queryMemoryOfHeap();
+    this.#ofQueries = { rules, values: this.#values, memory, logger: this.#logger };
     this.#appliedIndex = this.#read((view) => {
       checkOwner(view);
       checkVersion(readVersion(view), version);
@@ -123,9 +145,10 @@ class RowStateMachine implements StateMachine {
     this.rulesVersions = {
       known: version,
       used: () => this.#read(readVersion),
-      switchTo: (next) => {
-        this.#offered = next;
-        return encodeSwitch(next);
+      switchTo: (next, { hasChecks = false } = {}) => {
+        const { commandBytesMax = COMMAND_BYTES_DEFAULT } = rules;
+        this.#offered = encodeSwitch(next, hasChecks ? commandBytesMax : undefined);
+        return this.#offered;
       },
     };
   }
@@ -135,7 +158,7 @@ class RowStateMachine implements StateMachine {
     // Anybody may ask for a timer, because only one that is due can fire.
     const isAllowed =
       entry.kind === "command" ||
-      (entry.kind === "switch" && entry.version === this.#offered) ||
+      (entry.kind === "switch" && this.#offered?.equals(data) === true) ||
       (entry.kind === "timer" && this.#ledger !== null);
     return isAllowed ? null : NOT_JSON;
   }
@@ -195,7 +218,7 @@ class RowStateMachine implements StateMachine {
     options: QueryOrigin & { readonly signal: AbortSignal },
   ): Promise<Uint8Array> {
     options.signal.throwIfAborted();
-    return this.#answer(request, options, (rows) => rows).result;
+    return this.#answer({ request, caller: options.caller }).result;
   }
 
   createSnapshot(options: {
@@ -269,52 +292,52 @@ class RowStateMachine implements StateMachine {
         }));
       },
       follow: (request, options) => this.#follow(request, options),
+      answerSome: (queries, limits) => this.#answerSome(queries, limits),
     };
   }
 
   #follow(request: Uint8Array, options: QueryOrigin & { readonly changed: () => void }): LiveQuery {
     const follower = this.#live.add(options.changed);
-    return {
-      run: () => {
-        const reads = new ReadRanges();
-        const answer = this.#answer(request, options, (rows) => reads.record(rows));
-        this.#live.ran(follower, reads);
-        return answer;
-      },
+    const query: LiveQuery = {
+      run: () => this.#answer(query),
       [Symbol.dispose]: () => this.#live.delete(follower),
     };
+    this.#followed.set(query, { request, caller: options.caller, follower });
+    return query;
   }
 
-  #answer(
-    request: Uint8Array,
-    { caller = null }: QueryOrigin,
-    wrap: (rows: ReadableRows) => ReadableRows,
-  ): { readonly index: LogIndex; readonly result: Uint8Array } {
-    const decoded = request.length === 0 ? { value: null } : decodeJson(request);
-    if (decoded === null) {
-      throw rejected({ code: "INVALID_ARGUMENT", message: "a query must be JSON, or empty" });
-    }
-    const view = this.#store.view();
-    const draft = new DraftRows({ commandBytesMax: 0 }, { view });
-    const rows = wrap({ get: (key) => draft.get(key), entries: (bounds) => draft.entries(bounds) });
-    const context = {
-      caller,
-      get version() {
-        return readVersion({ get: (key) => draft.getRaw(key) });
-      },
-    };
-    try {
-      const result = withoutStrayPromises(() => {
-        const answer = this.#rules.query(decoded.value, rows, context);
-        checkReturned(answer, "query");
-        return encodeJson(answer);
-      }, this.#logger);
-      return { index: view.appliedIndex, result };
-    } catch (error) {
-      throw draft.failure === null ? rejected(refusalOf(error, this.#logger)) : error;
-    } finally {
-      draft.close();
-    }
+  #answer(query: PendingQuery): QueryAnswer {
+    const [answer] = this.#answerSome([query], NO_LIMITS);
+    assert(answer !== undefined, "a query without a time limit has an answer");
+    return answer();
+  }
+
+  #answerSome(
+    pending: readonly PendingQuery[],
+    limits: QueryLimits,
+  ): readonly (() => QueryAnswer)[] {
+    const mode = this.#ledger?.checks ?? "off";
+    const opened: (readonly [Follower, ReadRanges] | null)[] = [];
+    return this.#read((view) => {
+      const open = (one: PendingQuery): QueryRun => {
+        const query: Query | undefined = "request" in one ? one : this.#followed.get(one);
+        assert(query !== undefined, "a live query is run by the machine that has created it");
+        const { request, caller, follower } = query;
+        const live = follower === undefined ? null : ([follower, new ReadRanges()] as const);
+        opened.push(live);
+        const call = { request, caller, mode, view, reads: live?.[1] ?? null };
+        return new QueryRun(call, this.#ofQueries);
+      };
+      const index = view.appliedIndex;
+      return this.#timed.runSome(pending, { open, limits }).map((resultOf, at) => () => {
+        const result = resultOf();
+        const live = opened[at];
+        if (live) {
+          this.#live.ran(...live);
+        }
+        return { index, result };
+      });
+    });
   }
 
   #checkReceived({ key, value }: KeyValue, chunk: number): void {
@@ -336,11 +359,9 @@ class RowStateMachine implements StateMachine {
   }
 }
 
-function rejected(rejection: ProposalRefusal): StateMachineError {
-  return new StateMachineError(rejection.message, {
-    code: "REJECTED",
-    rejection: rejection.code,
-  });
+interface Query extends QueryOrigin {
+  readonly request: Uint8Array;
+  readonly follower?: Follower;
 }
 
 /**

@@ -25,7 +25,7 @@ export interface ReadableRows<Value = unknown> {
 export interface Rows<Value = unknown> extends ReadableRows<Value> {
   /**
    * Stores `value` as JSON, so later changes to the object have no effect. A value that JSON would
-   * lose, such as a `Map`, a `Set` or `NaN`, makes the command fail.
+   * lose, such as a `Map`, an `Error`, bytes or `NaN`, makes the command fail.
    */
   put(key: string, value: Value): void;
   delete(key: string): void;
@@ -98,6 +98,11 @@ export interface RowRules {
    * cluster switches `context.version` to the new version once every member knows it.
    */
   readonly version?: number;
+  /**
+   * The most bytes that one command may write, from the default of 4 MiB up to 64 MiB. A change
+   * takes effect with the next `version`, and all members need the memory for it.
+   */
+  readonly commandBytesMax?: number;
   /** True for commands that free more space than they need: a full volume accepts only these. */
   freesSpace?(command: unknown): boolean;
 }

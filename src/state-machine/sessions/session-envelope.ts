@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
 import { asBuffer, undecodable } from "../bytes.ts";
 import { ByteReader, ByteWriter, varintBytes, writeVarint } from "../../utils/bytes.ts";
 import { StateMachineError } from "../errors.ts";
@@ -24,7 +25,8 @@ export interface SessionRequest {
  */
 export type SessionEnvelope =
   | { readonly kind: "plain"; readonly data: Uint8Array }
-  | { readonly kind: "open" }
+  /** From format version 18 on, `nonce` is a random number from which the session's id follows. */
+  | { readonly kind: "open"; readonly nonce?: number }
   | { readonly kind: "request"; readonly request: SessionRequest; readonly data: Uint8Array };
 
 /**
@@ -43,8 +45,10 @@ const KIND_PLAIN = 1;
 const KIND_OPEN = 2;
 const KIND_REQUEST = 3;
 const KIND_STAMPED = 4;
+const KIND_CHECKED = 5;
 const VARINT_BYTES_MAX = 8;
 const STAMPED_HEADER: Uint8Array = header(KIND_STAMPED);
+const CHECKED_HEADER: Uint8Array = header(KIND_CHECKED);
 
 /**
  * Returns true if the bytes begin like a session envelope (the header that ties a command to a
@@ -63,8 +67,10 @@ export function encodePlainProposal(data: Uint8Array): Uint8Array {
   return hasMark(data) ? Buffer.concat([header(KIND_PLAIN), data]) : data;
 }
 
-export function encodeOpenSession(): Uint8Array {
-  return header(KIND_OPEN);
+export function encodeOpenSession(nonce?: number): Uint8Array {
+  return nonce === undefined
+    ? header(KIND_OPEN)
+    : Buffer.concat([header(KIND_OPEN), new ByteWriter(VARINT_BYTES_MAX).varint(nonce).finish()]);
 }
 
 /** @throws RangeError if a number is not an integer from 0 to 2^53 - 1. */
@@ -91,12 +97,13 @@ export function encodeSessionProposal(request: SessionRequest, data: Uint8Array)
  * Puts a stamp around a proposal, which may have a session envelope of its own. A client cannot
  * forge one, because `encodePlainProposal` wraps whatever looks like an envelope.
  */
-export function encodeStamped({ timeMs, caller }: Stamp, proposal: Uint8Array): Uint8Array {
+export function encodeStamped(stamp: Stamp, proposal: Uint8Array): Uint8Array {
+  const { timeMs, caller, hasChecks = false } = stamp;
   const callerBytes = caller === null ? 0 : Buffer.byteLength(caller);
   const bytes = Buffer.allocUnsafe(
     HEADER_BYTES + 2 * VARINT_BYTES_MAX + callerBytes + proposal.length,
   );
-  bytes.set(STAMPED_HEADER);
+  bytes.set(hasChecks ? CHECKED_HEADER : STAMPED_HEADER);
   let at = writeVarint(bytes, writeVarint(bytes, HEADER_BYTES, timeMs), callerBytes);
   at += caller === null ? 0 : bytes.write(caller, at);
   bytes.set(proposal, at);
@@ -104,7 +111,13 @@ export function encodeStamped({ timeMs, caller }: Stamp, proposal: Uint8Array): 
 }
 
 export function isStamped(bytes: Uint8Array): boolean {
-  return hasMark(bytes) && bytes[4] === SESSION_FORMAT && bytes[5] === KIND_STAMPED;
+  const isStamp = bytes[5] === KIND_STAMPED || bytes[5] === KIND_CHECKED;
+  return isStamp && hasMark(bytes) && bytes[4] === SESSION_FORMAT;
+}
+
+/** Returns the format version that a stamped entry needs. */
+export function formatVersionOfStamp(bytes: Uint8Array): number {
+  return bytes[5] === KIND_CHECKED ? FORMAT_VERSION_CHECKS : FORMAT_VERSION_STAMPS;
 }
 
 /**
@@ -121,18 +134,20 @@ export function decodeStamped(bytes: Uint8Array): {
   }
   const reader = new ByteReader(bytes, { start: HEADER_BYTES, fail: undecodable });
   const timeMs = reader.varint("the time");
-  const caller = asBuffer(reader.bytes("the caller")).toString();
-  return { stamp: { timeMs, caller: caller === "" ? null : caller }, proposal: commandOf(reader) };
+  const caller = asBuffer(reader.bytes("the caller")).toString() || null;
+  const stamp =
+    bytes[5] === KIND_CHECKED ? { timeMs, caller, hasChecks: true } : { timeMs, caller };
+  return { stamp, proposal: commandOf(reader) };
 }
 
 /**
  * Decodes a log entry that may have a client session header (envelope). Bytes that do not begin
  * with the header's magic bytes are a plain command. `data` is a view of `bytes`. A stamp must have
- * been removed with `decodeStamped`.
+ * been removed with `decodeStamped`, and is then passed as `stamp`.
  *
  * @throws StateMachineError UNDECODABLE for an invalid envelope; NEWER_FORMAT.
  */
-export function decodeSessionEnvelope(bytes: Uint8Array): SessionEnvelope {
+export function decodeSessionEnvelope(bytes: Uint8Array, stamp?: Stamp): SessionEnvelope {
   if (!hasMark(bytes)) {
     return { kind: "plain", data: bytes };
   }
@@ -142,9 +157,11 @@ export function decodeSessionEnvelope(bytes: Uint8Array): SessionEnvelope {
   switch (kind) {
     case KIND_PLAIN:
       return { kind: "plain", data: commandOf(reader) };
-    case KIND_OPEN:
+    case KIND_OPEN: {
+      const owned = stamp?.hasChecks === true && { nonce: reader.varint("the nonce") };
       reader.end("the opening of a session");
-      return { kind: "open" };
+      return { kind: "open", ...owned };
+    }
     case KIND_REQUEST: {
       const clientId = reader.varint("the client id");
       const sequence = reader.varint("the sequence");

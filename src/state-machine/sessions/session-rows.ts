@@ -16,6 +16,7 @@ import { StateMachineError } from "../errors.ts";
 import type {
   CommandRejection,
   CommandResult,
+  Stamp,
   StateBatch,
   StateStage,
   StateStore,
@@ -26,7 +27,7 @@ import { checkSessionFormat, SESSION_FORMAT } from "./session-envelope.ts";
  * The rows of sessions come after all rows of the inner machine, which may use every lower key:
  *
  * - `16 times 0xff, 1, client id`: format, index of the session's last command, acknowledged
- *   sequence.
+ *   sequence, and from format version 18 on the name of its owner.
  * - `16 times 0xff, 2, client id, sequence`: format, index of the command, its result.
  */
 export const SESSION_ROWS_START: Uint8Array = Buffer.alloc(16, 0xff);
@@ -44,6 +45,8 @@ const PREFIX_BYTES: number = SESSION_ROWS_START.length + 1;
 const RESULT_APPLIED = 1;
 const RESULT_REJECTED = 2;
 const RESULT_NOT_KEPT = 3;
+/** From format version 18 on: the state machine has said that an earlier command was done. */
+const RESULT_DONE_BEFORE = 4;
 const REJECTIONS: readonly CommandRejection[] = [
   "INVALID_ARGUMENT",
   "OUT_OF_RANGE",
@@ -59,6 +62,8 @@ export interface SessionRow {
   readonly clientId: number;
   readonly lastIndex: number;
   readonly acknowledged: number;
+  /** The caller that has opened it. Anybody may use a session without one, which is older. */
+  readonly owner?: string | null | undefined;
 }
 
 export type StoredResult = CommandResult | { readonly kind: "notKept"; readonly bytes: number };
@@ -77,19 +82,34 @@ export function resultKey(clientId: number, sequence: number): Uint8Array {
   return rowKey(TABLE_RESULTS, [clientId, sequence]);
 }
 
-/** Returns what is stored for retries: the result itself, or only its size if it is too large. */
-export function toStoredResult(result: CommandResult): StoredResult {
+/**
+ * Returns what is stored for retries: the result itself, or only its size if it is too large. From
+ * format version 18 on, a long refusal is cut instead, so that its retry is not reported as done.
+ */
+export function toStoredResult(
+  result: CommandResult,
+  { hasChecks = false }: Pick<Stamp, "hasChecks"> = {},
+): StoredResult {
   const bytes =
     result.kind === "applied" ? result.result.length : Buffer.byteLength(result.message);
-  return bytes > KEPT_RESULT_BYTES_MAX ? { kind: "notKept", bytes } : result;
+  if (result.kind === "applied" || !hasChecks) {
+    const plain =
+      result.kind === "applied"
+        ? result
+        : { kind: result.kind, code: result.code, message: result.message };
+    return bytes > KEPT_RESULT_BYTES_MAX ? { kind: "notKept", bytes } : plain;
+  }
+  if (bytes <= KEPT_RESULT_BYTES_MAX) {
+    return result;
+  }
+  // Writing to a buffer stops before the first character that does not fit.
+  const kept = Buffer.alloc(KEPT_RESULT_BYTES_MAX);
+  return { ...result, message: kept.toString("utf8", 0, kept.write(result.message)) };
 }
 
-export function encodeSession(session: SessionRow): Uint8Array {
-  return new ByteWriter()
-    .byte(SESSION_FORMAT)
-    .varint(session.lastIndex)
-    .varint(session.acknowledged)
-    .finish();
+export function encodeSession({ lastIndex, acknowledged, owner }: SessionRow): Uint8Array {
+  const writer = new ByteWriter().byte(SESSION_FORMAT).varint(lastIndex).varint(acknowledged);
+  return (owner === undefined ? writer : writer.text(owner ?? "")).finish();
 }
 
 export function encodeResult(index: number, result: StoredResult): Uint8Array {
@@ -99,7 +119,7 @@ export function encodeResult(index: number, result: StoredResult): Uint8Array {
       return writer.byte(RESULT_APPLIED).bytes(result.result).finish();
     case "rejected":
       return writer
-        .byte(RESULT_REJECTED)
+        .byte(result.session === "result-not-kept" ? RESULT_DONE_BEFORE : RESULT_REJECTED)
         .byte(REJECTIONS.indexOf(result.code))
         .bytes(Buffer.from(result.message))
         .finish();
@@ -137,6 +157,7 @@ export function decodeSessionRow(row: KeyValue):
       clientId: readUint64(key, PREFIX_BYTES),
       lastIndex: reader.varint("the last index"),
       acknowledged: reader.varint("the acknowledged sequence"),
+      ...(reader.left() > 0 && { owner: reader.text("the owner") || null }),
     };
     reader.end("a session");
     return { kind: "session", session };
@@ -274,13 +295,15 @@ function readResult(reader: ByteReader): StoredResult {
   switch (kind) {
     case RESULT_APPLIED:
       return { kind: "applied", result: reader.bytes("the result") };
-    case RESULT_REJECTED: {
+    case RESULT_REJECTED:
+    case RESULT_DONE_BEFORE: {
       const code = REJECTIONS[reader.byte("the code of a refusal")];
       if (code === undefined) {
         throw corruptRow("a kept refusal has an unknown code");
       }
       const message = asBuffer(reader.bytes("the message")).toString();
-      return { kind: "rejected", code, message };
+      const done = kind === RESULT_DONE_BEFORE && ({ session: "result-not-kept" } as const);
+      return { kind: "rejected", code, message, ...done };
     }
     case RESULT_NOT_KEPT:
       return { kind: "notKept", bytes: reader.varint("the size") };

@@ -1,6 +1,6 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert, assertNever } from "../../utils/assert.ts";
-import { FORMAT_VERSION_STAMPS, FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import { StateMachineError } from "../errors.ts";
 import type { QueryOrigin } from "../row-inspection.ts";
@@ -19,6 +19,7 @@ import {
   decodeSessionEnvelope,
   decodeStamped,
   encodeOpenResult,
+  formatVersionOfStamp,
   hasMark,
   isStamped,
   type SessionEnvelope,
@@ -168,7 +169,7 @@ export class SessionStateMachine implements StateMachine {
 
   formatVersionOf(data: Uint8Array): number {
     if (isStamped(data)) {
-      return FORMAT_VERSION_STAMPS;
+      return formatVersionOfStamp(data);
     }
     const envelope = decodeSessionEnvelope(data);
     return envelope.kind === "open"
@@ -259,7 +260,7 @@ export class SessionStateMachine implements StateMachine {
         at += 1;
         results.push(result);
         if (step.request !== null) {
-          fresh.set(index, toStoredResult(result));
+          fresh.set(index, toStoredResult(result, step.stamp));
         }
       } else if (step.kind === "repeat") {
         const stored = fresh.get(step.index) ?? this.#stored(step.request);
@@ -311,8 +312,8 @@ export class SessionStateMachine implements StateMachine {
         batch.write({ op: "delete", key: sessionKey(clientId) });
         continue;
       }
-      const { lastIndex, acknowledged } = session;
-      const value = encodeSession({ clientId, lastIndex, acknowledged });
+      const { lastIndex, acknowledged, owner } = session;
+      const value = encodeSession({ clientId, lastIndex, acknowledged, owner });
       batch.write({ op: "put", key: sessionKey(clientId), value });
       for (const [sequence, index] of session.results) {
         const result = fresh.get(index);
@@ -340,7 +341,8 @@ function activityOf({ steps, draft }: Plan): SessionActivity {
 }
 
 function envelopeOf(data: Uint8Array): SessionEnvelope {
-  return decodeSessionEnvelope(isStamped(data) ? decodeStamped(data).proposal : data);
+  const { proposal, stamp } = decodeStamped(data);
+  return decodeSessionEnvelope(proposal, stamp);
 }
 
 function planStep({ data, index }: Command, draft: SessionDraft): Step {
@@ -352,7 +354,7 @@ function planStep({ data, index }: Command, draft: SessionDraft): Step {
   try {
     const stamped = decodeStamped(data);
     stamp = stamped.stamp;
-    envelope = decodeSessionEnvelope(stamped.proposal);
+    envelope = decodeSessionEnvelope(stamped.proposal, stamp);
   } catch (error) {
     if (error instanceof StateMachineError && error.code === "UNDECODABLE") {
       const { code, message } = refusalOf(error);
@@ -364,7 +366,9 @@ function planStep({ data, index }: Command, draft: SessionDraft): Step {
     case "plain":
       return { kind: "apply", data: envelope.data, request: null, stamp };
     case "open": {
-      const clientId = draft.open(index);
+      const { nonce } = envelope;
+      const owned = nonce === undefined ? undefined : { nonce, owner: stamp?.caller ?? null };
+      const clientId = draft.open(index, owned);
       return { kind: "answer", result: { kind: "applied", result: encodeOpenResult(clientId) } };
     }
     case "request":
@@ -379,7 +383,7 @@ function planRequest(
   { index, stamp }: Pick<Command, "index" | "stamp">,
   draft: SessionDraft,
 ): Step {
-  const decision = draft.request(request, index);
+  const decision = draft.request(request, index, stamp);
   switch (decision.kind) {
     case "apply":
       return { kind: "apply", data, request, stamp };

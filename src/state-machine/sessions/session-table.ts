@@ -1,9 +1,9 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
 import type { KeyValueView } from "../../model/key-value.ts";
-import type { CommandResult, SessionRefusal } from "../types.ts";
+import type { CommandResult, SessionRefusal, Stamp } from "../types.ts";
 import type { SessionRequest } from "./session-envelope.ts";
-import { decodeSessionRow, sessionRows } from "./session-rows.ts";
+import { decodeSessionRow, type SessionRow, sessionRows } from "./session-rows.ts";
 
 /**
  * Limits for all sessions together. Every member must end the same session to make room for a new
@@ -27,9 +27,14 @@ export const SESSION_LIMITS: SessionLimits = {
 };
 
 /**
+ * The ids of sessions with an owner are from here to 2^53, far above those that are log indexes.
+ */
+const OWNED_IDS = 2 ** 52;
+
+/**
  * One client's session. It is treated as immutable, except by the `SessionDraft` that created it.
  */
-export interface Session {
+export interface Session extends Pick<SessionRow, "owner"> {
   readonly lastIndex: LogIndex;
   readonly acknowledged: number;
   /**
@@ -85,10 +90,10 @@ export class SessionTable {
       for (const row of page) {
         const decoded = decodeSessionRow(row);
         if (decoded.kind === "session") {
-          const { clientId, lastIndex, acknowledged } = decoded.session;
+          const { clientId, ...session } = decoded.session;
           const own = new Map<number, LogIndex>();
           results.set(clientId, own);
-          this.#sessions.set(clientId, { lastIndex, acknowledged, results: own });
+          this.#sessions.set(clientId, { ...session, results: own });
         } else {
           // This row holds a stored result of a client session. The rows of all sessions sort
           // before those of results, so its session has already been loaded.
@@ -115,6 +120,15 @@ export class SessionTable {
     }
   }
 }
+
+/** How the sessions of different owners are compared when one of them has to end. */
+interface Shares {
+  readonly weigh: (session: Session) => number;
+  /** The owner of a session that is about to be opened. */
+  readonly opener?: string | null;
+}
+
+const BY_RESULTS: Shares = { weigh: ({ results }) => results.size };
 
 interface DraftSession extends Session {
   lastIndex: LogIndex;
@@ -154,20 +168,36 @@ export class SessionDraft {
   }
 
   /**
-   * Opens a session for the command at `index`, and returns its client id, which is that unique
-   * index. It evicts the longest-idle session if the table is full.
+   * Opens a session for the command at `index`, and returns its client id. It evicts a session if
+   * the table is full. The id of a session without an owner is that index. The others are random,
+   * so that an id from before a restore or a recovery does not come up again.
    */
-  open(index: LogIndex): number {
+  open(index: LogIndex, owned?: { readonly owner: string | null; readonly nonce: number }): number {
     while (this.#size >= this.#table.limits.sessionsMax) {
-      this.#endIdlest(index);
+      this.#endIdlest(index, owned && { opener: owned.owner, weigh: () => 1 });
     }
-    this.#touched.set(index, { lastIndex: index, acknowledged: 0, results: new Map() });
+    let clientId = index;
+    if (owned !== undefined) {
+      clientId = OWNED_IDS + (((owned.nonce % OWNED_IDS) + index) % OWNED_IDS);
+      while (this.#find(clientId) !== null) {
+        clientId = OWNED_IDS + ((clientId + 1) % OWNED_IDS);
+      }
+    }
+    const session = { lastIndex: index, acknowledged: 0, results: new Map<number, LogIndex>() };
+    this.#touched.set(clientId, { ...session, ...(owned && { owner: owned.owner }) });
     this.#size += 1;
-    return index;
+    return clientId;
   }
 
-  request({ clientId, sequence, acknowledged }: SessionRequest, index: LogIndex): SessionDecision {
-    const session = this.#touch(clientId);
+  request(
+    { clientId, sequence, acknowledged }: SessionRequest,
+    index: LogIndex,
+    stamp?: Stamp,
+  ): SessionDecision {
+    // Another caller's session looks like one that has ended, and is not touched.
+    const owner = this.#find(clientId)?.owner;
+    const isForeign = owner !== undefined && owner !== (stamp?.caller ?? null);
+    const session = isForeign ? null : this.#touch(clientId);
     if (session === null) {
       const message = `session ${clientId} is not known: it was idle for longest and ended for a newer one, or was never opened; open another one, and read back what requests without an answer may have done`;
       return refuse("FAILED_PRECONDITION", message, { session: "session-ended" });
@@ -194,7 +224,7 @@ export class SessionDraft {
     session.results.set(sequence, index);
     this.#resultCount += 1;
     while (this.#resultCount > resultsMax) {
-      this.#endIdlest(clientId);
+      this.#endIdlest(clientId, stamp?.hasChecks === true ? BY_RESULTS : undefined);
     }
     return { kind: "apply" };
   }
@@ -227,31 +257,52 @@ export class SessionDraft {
     return copy;
   }
 
+  #find(clientId: number): Session | null {
+    const touched = this.#touched.get(clientId);
+    return touched === undefined ? this.#table.get(clientId) : touched;
+  }
+
   /**
    * Evicts the client session that has been idle for longest, other than `exceptClientId`. Idleness
-   * is measured by the log index of a session's last command, so there is never a tie.
+   * is measured by the log index of a session's last command, so there is never a tie. With
+   * `shares`, it is a session of the owner that has the most, so that nobody pushes out the others.
    */
-  #endIdlest(exceptClientId: number): void {
-    let idlest: readonly [number, Session] | null = null;
-    const consider = (clientId: number, session: Session): void => {
-      if (
-        clientId !== exceptClientId &&
-        (idlest === null || session.lastIndex < idlest[1].lastIndex)
-      ) {
-        idlest = [clientId, session];
+  #endIdlest(exceptClientId: number, shares: Shares | undefined): void {
+    const totals = new Map<Session["owner"], number>();
+    if (shares !== undefined) {
+      if (shares.opener !== undefined) {
+        totals.set(shares.opener, 1);
       }
-    };
+      this.#forEach((_clientId, session) => {
+        totals.set(session.owner, (totals.get(session.owner) ?? 0) + shares.weigh(session));
+      });
+    }
+    let idlest: readonly [number, Session] | null = null;
+    let most = 0;
+    this.#forEach((clientId, session) => {
+      const total = totals.get(session.owner) ?? 0;
+      const isBetter =
+        idlest === null ||
+        total > most ||
+        (total === most && session.lastIndex < idlest[1].lastIndex);
+      if (isBetter && clientId !== exceptClientId && shares?.weigh(session) !== 0) {
+        [idlest, most] = [[clientId, session], total];
+      }
+    });
+    this.#end(idlest);
+  }
+
+  #forEach(visit: (clientId: number, session: Session) => void): void {
     for (const [clientId, session] of this.#table.entries()) {
       if (!this.#touched.has(clientId)) {
-        consider(clientId, session);
+        visit(clientId, session);
       }
     }
     for (const [clientId, session] of this.#touched) {
       if (session !== null) {
-        consider(clientId, session);
+        visit(clientId, session);
       }
     }
-    this.#end(idlest);
   }
 
   #end(ended: readonly [number, Session] | null): void {

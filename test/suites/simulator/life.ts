@@ -372,6 +372,7 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
           formatUsed: () => this.storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min,
           knownBy: (peer) => transport.rulesVersionOf(peer),
           wallMs: definition.clocks.of(this),
+          random: () => 0.5,
           clock: this.clock,
           logger,
         },

@@ -178,3 +178,13 @@ describe("a status' sentence", () => {
     },
   );
 });
+
+describe("a long status message", () => {
+  it.each(["a", "%", "€", "😀"])("of %s is cut to 4 KiB between two characters", (character) => {
+    const encoded = encodeStatusMessage(character.repeat(100_000));
+
+    expect(encoded.length).toBeGreaterThan(4080);
+    expect(encoded.length).toBeLessThanOrEqual(4096);
+    expect(decodeURIComponent(encoded).replaceAll(character, "")).toBe("...");
+  });
+});

@@ -185,6 +185,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     "log-retain-bytes": 65_536,
     "watch-progress-seconds": 1,
     "command-timeout-seconds": 0,
+    "query-timeout-seconds": 0,
     "new-formats-after-seconds": 0,
     "persist-mode": "thread",
   },

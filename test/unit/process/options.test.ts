@@ -79,6 +79,7 @@ const WRONG: Readonly<Record<string, readonly [string, string][]>> = {
   "stream-proposals-max": [["0", "from 1"]],
   "request-timeout-ms": [["1", "from 10"]],
   "command-timeout-seconds": [["86401", "to 86400"]],
+  "query-timeout-seconds": [["86401", "to 86400"]],
   "shutdown-grace-ms": [["3600001", "to 3600000"]],
   "log-retain-entries": [["0", "from 1"]],
   "log-retain-bytes": [["65535", "from 65536"]],

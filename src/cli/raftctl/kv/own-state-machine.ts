@@ -11,24 +11,32 @@ import { type CommandContext, hintLine } from "../shell/context.ts";
 import { field, printRows, requireOneForm } from "./kv.ts";
 import { KvClient } from "../../../etcd-client/kv-client.ts";
 import { readStandardInput } from "../shell/standard-input.ts";
+import { describeJsonMistake, withoutByteOrderMark } from "./json-text.ts";
 
 const COMMAND = { what: "command", verb: "send", done: "sent" };
 const REQUEST = { what: "request", verb: "send", done: "sent" };
 const EMPTY = new Uint8Array();
+/** A member cannot say where the mistake is, because all releases must give the same text. */
+const NOT_JSON = /^a (?:command|query) must be JSON|^the JSON is not valid UTF-8/;
 
 /** Runs `raftctl propose`, which sends a command to a custom state machine. */
 export async function propose(context: CommandContext): Promise<ExitCode> {
   const command =
     (await givenBytes(context, COMMAND)) ?? (await readStandardInput(context, COMMAND));
-  return await ask(context, "kv put", (client, limits) => client.propose(command, limits));
+  if (command.length === 0) {
+    throw new CliError("the command is empty", EXIT_CODE.configuration);
+  }
+  return await ask(context, { instead: "kv put", bytes: command }, (client, bytes, limits) =>
+    client.propose(bytes, limits),
+  );
 }
 
 /** Runs `raftctl query`, which reads from a custom state machine. */
 export async function query(context: CommandContext): Promise<ExitCode> {
   const request = (await givenBytes(context, REQUEST)) ?? EMPTY;
   const serializable = context.command.flags.has("serializable");
-  return await ask(context, "kv get", (client, limits) =>
-    client.query(request, { ...limits, serializable }),
+  return await ask(context, { instead: "kv get", bytes: request }, (client, bytes, limits) =>
+    client.query(bytes, { ...limits, serializable }),
   );
 }
 
@@ -66,8 +74,12 @@ async function givenBytes(
  */
 async function ask(
   context: CommandContext,
-  instead: string,
-  request: (client: RaftClient, limits: { readonly signal: AbortSignal }) => Promise<Uint8Array>,
+  { instead, bytes }: { readonly instead: string; readonly bytes: Uint8Array },
+  request: (
+    client: RaftClient,
+    bytes: Uint8Array,
+    limits: { readonly signal: AbortSignal },
+  ) => Promise<Uint8Array>,
 ): Promise<ExitCode> {
   const { command, terminal, signal } = context;
   requireOneForm(command.flags);
@@ -94,9 +106,15 @@ async function ask(
   });
   let result: Uint8Array;
   try {
-    result = await request(client, { signal });
+    result = await request(client, withoutByteOrderMark(bytes), { signal });
   } catch (error) {
-    throw error instanceof RaftClientError ? toCliError(error, signal) : error;
+    if (!(error instanceof RaftClientError)) {
+      throw error;
+    }
+    const mistake = NOT_JSON.test(error.message) ? describeJsonMistake(bytes) : null;
+    throw mistake === null
+      ? toCliError(error, signal)
+      : new CliError(`${error.message}: ${mistake}`, EXIT_CODE.failure, { cause: error });
   }
   if (command.flags.has("json")) {
     terminal.out(JSON.stringify(field("result", result)));

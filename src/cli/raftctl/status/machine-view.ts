@@ -11,6 +11,7 @@ const UNITS = [
   ["minutes", 60_000],
 ] as const;
 const HASH_DIGITS = 12;
+const REGION_GAUGE = /^raft_rules_region_info\{time_zone="([^"]+)",locale="([^"]+)"\}$/;
 const DIFFERENCE_GAUGE = /^raft_writes_differ_index\{peer="(\d+)",first="(\w+)"\}$/;
 
 /** What the members together report about a custom state machine, as `--json` prints it. */
@@ -23,7 +24,7 @@ export interface MachineView {
   readonly timers: NodeMachine["timers"];
   /** Which members have written different rows, and since when. It is null if none have. */
   readonly writeDifference: string | null;
-  /** One sentence for different code under the same version, and one for each wrong clock. */
+  /** Sentences about different code, time zones or locales, and one for each wrong clock. */
   readonly warnings: readonly string[];
 }
 
@@ -60,7 +61,11 @@ export function machineView(view: { readonly members: readonly Member[] }): Mach
     writeDifference: describeWriteDifference(
       members.map(({ nodeId, pod, machine }) => ({ nodeID: nodeId, name: pod, machine })),
     ),
-    warnings: [...codeWarnings(reporting), ...reporting.flatMap(clockWarning)],
+    warnings: [
+      ...codeWarnings(reporting),
+      ...regionWarnings(reporting),
+      ...reporting.flatMap(clockWarning),
+    ],
   };
 }
 
@@ -98,7 +103,10 @@ export function machineOfGauges(gauges: ReadonlyMap<string, number>): NodeMachin
   if (hash === undefined) {
     return null;
   }
+  const region = [...gauges.keys()].find((name) => REGION_GAUGE.test(name));
+  const [, timeZone, locale] = REGION_GAUGE.exec(region ?? "") ?? [];
   return {
+    ...(timeZone && locale && { timeZone, locale }),
     rulesVersion: gauges.get("raft_rules_version") || null,
     knownRulesVersion: gauges.get("raft_rules_known_version") || null,
     codeHash: hash.toString(16).padStart(HASH_DIGITS, "0"),
@@ -127,6 +135,22 @@ function codeWarnings(members: readonly Reporting[]): readonly string[] {
     return hashes.length < 2
       ? []
       : `the members run different code${version === null ? "" : ` as version ${version} of the rules`} (${which}), so a command may have different effects on them: give all members the same code, and raise its version whenever a command changes`;
+  });
+}
+
+function regionWarnings(members: readonly Reporting[]): readonly string[] {
+  const settings = [
+    ["timeZone", "time zones", "TZ"],
+    ["locale", "locales", "LC_ALL"],
+  ] as const;
+  return settings.flatMap(([field, plural, variable]) => {
+    const groups = grouped(members.map(({ pod, machine }) => [machine[field], pod])).filter(
+      ([value]) => value !== undefined,
+    );
+    const which = groups.map(([value, pods]) => `${value} on ${pods.join(", ")}`).join("; ");
+    return groups.length < 2
+      ? []
+      : `the members have different ${plural} (${which}), so a command that formats, parses or sorts may have different effects on them: give all members the same ${variable}`;
   });
 }
 

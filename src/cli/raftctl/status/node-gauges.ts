@@ -8,11 +8,12 @@ export const NOSPACE_ALARM = 'raft_alarm{alarm="NOSPACE"}';
 
 /**
  * The values of a node's `/metrics` by name. It has only the metrics without labels,
- * NOSPACE_ALARM, and `raft_writes_differ_index` with its labels.
+ * NOSPACE_ALARM, and `raft_writes_differ_index` and `raft_rules_region_info` with their labels.
  */
 export type Gauges = ReadonlyMap<string, number>;
 
-const GAUGE_LINE = /^(\w+(?:\{alarm="NOSPACE"\})?|raft_writes_differ_index\S+) (\S+)$/gm;
+const GAUGE_LINE =
+  /^(\w+(?:\{alarm="NOSPACE"\})?|(?:raft_writes_differ_index|raft_rules_region_info)\S+) (\S+)$/gm;
 
 export function parseGauges(metrics: string): Gauges {
   return new Map(

@@ -47,9 +47,9 @@ mutants:
     edits:
       - file: src/state-machine/rows/row-batch.ts
         before: |-
-          Math.max(ledger.timeMs, stamp.timeMs)
+          Math.max(ledger.timeMs, timeMs)
         after: |-
-          stamp.timeMs
+          timeMs
   - name: ledger-of-before-the-snapshot
     group: timers
     rule: "after a snapshot was installed, its time and its digest count"

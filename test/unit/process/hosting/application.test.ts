@@ -59,7 +59,9 @@ describe("a cluster's first stamp", () => {
   });
 
   it("has the true time if it is on a switch of the rules", () => {
-    const stamped = memberWith({}).application.stampSwitch(Uint8Array.of(1));
+    const { application, driver } = memberWith({});
+
+    const stamped = application.encodeSwitch(driver.machine.rulesVersions!, 1);
 
     expect(stamped && decodeStamped(stamped).stamp).toEqual({ timeMs: T0, caller: null });
   });
@@ -70,7 +72,7 @@ describe("a cluster's first stamp", () => {
     await application.begin(CALL);
 
     expect(driver.inspection.timeMs()).toBeNull();
-    expect(application.stampSwitch(Uint8Array.of(1))).toBeNull();
+    expect(application.encodeSwitch(driver.machine.rulesVersions!, 1)).toBeNull();
   });
 
   it("is not attempted in an endless loop by a member that has no state", async () => {

@@ -39,10 +39,23 @@ export class RowsDriver {
     return this;
   }
 
+  /** Stamps all following commands as format version 18 does. */
+  checkedAt(timeMs: number): this {
+    this.stamp = { timeMs, caller: null, hasChecks: true };
+    return this;
+  }
+
+  /** Puts a version in force, as a leader does. */
+  async switchTo(version: number): Promise<this> {
+    await this.applyBytes([this.machine.rulesVersions!.switchTo(version, this.stamp)]);
+    return this;
+  }
+
   /** Fires the timers that are due, as a leader does. */
   async fireAt(nowMs: number): Promise<readonly unknown[]> {
     const due = this.inspection.dueTimers({ nowMs, limit: 1000 });
-    return await this.at(nowMs).applyBytes(due.map(({ firing }) => firing));
+    this.stamp = { ...this.stamp, timeMs: nowMs, caller: null };
+    return await this.applyBytes(due.map(({ firing }) => firing));
   }
 
   /** In one batch, unless the machine stops early. A refusal is its code and message. */

@@ -16,6 +16,8 @@ const USUAL = {
   knownRulesVersion: 2,
   codeHash: "00ab00000001",
   isEmbedded: false,
+  timeZone: "Europe/Berlin",
+  locale: "en-US",
   timers: { pending: 7, failed: 0 },
   clockSkewMs: 0,
   writeDifferences: [],
@@ -81,6 +83,15 @@ describe("the status of a custom state machine", () => {
       });
     },
   );
+
+  it("warns if the members differ in time zone or locale", () => {
+    const [, , ...warnings] = linesOf({}, { timeZone: "UTC" }, { locale: "sv-SE" });
+
+    expect(warnings).toEqual([
+      expect.stringMatching(/time zones \(Europe.Berlin on demo-0, demo-2; UTC on demo-1\).* TZ$/),
+      expect.stringMatching(/locales \(en-US on demo-0, demo-1; sv-SE on demo-2\).* LC_ALL$/),
+    ]);
+  });
 
   it("is missing for the key-value store", async () => {
     const registry = new Registry();

@@ -1,0 +1,69 @@
+import { isUtf8 } from "node:buffer";
+
+const UTF8_MARK = Buffer.of(0xef, 0xbb, 0xbf);
+const MARKS = [
+  [UTF8_MARK, "utf-8"],
+  [Buffer.of(0xff, 0xfe), "utf-16le"],
+  [Buffer.of(0xfe, 0xff), "utf-16be"],
+] as const;
+const CHARACTERS_SHOWN = 20;
+
+/**
+ * Returns JSON that was saved with a byte order mark as plain UTF-8. Anything else is returned as
+ * it is, because a state machine with the full interface may take any bytes.
+ */
+export function withoutByteOrderMark(bytes: Uint8Array): Uint8Array {
+  const [mark, encoding] = MARKS.find(([one]) => one.equals(bytes.subarray(0, one.length))) ?? [];
+  if (mark === undefined) {
+    return bytes;
+  }
+  const text = new TextDecoder(encoding).decode(bytes);
+  if (failureOf(text) !== null) {
+    return bytes;
+  }
+  return mark === UTF8_MARK ? bytes.subarray(mark.length) : Buffer.from(text);
+}
+
+/** Says where the first mistake in JSON is, or returns null if there is none. */
+export function describeJsonMistake(bytes: Uint8Array): string | null {
+  const [, encoding] = MARKS.find(([one]) => one.equals(bytes.subarray(0, one.length))) ?? [];
+  const text = new TextDecoder(encoding).decode(bytes);
+  const at = failureOf(text) === null ? undecodedAt(bytes, text) : mistakeAt(text);
+  if (at === null) {
+    return null;
+  }
+  const lines = text.slice(0, at).split("\n");
+  const rest = text.slice(at, at + CHARACTERS_SHOWN);
+  const found = rest === "" ? "the text ends too early" : `found ${JSON.stringify(rest)}`;
+  return `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${found}`;
+}
+
+function undecodedAt(bytes: Uint8Array, text: string): number | null {
+  return isUtf8(bytes) || !text.includes("\ufffd") ? null : text.indexOf("\ufffd");
+}
+
+/** V8 gives no position for some mistakes, so this finds the longest start that has none. */
+function mistakeAt(text: string): number {
+  let [good, bad] = [0, text.length + 1];
+  while (bad - good > 1) {
+    const length = Math.floor((good + bad) / 2);
+    const failure = failureOf(text.slice(0, length));
+    const position = /\bat position (\d+)(?: \(line \d+ column \d+\))?$/.exec(failure ?? "")?.[1];
+    const mayGoOn =
+      failure === null || failure.startsWith("Unexpected end") || Number(position) >= length;
+    [good, bad] = mayGoOn ? [length, bad] : [good, length];
+  }
+  return good;
+}
+
+function failureOf(text: string): string | null {
+  try {
+    JSON.parse(text);
+    return null;
+  } catch (error) {
+    if (error instanceof SyntaxError) {
+      return error.message;
+    }
+    throw error;
+  }
+}

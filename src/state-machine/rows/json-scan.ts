@@ -1,0 +1,68 @@
+import { isUtf8 } from "node:buffer";
+import { asBuffer } from "../bytes.ts";
+import { INPUT_VALUES_MAX, type Objection } from "./checks.ts";
+
+/** What a row and each value in it count for besides their bytes. They are part of the format. */
+const ROW_WEIGHT = 64;
+const VALUE_WEIGHT = 32;
+/** Every integer with fewer digits is below 2^53. */
+const LONG_DIGITS = 16;
+const DIGITS_SHOWN = 40;
+const [SPACE, QUOTE, PLUS, COMMA, DOT, ZERO, NINE] = [0x20, 0x22, 0x2b, 0x2c, 0x2e, 0x30, 0x39];
+const [MINUS, BACKSLASH, OPEN, CLOSE, LETTER_E] = [0x2d, 0x5c, 0x7b, 0x7d, 0x65];
+/** Setting this bit turns a square bracket into a brace, and a capital into a small letter. */
+const SMALL = 0x20;
+
+/** Estimates the memory that reading a row takes, which for small values is far above its size. */
+export function weightOf(key: Uint8Array, json: Uint8Array | null): number {
+  const ofValue = json === null ? 0 : json.length + VALUE_WEIGHT * scan(json).values;
+  return ROW_WEIGHT + key.length + ofValue;
+}
+
+/** Returns why valid JSON would not reach the application as it was sent, or is too large. */
+export function objectionToInput(json: Uint8Array): Objection | null {
+  const { values, inexact } = scan(json);
+  if (values > INPUT_VALUES_MAX) {
+    const sentence = `a call may have at most ${INPUT_VALUES_MAX} JSON values, found ${values}: divide it into several`;
+    return { about: "size", sentence };
+  }
+  if (inexact !== null) {
+    const sentence = `the integer ${inexact.slice(0, DIGITS_SHOWN)} would become ${Number(inexact)} in JavaScript: send it as a string`;
+    return { about: "input", sentence };
+  }
+  return isUtf8(json) ? null : { about: "input", sentence: "the JSON is not valid UTF-8" };
+}
+
+/** Counts the values in valid JSON, and finds the first integer that parsing would change. */
+function scan(json: Uint8Array): { readonly values: number; readonly inexact: string | null } {
+  let values = 1;
+  let inexact: string | null = null;
+  let previous = 0;
+  for (let at = 0; at < json.length; at += 1) {
+    const byte = json[at] ?? 0;
+    if (byte === QUOTE) {
+      for (at += 1; at < json.length && json[at] !== QUOTE; ) {
+        at += json[at] === BACKSLASH ? 2 : 1;
+      }
+    } else if (byte === COMMA || ((byte | SMALL) === CLOSE && (previous | SMALL) !== OPEN)) {
+      values += 1;
+    } else if (byte >= ZERO && byte <= NINE) {
+      const start = at;
+      while (isInNumber(json[at + 1] ?? 0)) {
+        at += 1;
+      }
+      if (at + 1 - start >= LONG_DIGITS && inexact === null) {
+        const text = asBuffer(json).toString("latin1", start, at + 1);
+        const isChanged = /^\d+$/.test(text) && String(Number(text)) !== text;
+        inexact = isChanged ? `${previous === MINUS ? "-" : ""}${text}` : null;
+      }
+    }
+    previous = byte > SPACE ? byte : previous;
+  }
+  return { values, inexact };
+}
+
+function isInNumber(byte: number): boolean {
+  const isSign = byte === PLUS || byte === MINUS;
+  return (byte >= ZERO && byte <= NINE) || byte === DOT || (byte | SMALL) === LETTER_E || isSign;
+}

@@ -1,0 +1,29 @@
+import { getHeapStatistics } from "node:v8";
+import { MIB } from "../../utils/byte-units.ts";
+
+/** This much of the heap's limit is for young objects, and holds nothing for long. */
+const YOUNG_BYTES: number = 48 * MIB;
+const OLD_BYTES_MIN: number = 32 * MIB;
+/** A longer result would come close to the longest string that V8 can build. */
+const RESULT_BYTES_MAX: number = 256 * MIB;
+/** A result is built as pieces of text, which are then joined, with up to two bytes a character. */
+const RESULT_COPIES = 4;
+
+/** What one query may take of a member's heap. Queries run one at a time. */
+export interface QueryMemory {
+  /** The limit for all rows that a query reads, as `weightOf` counts them. */
+  readonly readBytesMax: number;
+  readonly resultBytesMax: number;
+  /** Returns how large a result could be with the heap that is free now, or less than 0. */
+  readonly spareBytes: () => number;
+}
+
+export function queryMemoryOfHeap(): QueryMemory {
+  const oldBytes = Math.max(OLD_BYTES_MIN, getHeapStatistics().heap_size_limit - YOUNG_BYTES);
+  const share = (parts: number): number => Math.floor(oldBytes / parts / MIB) * MIB;
+  return {
+    readBytesMax: share(5),
+    resultBytesMax: Math.min(RESULT_BYTES_MAX, share(12)),
+    spareBytes: () => (0.9 * oldBytes - getHeapStatistics().used_heap_size) / RESULT_COPIES,
+  };
+}

@@ -1,0 +1,187 @@
+import type { KeyValueView } from "../../model/key-value.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { StateMachineError } from "../errors.ts";
+import type { QueryOrigin } from "../row-inspection.ts";
+import type { ProposalRefusal } from "../types.ts";
+import { callName } from "./call-name.ts";
+import { type CallChecks, type CheckMode, CHECKS } from "./checks.ts";
+import { DraftRows } from "./draft-rows.ts";
+import { objectionToInput } from "./json-scan.ts";
+import { decodeJson } from "./json.ts";
+import type { QueryMemory } from "./query-memory.ts";
+import type { ReadRanges } from "./read-ranges.ts";
+import { readVersion } from "./row-layout.ts";
+import { refusalOf, ruleError } from "./row-refusal.ts";
+import type { ReadableRows, StampedRowRules } from "./types.ts";
+import { checkReturned, type ValueEncoder } from "./value-encoder.ts";
+
+/** A query beyond its budget looks at the heap each time that it has read this much more. */
+const LOOK_EVERY_BYTES = 128 * 1024;
+const PAGING = "read fewer rows in one call, and continue at the last key in the next (paging)";
+
+export interface QueryRunDependencies {
+  readonly rules: StampedRowRules;
+  readonly values: ValueEncoder;
+  readonly memory: QueryMemory;
+  readonly logger: Logger;
+}
+
+export interface QueryCall extends QueryOrigin {
+  readonly request: Uint8Array;
+  readonly mode: CheckMode;
+  /** It stays open when the run ends. */
+  readonly view: Pick<KeyValueView, "get" | "scan">;
+  /** This records what a live query reads. */
+  readonly reads: ReadRanges | null;
+}
+
+/** One call of the application's query. It changes nothing else, so it can be interrupted. */
+export class QueryRun implements Disposable {
+  name = "the query";
+  /** This is null until the query has ended by itself. */
+  outcome: { readonly result: Uint8Array } | { readonly error: unknown } | "late" | null = null;
+  readonly #call: QueryCall;
+  readonly #dependencies: QueryRunDependencies;
+  readonly #draft: DraftRows;
+  readonly #checks: CallChecks;
+  #readBytes = 0;
+  #lookAtBytes: number;
+  #endMs = Infinity;
+  #isLate = false;
+
+  constructor(call: QueryCall, dependencies: QueryRunDependencies) {
+    const { mode, view } = call;
+    this.#call = call;
+    this.#dependencies = dependencies;
+    this.#lookAtBytes = dependencies.memory.readBytesMax;
+    this.#checks = {
+      mode,
+      coversResult: true,
+      raise: (objection) => dependencies.values.objections.raise(objection, mode),
+    };
+    const shared = { get: view.get.bind(view), scan: view.scan.bind(view), close: () => undefined };
+    this.#draft = new DraftRows(
+      { commandBytesMax: 0 },
+      { view: shared, checks: this.#checks, reading: (weight) => this.#reading(weight) },
+    );
+  }
+
+  /** Parses the request, and returns the function that runs the query for at most `limitMs`. */
+  prepare(): (limitMs: number) => void {
+    const { request } = this.#call;
+    const decoded = request.length === 0 ? { value: null } : decodeJson(request);
+    this.name = callName("query", decoded?.value);
+    return (limitMs) => {
+      this.#endMs = limitMs === 0 ? Infinity : performance.now() + limitMs;
+      let outcome: QueryRun["outcome"];
+      try {
+        outcome = { result: this.#answer(decoded) };
+      } catch (error) {
+        outcome = { error };
+      }
+      this.outcome = this.#isLate ? "late" : outcome;
+    };
+  }
+
+  /** @throws StateMachineError REJECTED, or the error of the store. */
+  result(): Uint8Array {
+    const { outcome } = this;
+    const { failure } = this.#draft;
+    if (failure?.kind === "store") {
+      throw failure.error;
+    }
+    if (failure === null && typeof outcome === "object" && outcome && "result" in outcome) {
+      return outcome.result;
+    }
+    const thrown = typeof outcome === "object" && outcome && "error" in outcome && outcome.error;
+    throw rejected(refusalOf(failure?.error ?? thrown, this.#dependencies.logger));
+  }
+
+  [Symbol.dispose](): void {
+    this.#draft.close();
+  }
+
+  #answer(decoded: { readonly value: unknown } | null): Uint8Array {
+    const { request, reads, caller = null } = this.#call;
+    if (decoded === null) {
+      throw ruleError("INVALID_ARGUMENT", "a query must be JSON, or empty");
+    }
+    const objection = objectionToInput(request);
+    if (objection !== null) {
+      this.#checks.raise(objection);
+    }
+    const draft = this.#draft;
+    const plain: ReadableRows = {
+      get: (key) => draft.get(key),
+      entries: (bounds) => draft.entries(bounds),
+    };
+    const rows = Object.assign(reads?.record(plain) ?? plain, { [CHECKS]: this.#checks });
+    const answer = this.#dependencies.rules.query(decoded.value, rows, {
+      caller,
+      get version() {
+        return readVersion({ get: (key) => draft.getRaw(key) });
+      },
+    });
+    checkReturned(answer, "query");
+    return this.#encode(answer);
+  }
+
+  /** A cluster that only warns lets a result exceed the budget for as long as the heap has room. */
+  #encode(answer: unknown): Uint8Array {
+    const { rules, values, memory } = this.#dependencies;
+    const { mode } = this.#call;
+    const sentence = (): string =>
+      `${this.name} returns more than ${memory.resultBytesMax} bytes, which is this member's limit: ${PAGING}`;
+    const encode = (bytesMax: number): Uint8Array =>
+      values.encode(
+        answer,
+        { kind: "result", name: this.name },
+        {
+          mode,
+          lost: rules.needsStamps === true ? "refuse" : "ignore",
+          bytesMax,
+          tooLarge: () => {
+            throw new TooLargeError(sentence());
+          },
+        },
+      );
+    try {
+      return encode(memory.resultBytesMax);
+    } catch (error) {
+      if (mode === "refuse" || !(error instanceof TooLargeError)) {
+        throw error;
+      }
+      this.#checks.raise({ about: "size", sentence: sentence() });
+      return encode(memory.spareBytes());
+    }
+  }
+
+  #reading(weight: number): void {
+    // Ending a query here is cleaner than interrupting it, which may happen inside the store.
+    if (performance.now() > this.#endMs) {
+      this.#isLate = true;
+      throw new Error("the time for this query is over");
+    }
+    this.#readBytes += weight;
+    if (this.#readBytes <= this.#lookAtBytes) {
+      return;
+    }
+    const { readBytesMax, spareBytes } = this.#dependencies.memory;
+    const sentence = `${this.name} reads more than ${readBytesMax} bytes, which is this member's limit: ${PAGING}`;
+    if (this.#call.mode === "refuse" || spareBytes() < weight) {
+      this.#draft.refuse(sentence);
+    }
+    if (this.#lookAtBytes === readBytesMax) {
+      this.#checks.raise({ about: "size", sentence });
+    }
+    this.#lookAtBytes = this.#readBytes + LOOK_EVERY_BYTES;
+  }
+}
+
+class TooLargeError extends Error {
+  readonly code = "RESOURCE_EXHAUSTED";
+}
+
+export function rejected({ code, message }: ProposalRefusal): StateMachineError {
+  return new StateMachineError(message, { code: "REJECTED", rejection: code });
+}

@@ -1,0 +1,116 @@
+import { MIB } from "../../utils/byte-units.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { QueryLimits } from "../row-inspection.ts";
+import { runInterruptibly } from "./interruptible.ts";
+import { type QueryRun, rejected } from "./query-run.ts";
+import { withoutStrayPromises } from "./stray-promises.ts";
+
+/** Further queries wait for the next round once the results of this one are so large. */
+const ROUND_BYTES_MAX: number = MIB;
+/** A query that reads rows ends itself at its limit, so it is interrupted a little later. */
+const INTERRUPTED_AFTER = 1.1;
+/**
+ * A query that has run out of time gets a tenth of it for a minute, so that retries cost little.
+ */
+const SUSPECT = { share: 0.1, forMs: 60_000, namesMax: 100 };
+/** A query is run again this often if its time passed while the process hardly ran. */
+const REPEATS_MAX = 2;
+
+/** Runs queries under a time limit. Several share one, because each limit has a cost. */
+export class TimedQueries {
+  readonly #logger: Logger;
+  /** When each name of a query has last run out of time, with the oldest first. */
+  readonly #suspects = new Map<string, number>();
+  readonly #repeats = new WeakMap<object, number>();
+
+  constructor({ logger }: { readonly logger: Logger }) {
+    this.#logger = logger;
+  }
+
+  /**
+   * Runs the first of the queries, and returns for each of them a function that gives its result or
+   * throws. It may return none if the process was starved. `open` must have no lasting effect.
+   */
+  runSome<Query extends object>(
+    queries: readonly Query[],
+    { open, limits }: { readonly open: (query: Query) => QueryRun; readonly limits: QueryLimits },
+  ): readonly (() => Uint8Array)[] {
+    const { timeoutMs, roundMs, watch } = limits;
+    const runs: QueryRun[] = [];
+    const [startMs, cpu] = [performance.now(), process.cpuUsage()];
+    const runAll = (): void => {
+      let bytes = 0;
+      for (const query of queries) {
+        const run = open(query);
+        runs.push(run);
+        const start = run.prepare();
+        const limitMs = this.#limitOf(run.name, timeoutMs);
+        watch?.name(run.name);
+        runInterruptibly(
+          () => start(limitMs),
+          limitMs < timeoutMs ? INTERRUPTED_AFTER * limitMs : 0,
+        );
+        const { outcome } = run;
+        if (outcome === null || outcome === "late") {
+          return;
+        }
+        bytes += "result" in outcome ? outcome.result.length : 0;
+        if (bytes >= ROUND_BYTES_MAX || performance.now() - startMs >= roundMs) {
+          return;
+        }
+      }
+    };
+    try {
+      watch?.begin();
+      const interruptMs = timeoutMs === 0 ? 0 : INTERRUPTED_AFTER * timeoutMs + roundMs;
+      withoutStrayPromises(() => runInterruptibly(runAll, interruptMs), this.#logger);
+    } finally {
+      watch?.end();
+      for (const run of runs) {
+        run[Symbol.dispose]();
+      }
+    }
+    return runs.flatMap((run, at) => {
+      if (run.outcome !== null && run.outcome !== "late") {
+        return [() => run.result()];
+      }
+      const { user, system } = process.cpuUsage(cpu);
+      const limitMs = this.#limitOf(run.name, timeoutMs);
+      const isStarved = (user + system) / 1000 < limitMs / 4;
+      return isStarved && this.#mayRepeat(queries[at] ?? run) ? [] : [this.#late(run, limitMs)];
+    });
+  }
+
+  #limitOf(name: string, timeoutMs: number): number {
+    const lateAtMs = this.#suspects.get(name);
+    return lateAtMs !== undefined && performance.now() - lateAtMs < SUSPECT.forMs
+      ? SUSPECT.share * timeoutMs
+      : timeoutMs;
+  }
+
+  #mayRepeat(query: object): boolean {
+    const count = this.#repeats.get(query) ?? 0;
+    this.#repeats.set(query, count + 1);
+    return count < REPEATS_MAX;
+  }
+
+  #late({ name }: QueryRun, limitMs: number): () => never {
+    const isSuspect = this.#limitOf(name, 1) < 1;
+    if (!isSuspect) {
+      this.#logger.warn("a query has run out of time", { query: name, limitMs });
+      this.#suspects.delete(name);
+      this.#suspects.set(name, performance.now());
+    }
+    const [oldest = ""] = this.#suspects.keys();
+    if (this.#suspects.size > SUSPECT.namesMax) {
+      this.#suspects.delete(oldest);
+    }
+    const limit = isSuspect
+      ? "which is all that it gets for a minute after it has run out of time"
+      : "the limit of --query-timeout-seconds";
+    const message = `${name} took longer than ${limitMs / 1000} s, ${limit}: look for an endless loop, or read fewer rows in one call (paging)`;
+    return () => {
+      throw rejected({ code: "RESOURCE_EXHAUSTED", message });
+    };
+  }
+}

@@ -1,0 +1,172 @@
+import { symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { connect } from "../../../src/client/index.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
+import { newFolder, startNode } from "../../support/test-members.ts";
+import { bootstrap, TestClient } from "./grpc-client.ts";
+
+const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+/** This is a definition as tsc compiles it to CommonJS. */
+const MODULE = `
+Object.defineProperty(exports, "__esModule", { value: true });
+const { ApplicationError, defineStateMachine, defineTimer, validated } = require("./product/dist/index.js");
+const { z } = require("./product/node_modules/zod");
+const key = (at) => String(at).padStart(7, "0");
+const bell = defineTimer("bell", () => undefined);
+const fill = ({ prefix, from = 0, count, value }, { rows }) => {
+  for (let at = from; at < from + count; at += 1) rows.put(prefix + key(at), value);
+};
+const list = (prefix, { rows }) => [...rows.entries({ prefix })];
+exports.default = defineStateMachine({
+  timers: [bell],
+  commands: {
+    fill,
+    both: ({ prefix, take, ...rest }, context) => {
+      const taken = [];
+      for (const row of context.rows.entries({ prefix })) if (taken.push(row) === take) break;
+      fill({ prefix: "b", ...rest }, context);
+      return taken.length;
+    },
+    list,
+    ignore: () => "ignored",
+    check: validated(z.array(z.string()), () => "valid"),
+    text: (length) => "x".repeat(length),
+    refuse: (length) => { throw new ApplicationError("NO", "x".repeat(length)); },
+    ring: (id, { timers, now }) => timers.set(bell, id, { at: now + 1e9 }),
+  },
+  queries: {
+    list,
+    text: (length) => "x".repeat(length),
+    repeat: (times) => new Array(times).fill("€".repeat(1000)),
+    spin: () => { for (;;); },
+    block: () => require("node:child_process").execFileSync("sleep", ["4"]).length,
+  },
+});`;
+
+async function startSmallMember(...args: readonly string[]) {
+  const folder = await newFolder();
+  symlinkSync(ROOT, join(folder, "product"));
+  writeFileSync(join(folder, "app.cjs"), MODULE);
+  const node = await startNode({
+    folder,
+    args: [`--state-machine=${join(folder, "app.cjs")}`, "--memory-limit-mb=256", ...args],
+  });
+  const admin = new TestClient(node.addresses.admin);
+  const client = connect([node.addresses.client], { timeoutMs: 600_000 });
+  onTestFinished(() => [admin, client].forEach((one) => one.close()));
+  await bootstrap(admin);
+  const session = client.session();
+  // A member that has crashed fails the test at once, instead of after the client's timeout.
+  const outcomeOf = (call: Promise<Buffer>): Promise<string> =>
+    Promise.race([
+      call.then(String, (error) => `${error.code} ${error.outcome}: ${error.message}`),
+      node.exited.then(({ code }) => `the member has exited with ${code}`),
+    ]);
+  return {
+    node,
+    client,
+    outcomeOf,
+    run: (command: string, input?: unknown, idempotencyKey?: string) =>
+      outcomeOf(session.propose(JSON.stringify({ command, input, idempotencyKey }))),
+    ask: (query: string, input?: unknown) =>
+      outcomeOf(client.query(JSON.stringify({ query, input }))),
+  };
+}
+
+const refused = (text: string): RegExp => new RegExp(`^RESOURCE_EXHAUSTED notDone: .*${text}`);
+
+describe("a member with 256 MiB and a definition", () => {
+  it("survives each limit of a command, and one step beyond it", async () => {
+    const { run } = await startSmallMember();
+    // A write counts for 64 bytes, the key for nine and the value for one.
+    const count = Math.floor((4 * MIB) / 74);
+    const dense = new Array(1000).fill({});
+
+    const fills = [0, 1, 2].map((at) => ({ prefix: "s", from: at * count, count, value: 0 }));
+    expect(await Promise.all(fills.map((one) => run("fill", one)))).toEqual(
+      fills.map(() => "null"),
+    );
+    expect(await run("fill", { prefix: "s", count: count + 1, value: 0 })).toMatch(
+      refused("write"),
+    );
+    expect(await run("fill", { prefix: "d", count: 1300, value: dense })).toBe("null");
+    // Reading a row counts for 64 bytes, its size, and 32 for each value.
+    for (const [prefix, weight] of Object.entries({ s: 64 + 10 + 32, d: 64 + 3010 + 32_032 })) {
+      const take = Math.floor((16 * MIB) / weight);
+      expect(await run("both", { prefix, take, count, value: 0 })).toBe(String(take));
+      expect(await run("both", { prefix, take: take + 1, count: 0 })).toMatch(refused("read"));
+    }
+    expect(await run("list", "")).toMatch(refused("read"));
+    expect(await run("text", 4 * MIB - 2)).toHaveLength(4 * MIB);
+    expect(await run("text", 4 * MIB - 1)).toMatch(refused("return"));
+    expect(await run("ring", "x".repeat(1024 - 5))).toBe("null");
+    expect(await run("ring", "x".repeat(1024 - 4))).toContain("1 to 1024 bytes");
+  });
+
+  it("survives each input within the size of a request", async () => {
+    const { run } = await startSmallMember();
+    const nested = (levels: number): unknown => (levels === 0 ? 0 : [nested(levels - 1)]);
+    const wide = Object.fromEntries(Array.from({ length: 130_000 }, (_, at) => [`k${at}`, 0]));
+
+    for (const [at, input] of [new Array(500_000).fill({}), wide].entries()) {
+      expect(await run("ignore", input, `key ${at}`)).toMatch(refused("JSON values"));
+    }
+    expect(await run("ignore", new Array(7500).fill(nested(98)), "deep")).toMatch(refused("JSON"));
+    expect(await run("ignore", nested(100))).toContain("at most 100 levels");
+    expect(await run("check", new Array(99_996).fill({}), "zod")).toContain("input.0: ");
+    expect(await run("ignore", 0, "k".repeat(256))).toBe('"ignored"');
+    expect(await run("ignore", 0, "k".repeat(257))).toContain("1 to 256 bytes");
+  });
+
+  it("tells the truth about a long refusal and a large result when they are retried", async () => {
+    const { run } = await startSmallMember();
+
+    const first = await run("refuse", 100_000, "refusal");
+    await run("text", 8 * 1024 - 1, "result");
+
+    expect(first).toMatch(/^FAILED_PRECONDITION notDone: \[NO\] x{4000,}\.\.\.$/);
+    expect(await run("refuse", 100_000, "refusal")).toBe(first);
+    expect(await run("text", 8 * 1024 - 1, "result")).toMatch(/^FAILED_PRECONDITION done/);
+  });
+
+  it("refuses a query that reads or returns too much", async () => {
+    const { run, ask } = await startSmallMember("--query-timeout-seconds=0");
+    for (let from = 0; from < 21_000; from += 3000) {
+      await run("fill", { prefix: "r", from, count: 3000, value: "x".repeat(1000) });
+    }
+    await run("fill", { prefix: "d", count: 1300, value: new Array(1000).fill({}) });
+
+    for (const prefix of ["r", "d"]) {
+      expect(await ask("list", prefix)).toMatch(refused("query list reads more .*paging"));
+    }
+    expect(await ask("repeat", 1_000_000)).toMatch(refused("query repeat returns more"));
+    expect(await ask("text", 6 * MIB - 1)).toMatch(refused("returns more than 6291456 bytes"));
+    const large = await Promise.all(Array.from({ length: 12 }, () => ask("text", 6 * MIB - 2)));
+    expect(new Set(large.map(({ length }) => length))).toEqual(new Set([6 * MIB]));
+  });
+
+  it("ends an endless query and an endless live query, and goes on", async () => {
+    const { run, ask, client, node, outcomeOf } = await startSmallMember(
+      "--query-timeout-seconds=1",
+    );
+    const live = client.watch('{"query": "spin"}')[Symbol.asyncIterator]();
+
+    expect(await ask("spin")).toMatch(refused("the query spin took longer than 1 s"));
+    expect(await outcomeOf(live.next().then(() => Buffer.of()))).toMatch(refused("query spin"));
+    expect(await node.line("a query has run out of time")).toMatchObject({ limitMs: 1000 });
+    expect(await run("ignore")).toBe('"ignored"');
+  });
+
+  it("names a query that cannot be interrupted, and exits", async () => {
+    const { ask, node } = await startSmallMember(
+      "--command-timeout-seconds=1",
+      "--query-timeout-seconds=0",
+    );
+    node.expectExit();
+
+    expect(await ask("block")).toBe("the member has exited with 70");
+    expect((await node.line("node failed"))["sentence"]).toContain("the query block took longer");
+  });
+});
