@@ -1,3 +1,4 @@
+// oxlint-disable-next-line import/no-unassigned-import -- it must run before any library
 import "./state-machine/rows/at-import.ts";
 
 export {

@@ -54,7 +54,9 @@ export async function loadAfresh(place: URL | string): Promise<StampedRowRules> 
     const exported = valueAt({ ...(await import(/* @vite-ignore */ url.href)) }, "default");
     const rules = [exported, valueAt(exported, "default")].find(isRules);
     if (rules === undefined) {
-      throw new TypeError(`${place} must export the result of defineStateMachine as its default`);
+      throw new TypeError(
+        `${String(place)} must export the result of defineStateMachine as its default`,
+      );
     }
     return rules;
   } finally {

@@ -189,7 +189,6 @@ function complete(machine: object, store: StateStore): StateMachine {
       Object.defineProperty(machine, name, { value: method });
     }
   }
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- each method was checked or
-  // added
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- all methods are there now
   return machine as StateMachine;
 }

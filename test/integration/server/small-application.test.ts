@@ -39,9 +39,9 @@ exports.default = defineStateMachine({
   queries: {
     list,
     text: (length) => "x".repeat(length),
-    repeat: (times) => new Array(times).fill("€".repeat(1000)),
+    repeat: (times) => Array(times).fill("€".repeat(1000)),
     spin: () => { for (;;); },
-    block: () => require("node:child_process").execFileSync("sleep", ["4"]).length,
+    block: (file) => require("node:child_process").execSync(\`until [ -e \${file} ]; do sleep 0.1; done\`).length,
   },
 });`;
 
@@ -79,10 +79,10 @@ const refused = (text: string): RegExp => new RegExp(`^RESOURCE_EXHAUSTED notDon
 
 describe("a member with 256 MiB and a definition", () => {
   it("survives each limit of a command, and one step beyond it", async () => {
-    const { run } = await startSmallMember();
+    const { run } = await startSmallMember("--command-timeout-seconds=0");
     // A write counts for 64 bytes, the key for nine and the value for one.
     const count = Math.floor((4 * MIB) / 74);
-    const dense = new Array(1000).fill({});
+    const dense = Array.from({ length: 1000 }, () => ({}));
 
     const fills = [0, 1, 2].map((at) => ({ prefix: "s", from: at * count, count, value: 0 }));
     expect(await Promise.all(fills.map((one) => run("fill", one)))).toEqual(
@@ -106,22 +106,34 @@ describe("a member with 256 MiB and a definition", () => {
   });
 
   it("survives each input within the size of a request", async () => {
-    const { run } = await startSmallMember();
+    const { run } = await startSmallMember("--command-timeout-seconds=0");
     const nested = (levels: number): unknown => (levels === 0 ? 0 : [nested(levels - 1)]);
     const wide = Object.fromEntries(Array.from({ length: 130_000 }, (_, at) => [`k${at}`, 0]));
 
-    for (const [at, input] of [new Array(500_000).fill({}), wide].entries()) {
+    for (const [at, input] of [Array.from({ length: 500_000 }, () => ({})), wide].entries()) {
       expect(await run("ignore", input, `key ${at}`)).toMatch(refused("JSON values"));
     }
-    expect(await run("ignore", new Array(7500).fill(nested(98)), "deep")).toMatch(refused("JSON"));
+    expect(
+      await run(
+        "ignore",
+        Array.from({ length: 7500 }, () => nested(98)),
+        "deep",
+      ),
+    ).toMatch(refused("JSON"));
     expect(await run("ignore", nested(100))).toContain("at most 100 levels");
-    expect(await run("check", new Array(99_996).fill({}), "zod")).toContain("input.0: ");
+    expect(
+      await run(
+        "check",
+        Array.from({ length: 99_996 }, () => ({})),
+        "zod",
+      ),
+    ).toContain("input.0: ");
     expect(await run("ignore", 0, "k".repeat(256))).toBe('"ignored"');
     expect(await run("ignore", 0, "k".repeat(257))).toContain("1 to 256 bytes");
   });
 
   it("tells the truth about a long refusal and a large result when they are retried", async () => {
-    const { run } = await startSmallMember();
+    const { run } = await startSmallMember("--command-timeout-seconds=0");
 
     const first = await run("refuse", 100_000, "refusal");
     await run("text", 8 * 1024 - 1, "result");
@@ -136,7 +148,11 @@ describe("a member with 256 MiB and a definition", () => {
     for (let from = 0; from < 21_000; from += 3000) {
       await run("fill", { prefix: "r", from, count: 3000, value: "x".repeat(1000) });
     }
-    await run("fill", { prefix: "d", count: 1300, value: new Array(1000).fill({}) });
+    await run("fill", {
+      prefix: "d",
+      count: 1300,
+      value: Array.from({ length: 1000 }, () => ({})),
+    });
 
     for (const prefix of ["r", "d"]) {
       expect(await ask("list", prefix)).toMatch(refused("query list reads more .*paging"));
@@ -161,12 +177,18 @@ describe("a member with 256 MiB and a definition", () => {
 
   it("names a query that cannot be interrupted, and exits", async () => {
     const { ask, node } = await startSmallMember(
-      "--command-timeout-seconds=1",
+      "--command-timeout-seconds=2",
       "--query-timeout-seconds=0",
     );
+    const released = join(await newFolder(), "released");
+    const sentence =
+      "the state machine hangs: the query block took longer than the 2 s of --command-timeout-seconds, and cannot be interrupted";
     node.expectExit();
 
-    expect(await ask("block")).toBe("the member has exited with 70");
-    expect((await node.line("node failed"))["sentence"]).toContain("the query block took longer");
+    const blocked = ask("block", released);
+    await node.line(sentence).finally(() => writeFileSync(released, ""));
+
+    await blocked;
+    expect((await node.exited).code).toBe(70);
   });
 });

@@ -7,11 +7,13 @@
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { FORMAT_VERSION_STAMPS } from "../../../src/model/format-versions.ts";
 import { Random } from "../../support/random.ts";
 import { restoreOldBackups } from "./old-backups.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
 import { RELEASES, type Release, releasedBuild, testedReleases } from "./released-build.ts";
 import { RollingCluster } from "./rolling-cluster.ts";
+import { applySameDefinition } from "./same-definition.ts";
 import { applySameLog } from "./same-log.ts";
 import { rollUnderWrites } from "./scenario.ts";
 import { Writers } from "./writers.ts";
@@ -70,6 +72,10 @@ async function rollFrom(
   const releasedFolder = await releasedBuild(release, report);
   const commands = await applySameLog({ releasedFolder, seed });
   report(`both versions apply the same log of ${commands} commands alike`);
+  if (release.formatVersionMax >= FORMAT_VERSION_STAMPS) {
+    const entries = await applySameDefinition({ releasedFolder, seed });
+    report(`both versions apply the same ${entries} entries of a definition alike`);
+  }
   const released = `${releasedFolder}/${PROGRAM}`;
   await keepPastRevisions({ released, present: PRESENT }, report);
   await restoreOldBackups({ release, programs: { released, present: PRESENT } }, report);

@@ -28,7 +28,7 @@ describe.each(MODES)("an error of a command, with the checks in the mode %s", (m
     plain: throwing((text) => new Error(text)),
     coded: throwing((text) => new ApplicationError("OWN", text)),
     recurse: () => recurse(0),
-    spread: () => Math.max(...new Array<number>(1_000_000).fill(1)),
+    spread: () => Math.max(...Array.from({ length: 1_000_000 }, () => 1)),
   };
 
   it.each([OVERFLOW, "Array buffer allocation failed", "call stack"])(

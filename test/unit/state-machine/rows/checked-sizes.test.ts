@@ -20,7 +20,7 @@ const commands = {
     }
     return "read";
   },
-  repeat: (times: number) => new Array(times).fill("x".repeat(MIB)),
+  repeat: (times: number) => Array.from<string>({ length: times }).fill("x".repeat(MIB)),
   count: (values: readonly unknown[]) => values.length,
 };
 
@@ -35,10 +35,20 @@ describe("the limits of a command", () => {
     expect(await call(driver, "read", 3)).toBe("read");
     expect(await call(driver, "read", 5)).toMatch(/^RESOURCE_EXHAUSTED: .* read at most 16777216/);
     expect(await call(driver, "repeat", 10_000)).toMatch(/^RESOURCE_EXHAUSTED: .* return at most/);
-    expect(await call(driver, "count", new Array(99_997).fill({}))).toBe(99_997);
-    expect(await call(driver, "count", new Array(99_998).fill({}))).toMatch(
-      /^RESOURCE_EXHAUSTED: .* at most 100000 JSON values, found 100001/,
-    );
+    expect(
+      await call(
+        driver,
+        "count",
+        Array.from({ length: 99_997 }, () => ({})),
+      ),
+    ).toBe(99_997);
+    expect(
+      await call(
+        driver,
+        "count",
+        Array.from({ length: 99_998 }, () => ({})),
+      ),
+    ).toMatch(/^RESOURCE_EXHAUSTED: .* at most 100000 JSON values, found 100001/);
   });
 
   it("are only logged in an upgraded cluster, until it raises its version", async () => {
@@ -86,8 +96,11 @@ describe("the limits of a command", () => {
 describe("a query that does not end", () => {
   const queries = {
     spin: (isEndless: boolean) => {
-      while (isEndless);
-      return "ended";
+      for (;;) {
+        if (!isEndless) {
+          return "ended";
+        }
+      }
     },
     cycle: (_input: never, { rows }: ReadContext) => {
       for (;;) {

@@ -152,7 +152,9 @@ describe("the checksum of a command with an idempotency key", () => {
 
     fc.assert(
       fc.property(objects, fc.constantFrom(1, 500), (text, copies) => {
-        const command: unknown = JSON.parse(`[${new Array(copies).fill(text).join()}]`);
+        const command: unknown = JSON.parse(
+          `[${Array.from({ length: copies }, () => text).join()}]`,
+        );
         expect(checksumOf(command)).toBe(crc32(Buffer.from(JSON.stringify(command, sorted))));
       }),
       { seed: 1, numRuns: 60 },
