@@ -115,8 +115,8 @@ export class Run {
     const limit =
       usualMinutes === null ? INSTALL_MINUTES_MAX : usualMinutes * PATIENCE + COLD_MINUTES;
     const startMs = performance.now();
-    // `timeout` passes its signals on to the whole process group of the step.
     const script = `mkdir -p "${TOOLS_FOLDER}"; PATH=${TOOLS_FOLDER}:$PATH\n${command}`;
+    // `timeout` passes its signals on to the whole process group of the step.
     const child = spawn("timeout", ["--kill-after=60", `${limit}m`, "bash", "-c", script], {
       detached: true,
       stdio: ["ignore", "pipe", "pipe"],

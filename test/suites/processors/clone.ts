@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
-import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { makeFreshClone } from "../package/fresh-clone.ts";
+import { USER_CACHE } from "../../support/user-cache.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const RECIPE = "scripts/rocksdb.mk";
@@ -51,9 +51,8 @@ function compileBinding(architecture: Architecture, folder: string): void {
     readFileSync(join(folder, "node_modules/rocksdb/package.json"), "utf8"),
   ) as { readonly version: string };
   const recipe = createHash("sha256").update(readFileSync(join(folder, RECIPE)));
-  const cache = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "raftcluster");
   const name = `rocksdb-${version}-${architecture}-${recipe.digest("hex").slice(0, 12)}.node`;
-  const kept = join(cache, name);
+  const kept = join(USER_CACHE, name);
   const binding = join(folder, BINDING);
   if (existsSync(kept)) {
     mkdirSync(dirname(binding), { recursive: true });
@@ -61,7 +60,7 @@ function compileBinding(architecture: Architecture, folder: string): void {
     return;
   }
   run("make", ["--jobs=2", `--file=${RECIPE}`, `CXX=${COMPILERS[architecture]}`], { cwd: folder });
-  mkdirSync(cache, { recursive: true });
+  mkdirSync(USER_CACHE, { recursive: true });
   cpSync(binding, `${kept}-${process.pid}`);
   renameSync(`${kept}-${process.pid}`, kept);
 }
