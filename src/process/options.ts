@@ -361,7 +361,7 @@ const SPECS = {
   "new-formats-after-seconds": {
     placeholder: "SECONDS",
     default: "86400",
-    help: "kv state machine only: how long all members must support a new storage layout or lease checkpoints before the cluster switches to them, which prevents a downgrade; a request that needs a new format can prevent a downgrade sooner",
+    help: "how long all members must support a new format before the cluster switches to it by itself, which prevents a downgrade; a request that needs a new format can prevent a downgrade sooner",
   },
   "check-interval-seconds": {
     placeholder: "SECONDS",

@@ -26,11 +26,13 @@ export interface QueryAnswer {
 /** A single query, or the next run of a live one. */
 export type PendingQuery = (QueryOrigin & { readonly request: Uint8Array }) | LiveQuery;
 
-/** Lets another thread see a query that hangs where it cannot be interrupted. */
+/** Lets another thread see a query that fills the heap, or hangs where it cannot be interrupted. */
 export interface QueryWatch {
   begin(): void;
-  name(name: string): void;
-  end(): void;
+  /** Names the query that begins, and says when it will be interrupted, which may be never. */
+  next(name: string, interruptedInMs: number): void;
+  /** Returns true if the last query was held until its interruption, because it filled the heap. */
+  end(): boolean;
 }
 
 export interface QueryLimits {

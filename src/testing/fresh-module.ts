@@ -35,6 +35,11 @@ let copies = 0;
  * @throws TypeError if the module's default export is not a definition.
  */
 export async function loadAfresh(place: URL | string): Promise<StampedRowRules> {
+  if (typeof place === "string" && !isAbsolute(place) && !place.startsWith("file:")) {
+    throw new TypeError(
+      `module must be a URL or an absolute path, found ${place}: use new URL(path, import.meta.url)`,
+    );
+  }
   const url =
     typeof place === "string" && isAbsolute(place) ? pathToFileURL(place) : new URL(place);
   const copy = String((copies += 1));

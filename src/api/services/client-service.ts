@@ -35,9 +35,12 @@ import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts
 import { LiveQueryStreams } from "./live-query-streams.ts";
 import { locateMembers } from "./member-list.ts";
 import { ProposalStream } from "./proposal-stream.ts";
-import { RowQueries } from "./row-queries.ts";
+import { COUNTED_BYTES_MIN, RowQueries } from "./row-queries.ts";
 import { checkRawCommand } from "./raw-command.ts";
 import { checkOpen } from "../keyspaces/closed-calls.ts";
+
+/** The results of commands may take this many times the memory for responses. */
+const RESULTS_OVERDRAFT = 3;
 
 export interface ClientServiceOptions {
   readonly requestTimeoutMs: number;
@@ -91,9 +94,8 @@ export function createClientService(
         CLIENT.OpenSession,
         async (_request, context) => await openSession(context, dependencies),
       ),
-      unaryMethod(
-        CLIENT.Propose,
-        async (request, context) => await propose(request, context, dependencies),
+      unaryMethod(CLIENT.Propose, async (request, context) =>
+        heldUntilRead(await propose(request, context, dependencies), context, dependencies),
       ),
       streamMethod(CLIENT.ProposeStream, (requests, context) =>
         proposeStream(requests, context, { options, dependencies }),
@@ -166,6 +168,30 @@ async function propose(
   const result = appliedResult(outcome);
   audited?.(result);
   return { sequence, index: outcome.index, term: outcome.term, result };
+}
+
+/**
+ * A command is applied before the size of its result is known, so many large results can only be
+ * kept from filling the memory by dropping some.
+ */
+function heldUntilRead(
+  response: raft.v1.ProposeResponse.$Shape,
+  context: RpcContext,
+  { liveBudget, queryBudget, clock }: ClientServiceDependencies,
+): raft.v1.ProposeResponse.$Shape {
+  const bytes = response.result?.length ?? 0;
+  if (liveBudget === undefined || queryBudget !== null || bytes < COUNTED_BYTES_MIN) {
+    return response;
+  }
+  if (liveBudget.used > RESULTS_OVERDRAFT * liveBudget.options.capacity) {
+    const message = `the command was done, at index ${String(response.index)}, but its result of ${bytes} bytes was dropped, because this member holds too many unread results: send fewer such commands at once`;
+    // No client of any release takes this code for a refusal. A retry in a session learns more.
+    throw new RpcError(RPC_CODE.UNKNOWN, message);
+  }
+  const hold = liveBudget.hold(context.party, bytes);
+  context.onEnd(() => hold.release());
+  holdUntilRead(hold, bytes, { context, clock });
+  return response;
 }
 
 function proposeStream(

@@ -9,7 +9,7 @@ import type { NodeAccess } from "../node-access.ts";
 import { QueryRounds } from "./query-rounds.ts";
 
 /** The limit on open calls bounds the memory of smaller results, so they never wait. */
-const COUNTED_BYTES_MIN = 16 * 1024;
+export const COUNTED_BYTES_MIN: number = 16 * 1024;
 
 interface RowQueriesDependencies {
   readonly access: NodeAccess;

@@ -1,6 +1,6 @@
 import { Worker } from "node:worker_threads";
 import type { ApplyWatch } from "../../core/apply-watch.ts";
-import type { QueryWatch } from "../../state-machine/row-inspection.ts";
+import { keepLoopsInterruptible } from "../../state-machine/rows/interruptible.ts";
 import type { Storage } from "../../storage/types.ts";
 import {
   type CommandRange,
@@ -14,8 +14,9 @@ import { finishLogs } from "../../utils/log-output.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { failedOutcome } from "../process-outcome.ts";
 import { APPLIED_MESSAGE, ENTRY_MESSAGE, type EntryRecord, sealEntry } from "./entry-record.ts";
+import { HeapGuard } from "./heap-guard.ts";
 import { LastNote } from "./last-note.ts";
-import { END_HUNG, type WatchdogData, WatchdogMemory } from "./watchdog-memory.ts";
+import { CHECK_HEAP, END_HUNG, type WatchdogData, WatchdogMemory } from "./watchdog-memory.ts";
 
 /** EX_SOFTWARE, as after any other failure of a state machine. */
 const HUNG_EXIT_CODE = 70;
@@ -39,7 +40,7 @@ export interface CommandWatchDependencies {
 export class CommandWatch implements ApplyWatch {
   readonly #logger: Logger;
   readonly #memory = new WatchdogMemory();
-  readonly queries: QueryWatch = this.#memory.queries;
+  readonly queries: HeapGuard = new HeapGuard({ memory: this.#memory });
   readonly #note: LastNote;
   /** The index of the last command that the previous run has blamed, until it is applied. */
   #blamed: number | null = null;
@@ -129,6 +130,7 @@ export class CommandWatch implements ApplyWatch {
   }
 
   #startWatchdog(workerData: WatchdogData): void {
+    keepLoopsInterruptible();
     // The watchdog has this function called in the middle of whatever the main thread is running.
     Reflect.set(globalThis, Symbol.for(END_HUNG), (sentence: string): never => {
       const { stack } = new Error("the main thread was interrupted here");
@@ -136,6 +138,7 @@ export class CommandWatch implements ApplyWatch {
       finishLogs();
       return process.exit(HUNG_EXIT_CODE);
     });
+    Reflect.set(globalThis, Symbol.for(CHECK_HEAP), () => this.queries.check());
     const program = import.meta.url.endsWith(".ts")
       ? "./watchdog-thread.dev.mjs"
       : "../process/poison/watchdog-thread.js";

@@ -1,5 +1,3 @@
-import type { QueryWatch } from "../../state-machine/row-inspection.ts";
-
 /** What the main thread gives to the watchdog's thread. */
 export interface WatchdogData {
   readonly memory: SharedArrayBuffer;
@@ -9,42 +7,35 @@ export interface WatchdogData {
 
 /** The global function of the main thread that ends the process because a command hangs. */
 export const END_HUNG = "raftcluster.endHung";
+/** The global function of the main thread that looks at the heap in the middle of a query. */
+export const CHECK_HEAP = "raftcluster.checkHeap";
 
 const CALLS = 0;
 const IS_NOTED = 1;
 const QUERIES = 2;
 const NAME_BYTES = 3;
-const NAME_AT = 32;
+const IS_CHECKING = 4;
+const NAME_AT = 48;
 const NAME_BYTES_MAX = 256;
 
 /** The memory in which the main thread shows the watchdog what the state machine is doing. */
 export class WatchdogMemory {
   readonly buffer: SharedArrayBuffer;
   readonly #counters: Int32Array;
-  readonly #indexes: Float64Array;
+  /** The first and the last index of the commands, and the time of a query's interruption. */
+  readonly #numbers: Float64Array;
   readonly #name: Buffer;
-  /** The main thread calls these around a query, or around several in a row. */
-  readonly queries: QueryWatch = {
-    begin: () => {
-      this.#counters[NAME_BYTES] = 0;
-      Atomics.add(this.#counters, QUERIES, 1);
-    },
-    name: (name) => {
-      this.#counters[NAME_BYTES] = this.#name.write(name);
-    },
-    end: () => void Atomics.add(this.#counters, QUERIES, 1),
-  };
 
   constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(NAME_AT + NAME_BYTES_MAX)) {
     this.buffer = buffer;
-    this.#counters = new Int32Array(buffer, 0, 4);
-    this.#indexes = new Float64Array(buffer, 16, 2);
+    this.#counters = new Int32Array(buffer, 0, 5);
+    this.#numbers = new Float64Array(buffer, 24, 3);
     this.#name = Buffer.from(buffer, NAME_AT);
   }
 
   begin(first: number, last: number): void {
-    this.#indexes[0] = first;
-    this.#indexes[1] = last;
+    this.#numbers[0] = first;
+    this.#numbers[1] = last;
     Atomics.add(this.#counters, CALLS, 1);
   }
 
@@ -60,19 +51,48 @@ export class WatchdogMemory {
     return calls % 2 === 0 ? null : calls;
   }
 
-  /** Returns a number that identifies the running queries and the current one's name, or null. */
-  runningQuery(): { readonly id: number; readonly name: string } | null {
+  /** The main thread calls this before and after a query, or several in a row. */
+  toggleQueries(): void {
+    this.setQuery("", Infinity);
+    Atomics.add(this.#counters, QUERIES, 1);
+  }
+
+  setQuery(name: string, interruptedInMs: number): void {
+    this.#counters[NAME_BYTES] = name === "" ? 0 : this.#name.write(name);
+    this.#numbers[2] = sharedNowMs() + interruptedInMs;
+  }
+
+  /** Returns null unless a query runs. The id identifies it and the others in its row. */
+  runningQuery(): {
+    readonly id: number;
+    readonly name: string;
+    readonly interruptedInMs: number;
+  } | null {
     const id = Atomics.load(this.#counters, QUERIES);
+    if (id % 2 === 0) {
+      return null;
+    }
     const name = this.#name.toString("utf8", 0, this.#counters[NAME_BYTES]) || "a query";
-    return id % 2 === 0 ? null : { id, name };
+    return { id, name, interruptedInMs: (this.#numbers[2] ?? Infinity) - sharedNowMs() };
+  }
+
+  /** Says whether a check of the heap has been asked for, and returns whether it was before. */
+  setChecking(isChecking: boolean): boolean {
+    return Atomics.exchange(this.#counters, IS_CHECKING, isChecking ? 1 : 0) === 1;
   }
 
   commands(): { readonly first: number; readonly last: number } {
-    const [first = 0, last = 0] = this.#indexes;
+    const [first = 0, last = 0] = this.#numbers;
     return { first, last };
   }
 
   markNoted(): void {
     Atomics.store(this.#counters, IS_NOTED, 1);
   }
+}
+
+/** Unlike `performance.now`, this has the same origin in all threads. */
+function sharedNowMs(): number {
+  const [seconds, nanoseconds] = process.hrtime();
+  return 1000 * seconds + nanoseconds / 1e6;
 }

@@ -8,13 +8,20 @@ import { workerData } from "node:worker_threads";
 import { commandsText, FAILED_COMMAND_ADVICE } from "../../utils/failed-command.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { LastNote } from "./last-note.ts";
-import { END_HUNG, type WatchdogData, WatchdogMemory } from "./watchdog-memory.ts";
+import { CHECK_HEAP, END_HUNG, type WatchdogData, WatchdogMemory } from "./watchdog-memory.ts";
 
 const WARN_AFTER_SECONDS = 3;
 /** How long the main thread gets to log where it is stuck, before the process is killed. */
 const KILL_AFTER_SECONDS = 20;
+/** A query can fill the heap of a small member in a tenth of a second. */
+const HEAP_LOOK_MS = 20;
+/** The heap is not checked this close to a query's interruption, which the check could swallow. */
+const HEAP_LAST_MS = 30;
 
 const { memory: buffer, dataDir, timeoutSeconds }: WatchdogData = workerData;
+// A query leaves no time to load this. A Node.js without an inspector fails only at its use.
+const inspector = import("node:inspector");
+inspector.catch((error: unknown) => log(`there is no inspector: ${errorText(error)}`));
 const memory = new WatchdogMemory(buffer);
 const note = new LastNote(dataDir, (error) => log(`no note was left: ${errorText(error)}`));
 let observed: number | null = null;
@@ -26,6 +33,20 @@ setInterval(() => {
   watchCommands();
   watchQueries();
 }, 1000);
+
+let lookedAt = 0;
+
+setInterval(() => {
+  const running = memory.runningQuery();
+  const leftMs = running?.interruptedInMs ?? 0;
+  const isDue = running?.id === lookedAt && leftMs > HEAP_LAST_MS && leftMs < Infinity;
+  if (isDue && !memory.setChecking(true)) {
+    callMainThread(CHECK_HEAP, null).catch((error: unknown) => {
+      log(`the heap of a slow query cannot be checked: ${errorText(error)}`);
+    });
+  }
+  lookedAt = running?.id ?? 0;
+}, HEAP_LOOK_MS);
 
 /** No note is left, because the member does not meet the query again after its restart. */
 function watchQueries(): void {
@@ -72,14 +93,18 @@ function leaveNote(sentence: string): void {
  * signal would not do, because the first process of a container cannot even kill itself.
  */
 async function endProcess(sentence: string): Promise<void> {
-  const { Session } = await import("node:inspector");
-  const session = new Session();
-  session.connectToMainThread();
-  const call = `globalThis[Symbol.for(${JSON.stringify(END_HUNG)})](${JSON.stringify(sentence)})`;
-  session.post("Runtime.evaluate", { expression: call });
-  session.disconnect();
+  await callMainThread(END_HUNG, sentence);
   await sleep(KILL_AFTER_SECONDS * 1000);
   throw new Error("it is blocked outside JavaScript");
+}
+
+async function callMainThread(name: string, argument: string | null): Promise<void> {
+  const { Session } = await inspector;
+  const session = new Session();
+  session.connectToMainThread();
+  const call = `globalThis[Symbol.for(${JSON.stringify(name)})](${JSON.stringify(argument)})`;
+  session.post("Runtime.evaluate", { expression: call });
+  session.disconnect();
 }
 
 /** Writes to the file descriptor, because a thread's `process.stderr` needs the main thread. */

@@ -20,7 +20,6 @@ import { encodeError, fieldOf, looksCoded, RESERVED_NAMES } from "./wire.ts";
 
 const ISSUES_SHOWN = 5;
 const NAME_CHARACTERS_SHOWN = 100;
-const REASON_CHARACTERS_SHOWN = 400;
 
 /** Makes the compiler refuse an async function. */
 type Synchronous<Functions> = {
@@ -29,18 +28,29 @@ type Synchronous<Functions> = {
     : never;
 };
 
+/** Makes the compiler refuse a list with an async timer. */
+type SynchronousTimers<One> =
+  "must not be async" extends ResultsOf<One> ? "a timer must not be async" : unknown;
+type ResultsOf<One> = One extends { readonly declared?: (...given: never) => infer Result }
+  ? Extract<NotAsync<Result>, string>
+  : never;
+
 /**
  * Builds a state machine from named commands and queries. Export the result as the default of a
  * module for `raft-node --state-machine`, or pass it to `startMember`.
  *
  * @throws TypeError if the definition is invalid.
  */
-export function defineStateMachine<C extends Commands, Q extends Queries>(definition: {
+export function defineStateMachine<
+  C extends Commands,
+  Q extends Queries,
+  T extends readonly Timer<never>[] = readonly Timer<never>[],
+>(definition: {
   /** The functions that change the rows. If one throws, nothing is written. */
   readonly commands: C & Synchronous<C>;
   /** The functions that read the rows. Each can also be watched. */
   readonly queries: Q & Synchronous<Q>;
-  readonly timers?: readonly Timer<never>[];
+  readonly timers?: T & SynchronousTimers<T[number]>;
   /** Raise this number, 1 by default, whenever a command or a timer gets a new effect. */
   readonly version?: number;
   /** What one command may write: 4 MiB by default, up to 64 MiB. A change needs a new version. */
@@ -48,7 +58,8 @@ export function defineStateMachine<C extends Commands, Q extends Queries>(defini
   /** The commands and timers that mainly delete rows. A nearly full volume prefers these. */
   readonly freeingSpace?: readonly (NoInfer<keyof C & string> | Timer<never>)[];
 }): StateMachineDefinition<C, Q> {
-  const { version = 1, timers: timerList = [], freeingSpace = [], commandBytesMax } = definition;
+  const { version = 1, freeingSpace = [], commandBytesMax } = definition;
+  const timerList: readonly Timer<never>[] = definition.timers ?? [];
   const commands = functionsOf("commands", definition.commands);
   const queries = functionsOf("queries", definition.queries);
   const timers = new Map(timerList.map((timer) => [timer.name, timer]));
@@ -190,11 +201,6 @@ function run(
   try {
     if (handler === undefined) {
       throw NOT_IN_FORCE;
-    }
-    const forbidden = fieldOf(call, "forbidden");
-    if (typeof forbidden === "string") {
-      const sentence = `in the ${kind} ${name}, ${forbidden.slice(0, REASON_CHARACTERS_SHOWN)}`;
-      checks?.raise({ about: "input", sentence });
     }
     result = Reflect.apply(handler, undefined, [fieldOf(call, "input"), context]);
   } catch (error) {

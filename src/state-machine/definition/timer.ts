@@ -2,20 +2,24 @@ import { type CallChecks, checkKey } from "../rows/checks.ts";
 import { ruleError } from "../rows/row-refusal.ts";
 import type { RowTimers } from "../rows/types.ts";
 import { checkName } from "./table.ts";
-import type { Context, NotAsync, Timer, Timers } from "./types.ts";
+import type { Context, Timer, Timers } from "./types.ts";
 
-type Primitive = string | number | boolean | bigint | symbol | null | undefined;
-/** The result of a timer whose input type is given explicitly, so that nothing is inferred. */
-type NotPromise = void | Primitive | (object & { readonly then?: never });
+type TimerFunction<Input> = (input: Input, context: Context) => void;
 
 /**
  * Declares a kind of timer, which must be listed in the `timers` of `defineStateMachine`. `run` is
  * like a command that no client can call. Stored timers refer to it by `name`.
  */
-export function defineTimer<Input = void, Result = NotPromise>(
+export function defineTimer<Input = void, Run = unknown>(
   name: string,
-  run: ((input: Input, context: Context) => Result) & NotAsync<Result>,
-): Timer<Input> {
+  run: TimerFunction<Input> & Run,
+): Timer<Input> & {
+  /**
+   * This only exists as a type, by which `defineStateMachine` refuses an async function. Checking
+   * the result here would be circular for a timer that sets itself again.
+   */
+  readonly declared?: Run;
+} {
   checkName("timer", name);
   return { name, run };
 }

@@ -1,6 +1,7 @@
 /** The wire format of a definition's calls and errors, as in docs/extending/clients.md. */
 import type { Buffer } from "node:buffer";
 import { findForbidden } from "../rows/allowed-values.ts";
+import { withForbiddenValue } from "../rows/json-scan.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 
@@ -75,7 +76,7 @@ export function encodeCall(call: WireCall): Buffer {
   const forbidden = found?.kind === "forbidden" ? found.sentence : null;
   let encoded: Buffer;
   try {
-    encoded = encodeJson(forbidden === null ? call : { ...call, forbidden });
+    encoded = encodeJson(call);
   } catch (error) {
     throw forbidden === null ? error : new TypeError(forbidden, { cause: error });
   }
@@ -83,7 +84,8 @@ export function encodeCall(call: WireCall): Buffer {
   if (lost !== null) {
     throw new TypeError(lost);
   }
-  return encoded;
+  const kind = "command" in call ? "command" : "query";
+  return forbidden === null ? encoded : withForbiddenValue(encoded, kind, forbidden);
 }
 
 /** Returns a property of a decoded call, or undefined if the call is not an object. */

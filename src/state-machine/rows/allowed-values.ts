@@ -4,8 +4,12 @@ import { describeLost, type Description } from "./lost-values.ts";
 /** `JSON.stringify` overflows the stack at a few thousand levels, which would stop the member. */
 const STORED_LEVELS_MAX = 500;
 const PATH_CHARACTERS_SHOWN = 200;
-/** A use of a private field, also in the forms that tsc, Babel and esbuild compile it to. */
-const PRIVATE_FIELD = /\bthis\.#[\w$]+(?![\w$]*\s*\()|_classPrivateField|__private(?:Get|Add)\b/;
+const COMMENT_OR_TEXT = /\/\*[\s\S]*?\*\/|\/\/.*|(["'`])(?:\\[\s\S]|(?!\1)[^\\])*\1/g;
+/** The declaration of an instance's private field, or what tsc, Babel and esbuild compile it to. */
+const PRIVATE_FIELD = /[{};\n]\s*#[\w$]+[ \t]*[=;}\r\n]|_classPrivateField|__private(?:Get|Add)\b/;
+// oxlint-disable-next-line no-control-regex -- JSON writes these as six characters
+const ESCAPED = /[\0-\x1f"\\]|\p{Surrogate}/gu;
+const DATE_BYTES = 26;
 const USE_FIELDS = "store its fields in a plain object, or give it a toJSON method";
 
 export type Finding =
@@ -17,7 +21,9 @@ export interface SearchOptions {
    * The search ends once the JSON is sure to be larger, which it then finds without building it.
    */
   readonly bytesMax: number;
-  /** If true, no getter is called, because that could change the effect of an older command. */
+  /**
+   * If true, no getter or `toJSON` is called, which could change the effect of an older command.
+   */
   readonly isPassive: boolean;
 }
 
@@ -53,26 +59,57 @@ interface Search {
 
 type Found = Description | "tooLarge" | null;
 
-function visit(value: unknown, search: Search, level: number): Found {
-  search.bytesLeft -= typeof value === "string" ? value.length + 2 : 1;
+function visit(given: unknown, search: Search, level: number): Found {
+  if (typeof given !== "object" || given === null) {
+    return visitPrimitive(given, search);
+  }
+  if (ArrayBuffer.isView(given) || !("toJSON" in given) || typeof given.toJSON !== "function") {
+    return visitObject(given, search, level);
+  }
+  if (types.isDate(given) || search.isPassive) {
+    search.bytesLeft -= types.isDate(given) ? DATE_BYTES : 1;
+    return describeLost(given);
+  }
+  const value: unknown = Reflect.apply(given.toJSON, given, [""]);
+  return typeof value === "object" && value !== null
+    ? visitObject(value, search, level)
+    : visitPrimitive(value, search);
+}
+
+function visitPrimitive(value: unknown, search: Search): Found {
+  if (search.bytesLeft < Infinity) {
+    search.bytesLeft -= typeof value === "string" ? sizeOf(value) : String(value ?? null).length;
+  }
+  return describePrimitive(value) ?? (search.bytesLeft < 0 ? "tooLarge" : null);
+}
+
+/** Returns the number of characters in a string's JSON, or a little less. */
+function sizeOf(text: string): number {
+  let size = text.length + 2;
+  ESCAPED.lastIndex = 0;
+  while (ESCAPED.test(text)) {
+    size += '"\\\b\f\n\r\t'.includes(text.charAt(ESCAPED.lastIndex - 1)) ? 1 : 5;
+  }
+  return size;
+}
+
+function visitObject(value: object, search: Search, level: number): Found {
+  search.bytesLeft -= 1;
   if (search.bytesLeft < 0) {
     return "tooLarge";
-  }
-  if (typeof value !== "object" || value === null) {
-    return describePrimitive(value);
   }
   if (level >= STORED_LEVELS_MAX) {
     const what = `circular, or nested more than ${STORED_LEVELS_MAX} levels deep`;
     return [what, "refer to other values by their ids"];
   }
+  if (Array.isArray(value)) {
+    // Listing the names of a long array would take much memory, and the mistake leaves it empty.
+    return value.length === 0 && Object.keys(value).length > 0
+      ? ["an array with named properties", "use a plain object"]
+      : visitItems(value, search, level);
+  }
   if (ArrayBuffer.isView(value)) {
     return ["binary data", "use a string, such as Base64"];
-  }
-  if ("toJSON" in value && typeof value.toJSON === "function") {
-    return describeLost(value);
-  }
-  if (Array.isArray(value)) {
-    return visitItems(value, search, level);
   }
   const prototype: object | null = Object.getPrototypeOf(value);
   // The plain objects of another realm, as in Jest, have another Object.prototype.
@@ -87,6 +124,7 @@ function visit(value: unknown, search: Search, level: number): Found {
 
 function visitItems(items: readonly unknown[], search: Search, level: number): Found {
   for (let at = 0; at < items.length; at += 1) {
+    search.bytesLeft -= 1;
     const found = visit(items[at], search, level + 1);
     if (found !== null) {
       search.path.push(`[${at}]`);
@@ -109,7 +147,7 @@ function visitFields(
     if (inner === undefined || (typeof inner === "function" && !facts.isPlain)) {
       continue;
     }
-    search.bytesLeft -= name.length;
+    search.bytesLeft -= search.bytesLeft < Infinity ? sizeOf(name) + 2 : 0;
     const found = visit(inner, search, facts.level + 1);
     if (found !== null) {
       search.path.push(`.${name}`);
@@ -136,25 +174,29 @@ function describeInstance(
   if (value instanceof Error || types.isNativeError(value)) {
     return ["an Error", "store its message"];
   }
+  if (types.isBoxedPrimitive(value)) {
+    return describePrimitive(value.valueOf());
+  }
   const known = describeLost(value);
   if (known !== null) {
     return known;
   }
-  const { name, hasPrivateFields, hasGetters } = classOf(prototype);
+  const { name, hasPrivateFields, hasData } = classOf(prototype);
   if (hasPrivateFields) {
     return [`an instance of ${name} with private fields`, USE_FIELDS];
   }
   // Built-in classes such as Headers keep their contents where nothing can list them.
   const isOpaque =
     names.length === 0 &&
-    (hasGetters || Symbol.toStringTag in value || Object.getOwnPropertySymbols(value).length > 0);
+    (hasData || Symbol.toStringTag in value || Object.getOwnPropertySymbols(value).length > 0);
   return isOpaque ? [`an instance of ${name} without ordinary fields`, USE_FIELDS] : null;
 }
 
 interface ClassFacts {
   readonly name: string;
   readonly hasPrivateFields: boolean;
-  readonly hasGetters: boolean;
+  /** True if the class has getters, or fields that its instances only inherit. */
+  readonly hasData: boolean;
 }
 
 const classes = new WeakMap<object, ClassFacts>();
@@ -175,10 +217,13 @@ function classOf(prototype: object): ClassFacts {
   const facts = {
     name: (typeof type === "function" && type.name) || "a class",
     hasPrivateFields:
-      (isOwn && PRIVATE_FIELD.test(source)) || (inherited && inherited.hasPrivateFields),
-    hasGetters:
-      Object.values(members).some((member) => "get" in member) ||
-      (inherited && inherited.hasGetters),
+      (isOwn && PRIVATE_FIELD.test(source.replaceAll(COMMENT_OR_TEXT, " "))) ||
+      (inherited && inherited.hasPrivateFields),
+    hasData:
+      Object.values(members).some(
+        (member) => "get" in member || (member.enumerable && typeof member.value !== "function"),
+      ) ||
+      (inherited && inherited.hasData),
   };
   classes.set(prototype, facts);
   return facts;

@@ -1,7 +1,20 @@
+import { setFlagsFromString } from "node:v8";
 import { type Context, createContext, Script } from "node:vm";
 import { errorCode } from "../../utils/thrown.ts";
 
+const FIRST_UNROLLING_NODE = 23;
+
 let caller: { readonly script: Script; readonly context: Context } | null = null;
+
+/**
+ * When V8 unrolls a short inner loop, as that of `new Array(200).fill(0)`, it drops the check for
+ * interruptions from the endless loop around it. This turns unrolling off for the whole process.
+ */
+export function keepLoopsInterruptible(): void {
+  if (Number.parseInt(process.versions.node, 10) >= FIRST_UNROLLING_NODE) {
+    setFlagsFromString("--no-turboshaft-loop-unrolling");
+  }
+}
 
 /**
  * Runs synchronous code, and returns false if it had to be interrupted after `timeoutMs`, where 0
@@ -13,7 +26,10 @@ export function runInterruptibly(call: () => void, timeoutMs: number): boolean {
     call();
     return true;
   }
-  caller ??= { script: new Script("call()"), context: createContext({}) };
+  if (caller === null) {
+    keepLoopsInterruptible();
+    caller = { script: new Script("call()"), context: createContext({}) };
+  }
   const { script, context } = caller;
   context["call"] = call;
   try {

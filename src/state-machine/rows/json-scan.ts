@@ -1,4 +1,4 @@
-import { isUtf8 } from "node:buffer";
+import { Buffer, isUtf8 } from "node:buffer";
 import { asBuffer } from "../bytes.ts";
 import { INPUT_VALUES_MAX, type Objection } from "./checks.ts";
 
@@ -10,8 +10,23 @@ const LONG_DIGITS = 16;
 const DIGITS_SHOWN = 40;
 const [SPACE, QUOTE, PLUS, COMMA, DOT, ZERO, NINE] = [0x20, 0x22, 0x2b, 0x2c, 0x2e, 0x30, 0x39];
 const [MINUS, BACKSLASH, OPEN, CLOSE, LETTER_E] = [0x2d, 0x5c, 0x7b, 0x7d, 0x65];
+const OPEN_LIST = 0x5b;
 /** Setting this bit turns a square bracket into a brace, and a capital into a small letter. */
 const SMALL = 0x20;
+
+/** The start of a call to which `withForbiddenValue` has added its sentence. */
+const MARKED = /^\{"(?:command|query)":\["forbidden",("(?:[^"\\]|\\.)*")\],/;
+const MARK_BYTES_MAX = 4096;
+
+/**
+ * Adds to the JSON of a call that its input had a forbidden value. The sentence is the value of a
+ * name that comes again, so parsing drops it: older members and the checksum of an idempotency key
+ * see the same call as without it.
+ */
+export function withForbiddenValue(json: Buffer, kind: string, sentence: string): Buffer {
+  const mark = `{"${kind}":${JSON.stringify(["forbidden", sentence])},`;
+  return Buffer.concat([Buffer.from(mark), json.subarray(1)]);
+}
 
 /** Estimates the memory that reading a row takes, which for small values is far above its size. */
 export function weightOf(key: Uint8Array, json: Uint8Array | null): number {
@@ -21,6 +36,12 @@ export function weightOf(key: Uint8Array, json: Uint8Array | null): number {
 
 /** Returns why valid JSON would not reach the application as it was sent, or is too large. */
 export function objectionToInput(json: Uint8Array): Objection | null {
+  const isMarked = json[9] === OPEN_LIST || json[11] === OPEN_LIST;
+  const [, marked] =
+    (isMarked && MARKED.exec(asBuffer(json).toString("utf8", 0, MARK_BYTES_MAX))) || [];
+  if (marked !== undefined) {
+    return { about: "input", sentence: String(JSON.parse(marked)) };
+  }
   const { values, inexact } = scan(json);
   if (values > INPUT_VALUES_MAX) {
     const sentence = `a call may have at most ${INPUT_VALUES_MAX} JSON values, found ${values}: divide it into several`;
@@ -53,7 +74,8 @@ function scan(json: Uint8Array): { readonly values: number; readonly inexact: st
       }
       if (at + 1 - start >= LONG_DIGITS && inexact === null) {
         const text = asBuffer(json).toString("latin1", start, at + 1);
-        const isChanged = /^\d+$/.test(text) && String(Number(text)) !== text;
+        const digits = /^(\d+)(?:\.0+)?$/.exec(text)?.[1];
+        const isChanged = digits !== undefined && String(Number(digits)) !== digits;
         inexact = isChanged ? `${previous === MINUS ? "-" : ""}${text}` : null;
       }
     }

@@ -18,8 +18,13 @@ export interface QueryMemory {
   readonly spareBytes: () => number;
 }
 
+/** Returns how much the heap can hold for long. */
+export function oldHeapBytes(): number {
+  return Math.max(OLD_BYTES_MIN, getHeapStatistics().heap_size_limit - YOUNG_BYTES);
+}
+
 export function queryMemoryOfHeap(): QueryMemory {
-  const oldBytes = Math.max(OLD_BYTES_MIN, getHeapStatistics().heap_size_limit - YOUNG_BYTES);
+  const oldBytes = oldHeapBytes();
   const share = (parts: number): number => Math.floor(oldBytes / parts / MIB) * MIB;
   return {
     readBytesMax: share(5),

@@ -1,4 +1,5 @@
 import type { KeyValueView } from "../../model/key-value.ts";
+import { crc32 } from "../../utils/crc32.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { StateMachineError } from "../errors.ts";
 import type { QueryOrigin } from "../row-inspection.ts";
@@ -66,6 +67,11 @@ export class QueryRun implements Disposable {
     );
   }
 
+  /** Identifies the call well enough to recognize its retry. */
+  get fingerprint(): string {
+    return `${this.#call.caller} ${crc32(this.#call.request)}`;
+  }
+
   /** Parses the request, and returns the function that runs the query for at most `limitMs`. */
   prepare(): (limitMs: number) => void {
     const { request } = this.#call;
@@ -87,7 +93,8 @@ export class QueryRun implements Disposable {
   result(): Uint8Array {
     const { outcome } = this;
     const { failure } = this.#draft;
-    if (failure?.kind === "store") {
+    // A query that recurses may happen to overflow the stack while it reads a row.
+    if (failure?.kind === "store" && !(failure.error instanceof RangeError)) {
       throw failure.error;
     }
     if (failure === null && typeof outcome === "object" && outcome && "result" in outcome) {
@@ -138,6 +145,7 @@ export class QueryRun implements Disposable {
         { kind: "result", name: this.name },
         {
           mode,
+          isPassive: false,
           lost: rules.needsStamps === true ? "refuse" : "ignore",
           bytesMax,
           tooLarge: () => {

@@ -42,7 +42,7 @@ import {
 const BATCH_BYTES_MAX: number = 8 * MIB;
 /** It also ends at this many writes, each of which takes several hundred bytes of the heap. */
 const BATCH_WRITES_MAX = 5000;
-const DIVIDE = "divide the work among several commands, or raise commandBytesMax in a new version";
+const DIVIDE = "divide the work among several commands, or raise both commandBytesMax and version";
 export const NOT_JSON: ProposalRefusal = {
   code: "INVALID_ARGUMENT",
   message: "a command must be JSON with at most 100 levels",
@@ -224,6 +224,7 @@ export class RowBatch implements Disposable {
   #encode(value: unknown, place: ValuePlace): Buffer {
     return this.#dependencies.values.encode(value, place, {
       mode: this.#mode,
+      isPassive: this.#mode === "off",
       lost: this.#books?.ledger.isStrict === true ? "refuse" : "warn",
       bytesMax: this.#mode === "refuse" ? this.#draft.limit.bytes : Infinity,
       tooLarge: () => this.#draft.refuseWrites(),
@@ -237,6 +238,7 @@ export class RowBatch implements Disposable {
     const isRefused = rules.needsStamps === true && this.#checks.coversResult;
     const valueRules: ValueRules = {
       mode: this.#mode,
+      isPassive: this.#mode === "off",
       lost: isRefused ? "refuse" : "ignore",
       bytesMax,
       tooLarge: () =>

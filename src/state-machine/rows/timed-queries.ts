@@ -3,6 +3,7 @@ import type { Logger } from "../../utils/logger.ts";
 import type { QueryLimits } from "../row-inspection.ts";
 import { runInterruptibly } from "./interruptible.ts";
 import { type QueryRun, rejected } from "./query-run.ts";
+import { ruleError } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 
 /** Further queries wait for the next round once the results of this one are so large. */
@@ -15,12 +16,16 @@ const INTERRUPTED_AFTER = 1.1;
 const SUSPECT = { share: 0.1, forMs: 60_000, namesMax: 100 };
 /** A query is run again this often if its time passed while the process hardly ran. */
 const REPEATS_MAX = 2;
+const FILLED = "has nearly filled this member's heap";
+const ADVICE = "look for an endless loop, or read fewer rows in one call (paging)";
 
 /** Runs queries under a time limit. Several share one, because each limit has a cost. */
 export class TimedQueries {
   readonly #logger: Logger;
   /** When each name of a query has last run out of time, with the oldest first. */
   readonly #suspects = new Map<string, number>();
+  /** The last call that has nearly filled the heap. The member might not survive its retry. */
+  #filler: { readonly fingerprint: string; readonly untilMs: number } | null = null;
   readonly #repeats = new WeakMap<object, number>();
 
   constructor({ logger }: { readonly logger: Logger }) {
@@ -38,6 +43,8 @@ export class TimedQueries {
     const { timeoutMs, roundMs, watch } = limits;
     const runs: QueryRun[] = [];
     const [startMs, cpu] = [performance.now(), process.cpuUsage()];
+    const interruptMs = timeoutMs === 0 ? 0 : INTERRUPTED_AFTER * timeoutMs + roundMs;
+    let hasFilledHeap = false;
     const runAll = (): void => {
       let bytes = 0;
       for (const query of queries) {
@@ -45,11 +52,16 @@ export class TimedQueries {
         runs.push(run);
         const start = run.prepare();
         const limitMs = this.#limitOf(run.name, timeoutMs);
-        watch?.name(run.name);
-        runInterruptibly(
-          () => start(limitMs),
-          limitMs < timeoutMs ? INTERRUPTED_AFTER * limitMs : 0,
-        );
+        const ownMs = limitMs < timeoutMs ? INTERRUPTED_AFTER * limitMs : 0;
+        watch?.next(run.name, ownMs || startMs + (interruptMs || Infinity) - performance.now());
+        const filler = this.#filler;
+        if (filler && startMs < filler.untilMs && filler.fingerprint === run.fingerprint) {
+          run.outcome = {
+            error: ruleError("RESOURCE_EXHAUSTED", `${run.name} ${FILLED}: ${ADVICE}`),
+          };
+        } else {
+          runInterruptibly(() => start(limitMs), ownMs);
+        }
         const { outcome } = run;
         if (outcome === null || outcome === "late") {
           return;
@@ -62,10 +74,9 @@ export class TimedQueries {
     };
     try {
       watch?.begin();
-      const interruptMs = timeoutMs === 0 ? 0 : INTERRUPTED_AFTER * timeoutMs + roundMs;
       withoutStrayPromises(() => runInterruptibly(runAll, interruptMs), this.#logger);
     } finally {
-      watch?.end();
+      hasFilledHeap = watch?.end() ?? false;
       for (const run of runs) {
         run[Symbol.dispose]();
       }
@@ -76,8 +87,10 @@ export class TimedQueries {
       }
       const { user, system } = process.cpuUsage(cpu);
       const limitMs = this.#limitOf(run.name, timeoutMs);
-      const isStarved = (user + system) / 1000 < limitMs / 4;
-      return isStarved && this.#mayRepeat(queries[at] ?? run) ? [] : [this.#late(run, limitMs)];
+      const isStarved = !hasFilledHeap && (user + system) / 1000 < limitMs / 4;
+      return isStarved && this.#mayRepeat(queries[at] ?? run)
+        ? []
+        : [this.#late(run, { limitMs, hasFilledHeap })];
     });
   }
 
@@ -94,10 +107,17 @@ export class TimedQueries {
     return count < REPEATS_MAX;
   }
 
-  #late({ name }: QueryRun, limitMs: number): () => never {
+  #late(
+    run: QueryRun,
+    { limitMs, hasFilledHeap }: { readonly limitMs: number; readonly hasFilledHeap: boolean },
+  ): () => never {
+    const { name } = run;
+    if (hasFilledHeap) {
+      this.#filler = { fingerprint: run.fingerprint, untilMs: performance.now() + SUSPECT.forMs };
+    }
     const isSuspect = this.#limitOf(name, 1) < 1;
     if (!isSuspect) {
-      this.#logger.warn("a query has run out of time", { query: name, limitMs });
+      this.#logger.warn("a query has run out of time", { query: name, limitMs, hasFilledHeap });
       this.#suspects.delete(name);
       this.#suspects.set(name, performance.now());
     }
@@ -108,7 +128,8 @@ export class TimedQueries {
     const limit = isSuspect
       ? "which is all that it gets for a minute after it has run out of time"
       : "the limit of --query-timeout-seconds";
-    const message = `${name} took longer than ${limitMs / 1000} s, ${limit}: look for an endless loop, or read fewer rows in one call (paging)`;
+    const what = hasFilledHeap ? FILLED : `took longer than ${limitMs / 1000} s, ${limit}`;
+    const message = `${name} ${what}: ${ADVICE}`;
     return () => {
       throw rejected({ code: "RESOURCE_EXHAUSTED", message });
     };

@@ -19,6 +19,8 @@ export interface ValueRules {
   readonly mode: CheckMode;
   /** What happens to the values that format version 17 refuses, such as a `Map`. */
   readonly lost: "refuse" | "warn" | "ignore";
+  /** It is true for a command before the switch, whose getters must be called as often as ever. */
+  readonly isPassive: boolean;
   /** A value that is far larger must be refused before its JSON exhausts the heap. */
   readonly bytesMax: number;
   readonly tooLarge: () => never;
@@ -40,10 +42,10 @@ export class ValueEncoder {
    * about is logged, because a cluster's existing commands must keep their effect.
    */
   encode(value: unknown, place: ValuePlace, rules: ValueRules): Buffer {
-    const { mode, bytesMax } = rules;
+    const { mode, bytesMax, isPassive } = rules;
     const named = place.kind === "result" ? { result: value } : value;
     // The name of the result is not part of its JSON, and must not count towards its size.
-    const search = { bytesMax: bytesMax + RESULT_NAME_BYTES, isPassive: mode !== "refuse" };
+    const search = { bytesMax: bytesMax + RESULT_NAME_BYTES, isPassive };
     const found = findForbidden(named, search);
     if (found?.kind === "tooLarge") {
       rules.tooLarge();
@@ -90,7 +92,7 @@ export class ValueEncoder {
   }
 }
 
-const RESULT_NAME_BYTES = 8;
+const RESULT_NAME_BYTES = '{"result":}'.length;
 
 function nameOf(place: ValuePlace): string {
   return place.kind === "result" ? place.name : `the ${place.kind} ${shownKey(place.key)}`;

@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/index.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { newFolder, startNode } from "../../support/test-members.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { bootstrap, TestClient } from "./grpc-client.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -29,6 +30,11 @@ exports.default = defineStateMachine({
       fill({ prefix: "b", ...rest }, context);
       return taken.length;
     },
+    wrapped: (count, { rows }) => {
+      const text = "\\0".repeat(10_000);
+      rows.put("w", Array.from({ length: count }, () => ({ toJSON: () => text })));
+    },
+    fractions: (count, { rows }) => rows.put("w", new Array(count).fill(1 / 3 / count)),
     list,
     ignore: () => "ignored",
     check: validated(z.array(z.string()), () => "valid"),
@@ -40,7 +46,9 @@ exports.default = defineStateMachine({
     list,
     text: (length) => "x".repeat(length),
     repeat: (times) => Array(times).fill("€".repeat(1000)),
-    spin: () => { for (;;); },
+    grow: () => { for (const days = []; ; ) days.push({ seats: new Array(200).fill(null) }); },
+    recurse: (_input, { rows }) => { const depth = () => (rows.get("a"), 1 + depth()); return depth(); },
+    spin: () => { for (;;) new Array(200).fill(null); },
     block: (file) => require("node:child_process").execSync(\`until [ -e \${file} ]; do sleep 0.1; done\`).length,
   },
 });`;
@@ -49,9 +57,10 @@ async function startSmallMember(...args: readonly string[]) {
   const folder = await newFolder();
   symlinkSync(ROOT, join(folder, "product"));
   writeFileSync(join(folder, "app.cjs"), MODULE);
+  const memory = args.some((arg) => arg.startsWith("--memory")) ? [] : ["--memory-limit-mb=256"];
   const node = await startNode({
     folder,
-    args: [`--state-machine=${join(folder, "app.cjs")}`, "--memory-limit-mb=256", ...args],
+    args: [`--state-machine=${join(folder, "app.cjs")}`, ...memory, ...args],
   });
   const admin = new TestClient(node.addresses.admin);
   const client = connect([node.addresses.client], { timeoutMs: 600_000 });
@@ -98,6 +107,8 @@ describe("a member with 256 MiB and a definition", () => {
       expect(await run("both", { prefix, take, count, value: 0 })).toBe(String(take));
       expect(await run("both", { prefix, take: take + 1, count: 0 })).toMatch(refused("read"));
     }
+    expect(await run("wrapped", 20_000)).toMatch(refused("write"));
+    expect(await run("fractions", 2_000_000)).toMatch(refused("write"));
     expect(await run("list", "")).toMatch(refused("read"));
     expect(await run("text", 4 * MIB - 2)).toHaveLength(4 * MIB);
     expect(await run("text", 4 * MIB - 1)).toMatch(refused("return"));
@@ -172,6 +183,21 @@ describe("a member with 256 MiB and a definition", () => {
     expect(await ask("spin")).toMatch(refused("the query spin took longer than 1 s"));
     expect(await outcomeOf(live.next().then(() => Buffer.of()))).toMatch(refused("query spin"));
     expect(await node.line("a query has run out of time")).toMatchObject({ limitMs: 1000 });
+    expect(await run("ignore")).toBe('"ignored"');
+  });
+
+  it("refuses a query that overflows the stack while it reads rows", async () => {
+    const { ask } = await startSmallMember("--query-timeout-seconds=0");
+
+    expect(await ask("recurse")).toMatch(/^INVALID_ARGUMENT notDone: .* with a RangeError/);
+  });
+
+  // The guard races with the query, so a machine that stalls at the wrong moment can defeat it.
+  fullOnly?.it("ends a query that allocates without end (real time)", async () => {
+    const { ask, run } = await startSmallMember("--memory-limit-mb=512");
+
+    expect(await ask("grow")).toMatch(refused("the query grow has nearly filled"));
+    expect(await ask("grow")).toMatch(refused("the query grow"));
     expect(await run("ignore")).toBe('"ignored"');
   });
 

@@ -122,7 +122,7 @@ function definitionOf({ defineStateMachine, defineTable, defineTimer }: Modules)
   const table = defineTable<unknown>("t");
   const bell = defineTimer("bell", (_input: unknown, { rows }) => (rows.put("rung", 1), new Set()));
   const send = (async () => undefined) as () => unknown;
-  const late = defineTimer<unknown, unknown>("late", send);
+  const late = defineTimer<unknown>("late", send);
   return defineStateMachine({
     version: 2,
     timers: [bell, late],

@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { since, validated } from "../../../../src/state-machine/definition/define.ts";
+import {
+  defineStateMachine,
+  since,
+  validated,
+} from "../../../../src/state-machine/definition/define.ts";
 import { defineTimer } from "../../../../src/state-machine/definition/timer.ts";
 import type { Context } from "../../../../src/state-machine/definition/types.ts";
 import { ApplicationError } from "../../../../src/state-machine/definition/wire.ts";
@@ -67,10 +71,14 @@ describe.each(MODES)("an error of a command, with the checks in the mode %s", (m
   it("comes before the body of an async function starts", async () => {
     let sent = 0;
     const send = async (): Promise<void> => void (sent += 1);
-    // @ts-expect-error -- the compiler refuses an async timer
     const deliver = defineTimer("deliver", send);
-    // @ts-expect-error -- also if the type of its input is given
-    defineTimer<string>("explicit", send);
+    const again = defineTimer("again", (id: string, { timers }) =>
+      timers.set(again, id, { at: 0, input: id }),
+    );
+    const read = defineTimer<string>("read", (id, { rows }) => rows.get(id));
+    defineStateMachine({ timers: [again, read], commands: {}, queries: {} });
+    // @ts-expect-error -- the compiler refuses an async timer
+    defineStateMachine({ timers: [again, deliver, read], commands: {}, queries: {} });
     const driver = await driverIn(mode, {
       timers: [deliver],
       commands: {

@@ -16,6 +16,8 @@ class Money {
 }
 class Fee extends Money {}
 class Point {
+  static #made = "this.#x; #y;";
+  static made = (): string => Point.#made;
   x = 1;
   move = (): number => this.#step();
   #step(): number {
@@ -40,6 +42,8 @@ describe("a value that would not be read back as it was written", () => {
     "an instance of Fee with private fields": new Fee(),
     "an instance of URLSearchParams without ordinary fields": new URLSearchParams("a=1"),
     "a function": Date.now,
+    "a Set": { toJSON: () => new Set() },
+    "an array with named properties": Object.assign([], { ann: 5 }),
   };
 
   it.each(Object.entries(values))("is refused with its path if it is %s", async (what, value) => {
@@ -127,6 +131,12 @@ describe.each(MODES)("an input or a key that would change, in the mode %s", (mod
 
     expect(mode === "refuse" ? result : warningsOf(driver)).toContain(text);
     expect(result.includes("INVALID_ARGUMENT")).toBe(mode === "refuse");
+  });
+
+  it("is the same call for an idempotency key, whichever release has sent it", () => {
+    const sent = { command: "echo", input: Buffer.of(1) };
+
+    expect(JSON.parse(String(encodeCall(sent)))).toEqual(JSON.parse(JSON.stringify(sent)));
   });
 
   it("is none of the numbers that are printed as they were sent", async () => {
