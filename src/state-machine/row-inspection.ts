@@ -59,6 +59,8 @@ export interface RowInspection {
   readonly needsStamps: boolean;
   /** Returns the time of the last stamped command, or null if there was none. */
   timeMs(): number | null;
+  /** Returns true once the limits of format version 18 apply. Older copies lack this method. */
+  hasLimits?(): boolean;
   /** Returns true if no command has left anything in the state. */
   isEmpty(): boolean;
   /** Returns the timers that are due at `nowMs`, the earliest first. */

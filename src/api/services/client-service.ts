@@ -94,8 +94,9 @@ export function createClientService(
         CLIENT.OpenSession,
         async (_request, context) => await openSession(context, dependencies),
       ),
-      unaryMethod(CLIENT.Propose, async (request, context) =>
-        heldUntilRead(await propose(request, context, dependencies), context, dependencies),
+      unaryMethod(
+        CLIENT.Propose,
+        async (request, context) => await proposeOne(request, context, dependencies),
       ),
       streamMethod(CLIENT.ProposeStream, (requests, context) =>
         proposeStream(requests, context, { options, dependencies }),
@@ -174,13 +175,16 @@ async function propose(
  * A command is applied before the size of its result is known, so many large results can only be
  * kept from filling the memory by dropping some.
  */
-function heldUntilRead(
-  response: raft.v1.ProposeResponse.$Shape,
+async function proposeOne(
+  request: raft.v1.ProposeRequest,
   context: RpcContext,
-  { liveBudget, queryBudget, clock }: ClientServiceDependencies,
-): raft.v1.ProposeResponse.$Shape {
+  dependencies: ClientServiceDependencies,
+): Promise<raft.v1.ProposeResponse.$Shape> {
+  const { liveBudget, access, clock } = dependencies;
+  const rows = access.running().application?.rows;
+  const response = await propose(request, context, dependencies);
   const bytes = response.result?.length ?? 0;
-  if (liveBudget === undefined || queryBudget !== null || bytes < COUNTED_BYTES_MIN) {
+  if (liveBudget === undefined || bytes < COUNTED_BYTES_MIN || rows?.hasLimits?.() !== true) {
     return response;
   }
   if (liveBudget.used > RESULTS_OVERDRAFT * liveBudget.options.capacity) {

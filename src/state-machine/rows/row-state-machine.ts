@@ -275,6 +275,7 @@ class RowStateMachine implements StateMachine {
     return {
       needsStamps: this.#rules.needsStamps === true,
       timeMs: () => this.#ledger?.timeMs ?? null,
+      hasLimits: () => this.#ledger?.checks === "refuse",
       isEmpty: () => scan({ start: new Uint8Array(0), end: null, limit: 1 }).length === 0,
       dueTimers: (bounds) =>
         (this.#ledger?.timerCount ?? 0) > 0 && this.#schedule.mayBeDue(bounds.nowMs)

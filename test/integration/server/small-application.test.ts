@@ -154,6 +154,16 @@ describe("a member with 256 MiB and a definition", () => {
     expect(await run("text", 8 * 1024 - 1, "result")).toMatch(/^FAILED_PRECONDITION done/);
   });
 
+  it("never calls a command refused because its large result found no room", async () => {
+    const { run } = await startSmallMember("--command-timeout-seconds=0");
+
+    const outcomes = await Promise.all(Array.from({ length: 40 }, () => run("text", 4 * MIB - 2)));
+
+    const others = outcomes.filter(({ length }) => length !== 4 * MIB);
+    expect(others.filter((text) => !text.startsWith("FAILED_PRECONDITION done"))).toEqual([]);
+    expect(others.length).toBeLessThan(40);
+  });
+
   it("refuses a query that reads or returns too much", async () => {
     const { run, ask } = await startSmallMember("--query-timeout-seconds=0");
     for (let from = 0; from < 21_000; from += 3000) {
