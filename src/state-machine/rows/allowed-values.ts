@@ -78,7 +78,8 @@ function visit(given: unknown, search: Search, level: number): Found {
 
 function visitPrimitive(value: unknown, search: Search): Found {
   if (search.bytesLeft < Infinity) {
-    search.bytesLeft -= typeof value === "string" ? sizeOf(value) : String(value ?? null).length;
+    const others = typeof value === "number" ? String(value).length : "null".length;
+    search.bytesLeft -= typeof value === "string" ? sizeOf(value) : others;
   }
   return describePrimitive(value) ?? (search.bytesLeft < 0 ? "tooLarge" : null);
 }
