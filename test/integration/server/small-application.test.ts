@@ -35,6 +35,7 @@ exports.default = defineStateMachine({
       rows.put("w", Array.from({ length: count }, () => ({ toJSON: () => text })));
     },
     fractions: (count, { rows }) => rows.put("w", new Array(count).fill(1 / 3 / count)),
+    nest: (levels, { rows }) => rows.put("n", JSON.parse("[".repeat(levels) + "]".repeat(levels))),
     list,
     ignore: () => "ignored",
     check: validated(z.array(z.string()), () => "valid"),
@@ -46,6 +47,7 @@ exports.default = defineStateMachine({
     list,
     text: (length) => "x".repeat(length),
     repeat: (times) => Array(times).fill("€".repeat(1000)),
+    scattered: (count, { rows }) => { for (let at = 0; at < count; at += 1) rows.get("x" + at); },
     grow: () => { for (const days = []; ; ) days.push({ seats: new Array(200).fill(null) }); },
     recurse: (_input, { rows }) => { const depth = () => (rows.get("a"), 1 + depth()); return depth(); },
     spin: () => { for (;;) new Array(200).fill(null); },
@@ -107,6 +109,8 @@ describe("a member with 256 MiB and a definition", () => {
       expect(await run("both", { prefix, take, count, value: 0 })).toBe(String(take));
       expect(await run("both", { prefix, take: take + 1, count: 0 })).toMatch(refused("read"));
     }
+    expect(await run("nest", 500)).toBe("null");
+    expect(await run("nest", 501)).toContain("nested more than 500 levels");
     expect(await run("wrapped", 20_000)).toMatch(refused("write"));
     expect(await run("fractions", 2_000_000)).toMatch(refused("write"));
     expect(await run("list", "")).toMatch(refused("read"));
@@ -200,6 +204,52 @@ describe("a member with 256 MiB and a definition", () => {
     const { ask } = await startSmallMember("--query-timeout-seconds=0");
 
     expect(await ask("recurse")).toMatch(/^INVALID_ARGUMENT notDone: .* with a RangeError/);
+  });
+
+  it("survives the limits of a live query, and of sessions", async () => {
+    const { client, outcomeOf } = await startSmallMember("--query-timeout-seconds=0");
+    const first = async (input: number, bytes = 0): Promise<Buffer> => {
+      for await (const result of client.watch(
+        JSON.stringify({ query: "scattered", input }).padEnd(bytes),
+      )) {
+        return Buffer.from(result);
+      }
+      return Buffer.of();
+    };
+    const ignore = '{"command": "ignore"}';
+
+    expect(await outcomeOf(first(1001, 16 * 1024))).toBe("null");
+    expect(await outcomeOf(first(1, 16 * 1024 + 1))).toContain("at most 16384 bytes");
+    expect(await outcomeOf(first(10_000_000))).toMatch(refused("query scattered reads more"));
+    const sessions = Array.from({ length: 4097 }, () => client.session().propose(ignore));
+    expect(await outcomeOf(Promise.all(sessions).then(Buffer.concat))).toHaveLength(4097 * 9);
+  });
+
+  fullOnly?.it("survives more idempotency keys and live queries than it keeps", async () => {
+    const { run, node, outcomeOf } = await startSmallMember("--query-timeout-seconds=0");
+    const kept = async (at: number): Promise<number> =>
+      (await run("text", 8 * 1024 - 2, `key ${at}`)).length;
+    for (let from = 0; from < 33_000; from += 500) {
+      const lengths = await Promise.all(Array.from({ length: 500 }, (_, at) => kept(from + at)));
+      expect(new Set(lengths)).toEqual(new Set([8 * 1024]));
+    }
+    expect(await run("ignore", 0, "key 0")).toBe('"ignored"');
+    expect(await run("ignore", 0, "key 32999")).toContain("for another command");
+
+    const watcher = connect([node.addresses.client], { timeoutMs: 20_000 });
+    onTestFinished(() => watcher.close());
+    const request = JSON.stringify({ query: "scattered", input: 1000 });
+    // Queries are added until the member turns one away, which its client sees as a timeout.
+    for (let count = 0, outcome = ""; outcome === ""; count += 500) {
+      expect(count).toBeLessThanOrEqual(50_000);
+      const firsts = Array.from({ length: 500 }, () =>
+        watcher.watch(request)[Symbol.asyncIterator]().next(),
+      );
+      outcome = await outcomeOf(Promise.all(firsts).then(() => Buffer.of()));
+      expect(outcome).toMatch(/^$|^DEADLINE_EXCEEDED/);
+    }
+    watcher.close();
+    expect(await run("ignore")).toBe('"ignored"');
   });
 
   // The guard races with the query, so a machine that stalls at the wrong moment can defeat it.

@@ -1,11 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { RaftError } from "../../../../src/core/errors.ts";
-import { FORMAT_VERSION_STAMPS } from "../../../../src/model/format-versions.ts";
+import {
+  FORMAT_VERSION_CHECKS,
+  FORMAT_VERSION_STAMPS,
+} from "../../../../src/model/format-versions.ts";
 import {
   Application,
   type ApplicationDependencies,
 } from "../../../../src/process/hosting/application.ts";
-import { decodeStamped } from "../../../../src/state-machine/sessions/session-envelope.ts";
+import {
+  decodeSessionEnvelope,
+  decodeStamped,
+} from "../../../../src/state-machine/sessions/session-envelope.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { RowsDriver } from "../../state-machine/rows/rows-driver.ts";
 
@@ -15,9 +21,10 @@ const CALL = { deadlineMs: 60_000, caller: null };
 /** Returns the only member of a cluster that uses stamps, but has not applied one yet. */
 function memberWith(given: {
   readonly read?: () => Promise<number>;
+  readonly format?: number;
   readonly wallMs?: ApplicationDependencies["wallMs"];
 }): { readonly application: Application; readonly driver: RowsDriver } {
-  const { read = async () => 0, wallMs = () => T0 } = given;
+  const { read = async () => 0, wallMs = () => T0, format = FORMAT_VERSION_STAMPS } = given;
   const driver = new RowsDriver({ apply: (_command, _rows, { now }) => now, query: () => null });
   const node = {
     read,
@@ -40,7 +47,7 @@ function memberWith(given: {
       node: node as unknown as ApplicationDependencies["node"],
       rows: driver.inspection,
       rules: driver.machine.rulesVersions ?? null,
-      formatUsed: () => FORMAT_VERSION_STAMPS,
+      formatUsed: () => format,
       knownBy: () => null,
       wallMs,
       clock: new ManualClock(),
@@ -87,5 +94,21 @@ describe("a cluster's first stamp", () => {
 
     await expect(application.stamp(Uint8Array.of(1), CALL)).rejects.toBe(refusal);
     expect(reads).toBe(1);
+  });
+});
+
+describe("the entry that opens a session", () => {
+  async function opened(format: number): Promise<object> {
+    const data = await memberWith({ format }).application.openSession({ ...CALL, caller: "ann" });
+    const { stamp, proposal } = decodeStamped(data);
+    return { stamp, ...decodeSessionEnvelope(proposal, stamp) };
+  }
+
+  it("has its caller and a random number from format version 18 on", async () => {
+    const first = await opened(FORMAT_VERSION_CHECKS);
+
+    expect(first).toMatchObject({ stamp: { caller: "ann" }, nonce: expect.any(Number) });
+    expect(await opened(FORMAT_VERSION_CHECKS)).not.toEqual(first);
+    expect(await opened(FORMAT_VERSION_STAMPS)).toEqual({ kind: "open" });
   });
 });

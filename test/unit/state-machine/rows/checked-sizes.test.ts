@@ -72,6 +72,15 @@ describe("the limits of a command", () => {
     expect(readLedger(driver.store.view())).toMatchObject({ commandBytesMax: 5 * MIB });
   });
 
+  it("do not apply to the rows in a snapshot", async () => {
+    const [old, fresh] = [await driverIn("off", { commands }), await driverIn("refuse", {})];
+    await call(old, "write", 5 * MIB);
+
+    await old.sendTo(fresh, MIB);
+
+    expect(fresh.inspection.browse({ prefix: "k", start: "", limit: 1 })).toHaveLength(1);
+  });
+
   it("cannot be set by a client, or beyond 64 MiB", async () => {
     const { machine } = await driverIn("refuse", { commands });
 

@@ -93,9 +93,9 @@ export class RowsDriver {
   }
 
   /** Gives the whole state to another machine. */
-  async sendTo(other: RowsDriver): Promise<void> {
+  async sendTo(other: RowsDriver, chunkBytesMax = 100): Promise<void> {
     const stage = new MemoryStateStage();
-    const chunks = this.machine.createSnapshot({ chunkBytesMax: 100, signal });
+    const chunks = this.machine.createSnapshot({ chunkBytesMax, signal });
     await other.machine.applySnapshot(chunks, stage);
     other.store.install(stage, this.index);
     other.index = this.index;
