@@ -27,7 +27,7 @@ const STORAGE_FAILED = 74;
 const CONFIGURATION = 78;
 /** Each of these volumes belongs to a single member, which cannot be replaced. */
 const ADVICE =
-  "this is the only voting member, so do not delete its volume: restore the newest backup into a new cluster, or restore the volume";
+  "this is the only voting member, so do not delete its volume: restore the newest backup with raftctl restore, or restore the volume";
 
 async function filesOf(folder: string, suffix: string): Promise<readonly string[]> {
   const names = await readdir(dataFolder(folder));
