@@ -39,12 +39,14 @@ export class AccessChanges {
     this.#calls = new NodeCalls({ client: CLIENT }, { simulation, random: this.#random });
   }
 
-  /** Makes one change after another for as long as `isWanted` is true. */
+  /** Makes one change after another whenever `isWanted` is true. */
   start(isWanted: () => boolean): void {
     const { world, options } = this.#simulation;
     world.schedule(PAUSE_TICKS * options.tickMs * 1000, () => {
       if (isWanted()) {
         void this.#change().then(() => this.start(isWanted));
+      } else {
+        this.start(isWanted);
       }
     });
   }

@@ -53,10 +53,14 @@ export class InPlaceRestore {
     this.#look();
   }
 
-  /** Whether the faults still go on, and no restored cluster has begun. */
+  /** Whether the faults or a restore still go on, and no restored cluster has begun. */
   get mayGoOn(): boolean {
-    const { restore, clusterID } = this.#api.state.cluster?.status ?? {};
-    return this.#phase === "faults" && (restore === undefined || restore.clusterID !== clusterID);
+    const { cluster } = this.#api.state;
+    const { restore, clusterID } = cluster?.status ?? {};
+    const isRestoring =
+      this.#phase === "settling" && cluster !== null && activeRestore(cluster) !== null;
+    const hasBegun = restore !== undefined && restore.clusterID === clusterID;
+    return (this.#phase === "faults" || isRestoring) && !hasBegun;
   }
 
   rest(): void {
