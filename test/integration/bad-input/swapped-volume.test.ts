@@ -57,7 +57,7 @@ describe("a volume that was swapped under the store id that the operator recorde
     expect(
       await degradedBy(
         raftctl,
-        `the volumes of 1 of 1 voters are empty, and without a majority they are never replaced: it-0 (node 1 on store ${storeId}); restore them`,
+        `the volumes of 1 of 1 voters are empty, and without a majority they are never replaced: it-0 (node 1 on store ${storeId}); bring those volumes back`,
       ),
     ).toBe("VolumeLost");
     await stop(onEmpty);

@@ -29,6 +29,7 @@ import { encodeKvRequest, RandomKvRequests } from "../../support/random-kv-reque
 import { ALL, hex } from "../../support/kv-driver.ts";
 import { newFolder } from "../../support/test-members.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
 
 const etcd = findEtcd();
 const SIGNAL = new AbortController().signal;
@@ -152,9 +153,13 @@ describe.skipIf(etcd === null)("the snapshot of an etcd (needs etcd)", () => {
   it.skipIf(findEtcdctl() === null)(
     "brings its leases, and its users with their passwords (needs etcd)",
     async () => {
+      // A login must end within the dial timeout, and etcd hashes the password meanwhile.
+      const options = [
+        `--endpoints=${process.endpoint}`,
+        ...["dial", "command"].map((name) => `--${name}-timeout=${WAIT_MAX_MS}ms`),
+      ];
       const etcdctl = async (...args: readonly string[]): Promise<string> =>
-        (await promisify(execFile)(findEtcdctl()!, ["--endpoints", process.endpoint, ...args]))
-          .stdout;
+        (await promisify(execFile)(findEtcdctl()!, [...options, ...args])).stdout;
       const id = /lease (\w+) granted/.exec(await etcdctl("lease", "grant", "1000"))?.[1] ?? "";
       await etcdctl("put", "a", "1", `--lease=${id}`);
       await etcdctl("user", "add", "root:secret");
