@@ -222,7 +222,9 @@ describe("a member with 256 MiB and a definition", () => {
     expect(await outcomeOf(first(1, 16 * 1024 + 1))).toContain("at most 16384 bytes");
     expect(await outcomeOf(first(10_000_000))).toMatch(refused("query scattered reads more"));
     const sessions = Array.from({ length: 4097 }, () => client.session().propose(ignore));
-    expect(await outcomeOf(Promise.all(sessions).then(Buffer.concat))).toHaveLength(4097 * 9);
+    expect(await outcomeOf(Promise.all(sessions).then((all) => Buffer.concat(all)))).toHaveLength(
+      4097 * 9,
+    );
   });
 
   fullOnly?.it("survives more idempotency keys and live queries than it keeps", async () => {
