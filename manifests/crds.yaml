@@ -2012,7 +2012,7 @@ spec:
                           items:
                             type: string
                         accessWarnings:
-                          description: This many of the first warnings no longer apply once the present users are carried over.
+                          description: This many of the first warnings apply only if the present users are not carried over.
                           type: integer
                     access:
                       description: How the restore keeps the present users, roles and fences.

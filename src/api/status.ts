@@ -118,7 +118,7 @@ export function toRpcError(error: unknown, dialect: ErrorDialect): RpcError {
 /**
  * Returns the status for a call that has failed after one of its steps wrote something. It keeps
  * its code and text, so that clients still repeat the call elsewhere, and must therefore be used
- * only if that is harmless. But it no longer says that nothing was done.
+ * only if that is harmless. It lacks the trailer which says that nothing was done.
  */
 export function afterWrite(error: unknown, dialect: ErrorDialect): RpcError {
   const { code, message, trailers, cause } = convert(error, dialect);

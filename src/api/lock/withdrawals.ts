@@ -19,7 +19,7 @@ const REFUSED_RETRY_MS = 10_000;
 export interface FailedEntry {
   readonly name: Uint8Array;
   readonly key: Uint8Array;
-  /** The key's creation revision. */
+  /** The key was created at this revision, which is its place in the queue. */
   readonly revision: number;
   /** The revision of the call's put. */
   readonly joinedAt: number;

@@ -315,7 +315,7 @@ export interface RestoreReport {
   /** The key prefixes of the present tenants that the backup lacks. */
   readonly missingTenants: readonly string[];
   readonly warnings: readonly string[];
-  /** This many of the first warnings no longer apply once the present access is carried over. */
+  /** This many of the first warnings apply only if the present users are not carried over. */
   readonly accessWarnings?: number;
 }
 

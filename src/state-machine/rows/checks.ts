@@ -3,7 +3,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { ruleError } from "./row-refusal.ts";
 
 /**
- * How a cluster treats the values and sizes that format version 18 no longer allows:
+ * How a cluster treats the values and sizes that format version 18 forbids:
  * - `off`: it has not switched, so each command has exactly the effect that it has on 0.5.0.
  * - `warn`: it has switched, but its application may rely on them.
  * - `refuse`: it was created with that format, or has raised its version since the switch.
@@ -18,7 +18,7 @@ export const READS_PER_WRITE = 4;
 export const INPUT_VALUES_MAX = 100_000;
 
 /** A mistake usually repeats with every command, so only every so many are logged. */
-const WARN_EVERY = 1000;
+export const WARN_EVERY = 1000;
 const KEY_CHARACTERS_SHOWN = 200;
 
 /** Something that a call does, and that a cluster in the mode `refuse` does not allow. */

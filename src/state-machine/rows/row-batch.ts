@@ -222,29 +222,33 @@ export class RowBatch implements Disposable {
   }
 
   #encode(value: unknown, place: ValuePlace): Buffer {
-    return this.#dependencies.values.encode(value, place, {
-      mode: this.#mode,
-      isPassive: this.#mode === "off",
+    return this.#encodeWith(value, place, {
       lost: this.#books?.ledger.isStrict === true ? "refuse" : "warn",
-      bytesMax: this.#mode === "refuse" ? this.#draft.limit.bytes : Infinity,
       tooLarge: () => this.#draft.refuseWrites(),
     });
   }
 
   #encodeResult(answer: unknown, name: string): Buffer {
-    const { rules, values } = this.#dependencies;
-    const bytesMax = this.#mode === "refuse" ? this.#draft.limit.bytes : Infinity;
+    const draft = this.#draft;
     // Until the switch, a definition refuses these values itself.
-    const isRefused = rules.needsStamps === true && this.#checks.coversResult;
-    const valueRules: ValueRules = {
-      mode: this.#mode,
-      isPassive: this.#mode === "off",
+    const isRefused = this.#dependencies.rules.needsStamps === true && this.#checks.coversResult;
+    const place = { kind: "result", name } as const;
+    return this.#encodeWith(answer, place, {
       lost: isRefused ? "refuse" : "ignore",
-      bytesMax,
       tooLarge: () =>
-        this.#draft.refuse(`a command may return at most ${bytesMax} bytes: ${DIVIDE}`),
-    };
-    return values.encode(answer, { kind: "result", name }, valueRules);
+        draft.refuse(`a command may return at most ${draft.limit.bytes} bytes: ${DIVIDE}`),
+    });
+  }
+
+  #encodeWith(
+    value: unknown,
+    place: ValuePlace,
+    { lost, tooLarge }: Pick<ValueRules, "lost" | "tooLarge">,
+  ): Buffer {
+    const mode = this.#mode;
+    const bytesMax = mode === "refuse" ? this.#draft.limit.bytes : Infinity;
+    const rules = { mode, isPassive: mode === "off", lost, bytesMax, tooLarge };
+    return this.#dependencies.values.encode(value, place, rules);
   }
 
   #switch(

@@ -2,13 +2,10 @@ import type { Buffer } from "node:buffer";
 import { types } from "node:util";
 import type { Logger } from "../../utils/logger.ts";
 import { findForbidden } from "./allowed-values.ts";
-import { type CheckMode, Objections, shownKey } from "./checks.ts";
+import { type CheckMode, Objections, shownKey, WARN_EVERY } from "./checks.ts";
 import { encodeJson } from "./json.ts";
 import { findLostValue } from "./lost-values.ts";
 import { ruleError } from "./row-refusal.ts";
-
-/** A mistake usually repeats with every command, so only every so many are logged. */
-const WARN_EVERY = 1000;
 
 export type ValuePlace =
   | { readonly kind: "row" | "timer"; readonly key: string }

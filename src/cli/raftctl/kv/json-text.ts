@@ -13,7 +13,7 @@ const CHARACTERS_SHOWN = 20;
  * it is, because a state machine with the full interface may take any bytes.
  */
 export function withoutByteOrderMark(bytes: Uint8Array): Uint8Array {
-  const [mark, encoding] = MARKS.find(([one]) => one.equals(bytes.subarray(0, one.length))) ?? [];
+  const [mark, encoding] = markOf(bytes) ?? [];
   if (mark === undefined) {
     return bytes;
   }
@@ -26,7 +26,7 @@ export function withoutByteOrderMark(bytes: Uint8Array): Uint8Array {
 
 /** Says where the first mistake in JSON is, or returns null if there is none. */
 export function describeJsonMistake(bytes: Uint8Array): string | null {
-  const [, encoding] = MARKS.find(([one]) => one.equals(bytes.subarray(0, one.length))) ?? [];
+  const [, encoding] = markOf(bytes) ?? [];
   const text = new TextDecoder(encoding).decode(bytes);
   const at = failureOf(text) === null ? undecodedAt(bytes, text) : mistakeAt(text);
   if (at === null) {
@@ -36,6 +36,10 @@ export function describeJsonMistake(bytes: Uint8Array): string | null {
   const rest = text.slice(at, at + CHARACTERS_SHOWN);
   const found = rest === "" ? "the text ends too early" : `found ${JSON.stringify(rest)}`;
   return `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${found}`;
+}
+
+function markOf(bytes: Uint8Array): (typeof MARKS)[number] | undefined {
+  return MARKS.find(([mark]) => mark.equals(bytes.subarray(0, mark.length)));
 }
 
 function undecodedAt(bytes: Uint8Array, text: string): number | null {
