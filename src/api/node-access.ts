@@ -51,7 +51,7 @@ export interface ApplicationPort {
   ): Uint8Array | Promise<Uint8Array>;
   /** Returns the bytes that open a session, which from format version 18 on is the caller's. */
   openSession(call: Parameters<ApplicationPort["stamp"]>[1]): Promise<Uint8Array>;
-  readonly queryLimits: Omit<QueryLimits, "roundMs">;
+  readonly queryLimits: Omit<QueryLimits, "roundMs" | "clock">;
 }
 
 /** A Raft node that has been assigned a cluster id and a node id, with its state machine. */

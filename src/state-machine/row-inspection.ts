@@ -1,3 +1,4 @@
+import type { Clock } from "../utils/clock.ts";
 import type { LogIndex } from "../raft/types.ts";
 
 /** The member passes this to a query, so that the application can decide what its caller sees. */
@@ -40,6 +41,8 @@ export interface QueryLimits {
   readonly timeoutMs: number;
   /** No further query is started once this much time has passed. */
   readonly roundMs: number;
+  /** Measures the round, so that a simulated member does not depend on the real time. */
+  readonly clock: Pick<Clock, "now">;
   readonly watch?: QueryWatch | undefined;
 }
 

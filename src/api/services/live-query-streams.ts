@@ -53,7 +53,7 @@ export class LiveQueryStreams {
     this.#dependencies = dependencies;
     this.#open = new PolledStreams(LOOK_INTERVAL_MS, dependencies.clock, () => this.#look());
     const { access, clock } = dependencies;
-    this.#rounds = new QueryRounds({ access, later: (round) => void clock.after(0, round) });
+    this.#rounds = new QueryRounds({ access, clock, later: (round) => void clock.after(0, round) });
   }
 
   async *serve(

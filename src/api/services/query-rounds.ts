@@ -3,6 +3,7 @@ import { FairQueue } from "../../fairness/fair-queue.ts";
 import type { Party } from "../../fairness/party.ts";
 import type { PendingQuery, QueryAnswer } from "../../state-machine/row-inspection.ts";
 import { assert } from "../../utils/assert.ts";
+import type { Clock } from "../../utils/clock.ts";
 import type { NodeAccess } from "../node-access.ts";
 
 /** How long queries may run before the member attends to its sockets and its log again. */
@@ -33,6 +34,7 @@ interface Waiting {
  */
 export class QueryRounds {
   readonly #access: NodeAccess;
+  readonly #clock: Pick<Clock, "now">;
   readonly #later: (callback: () => void) => void;
   readonly #waiting = new FairQueue<Waiting>();
   /** These have had their turn, but did not fit into the last round. */
@@ -43,10 +45,12 @@ export class QueryRounds {
 
   constructor(dependencies: {
     readonly access: NodeAccess;
+    readonly clock: Pick<Clock, "now">;
     /** Calls the function once the member has done its other work. */
     readonly later: (callback: () => void) => void;
   }) {
     this.#access = dependencies.access;
+    this.#clock = dependencies.clock;
     this.#later = dependencies.later;
   }
 
@@ -105,7 +109,7 @@ export class QueryRounds {
     try {
       const { application } = this.#access.running();
       assert(application?.rows !== null && application !== null, "only a row machine has rounds");
-      const limits = { ...application.queryLimits, roundMs: ROUND_MS };
+      const limits = { ...application.queryLimits, roundMs: ROUND_MS, clock: this.#clock };
       return (
         application.rows.answerSome?.(queries, limits) ??
         queries.slice(0, 1).map((query) => () => {

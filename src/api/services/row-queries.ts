@@ -26,7 +26,7 @@ export class RowQueries {
   constructor(dependencies: RowQueriesDependencies) {
     const { access, clock, later = (round) => void clock.after(0, round) } = dependencies;
     this.#dependencies = dependencies;
-    this.#rounds = new QueryRounds({ access, later });
+    this.#rounds = new QueryRounds({ access, clock, later });
   }
 
   /**

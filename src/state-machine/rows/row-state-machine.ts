@@ -58,7 +58,7 @@ const PAGE_BYTES_MAX: number = MIB;
 const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's rows" };
 /** The size of the largest row that a command of any release can write, including its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
-const NO_LIMITS: QueryLimits = { timeoutMs: 0, roundMs: 0 };
+const NO_LIMITS: QueryLimits = { timeoutMs: 0, roundMs: 0, clock: { now: () => 0 } };
 const ignore = (): void => undefined;
 /** Importing `SILENT_LOGGER` would load the logging library with every state machine. */
 const NO_LOG: Logger = {

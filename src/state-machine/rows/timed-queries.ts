@@ -40,7 +40,8 @@ export class TimedQueries {
     queries: readonly Query[],
     { open, limits }: { readonly open: (query: Query) => QueryRun; readonly limits: QueryLimits },
   ): readonly (() => Uint8Array)[] {
-    const { timeoutMs, roundMs, watch } = limits;
+    const { timeoutMs, roundMs, clock, watch } = limits;
+    const roundEndMs = clock.now() + roundMs;
     const runs: QueryRun[] = [];
     const [startMs, cpu] = [performance.now(), process.cpuUsage()];
     const interruptMs = timeoutMs === 0 ? 0 : INTERRUPTED_AFTER * timeoutMs + roundMs;
@@ -67,7 +68,7 @@ export class TimedQueries {
           return;
         }
         bytes += "result" in outcome ? outcome.result.length : 0;
-        if (bytes >= ROUND_BYTES_MAX || performance.now() - startMs >= roundMs) {
+        if (bytes >= ROUND_BYTES_MAX || clock.now() >= roundEndMs) {
           return;
         }
       }

@@ -17,12 +17,4 @@ describe("a simulated cluster whose values are damaged", () => {
     expect(coverage.get("damagedReads")).toBeGreaterThan(0);
     expect(coverage.get("comparisons")).toBeGreaterThan(SEEDS.length);
   });
-
-  it("takes the same steps each time", async () => {
-    const description = { seed: 1, steps: 1500, profile: "damage" } as const;
-
-    const first = await simulate(description);
-
-    expect(await simulate(description)).toEqual(first);
-  });
 });

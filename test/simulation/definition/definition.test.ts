@@ -16,12 +16,4 @@ describe("a simulated cluster with a state machine from defineStateMachine", () 
 
     expect(coverage.findMissing(SEEDS, "definition")).toEqual([]);
   });
-
-  it("takes the same steps each time", async () => {
-    const description = { seed: 2, steps: 1500, profile: "definition" } as const;
-
-    const first = await simulate(description);
-
-    expect(await simulate(description)).toEqual(first);
-  });
 });

@@ -126,7 +126,7 @@ describe("a query that does not end", () => {
     const pending = calls.map((one) => ({ request: Buffer.from(JSON.stringify(one)) }));
     const texts: string[] = [];
     while (texts.length < calls.length) {
-      const limits = { timeoutMs, roundMs: 2 };
+      const limits = { timeoutMs, roundMs: 2, clock: performance };
       for (const answer of driver.inspection.answerSome!(pending.slice(texts.length), limits)) {
         try {
           texts.push(String(answer().result));
