@@ -122,10 +122,14 @@ async function runOn(input: {
   const suite = new Suite({ runId, root: ROOT, images }, { kubernetes, operator, testCluster });
   await suite.createNamespace(operator.namespace);
   try {
-    const { passed, failed, skipped } = await suite.run(input.scenarios, input.signal);
-    const line = `${passed} passed, ${failed} failed, ${skipped} skipped`;
+    const { passed, failures, skipped } = await suite.run(input.scenarios, input.signal);
+    // The diagnostics are long, and the end of a log may be all that is kept of it.
+    for (const failure of failures) {
+      console.log(`\nFAILED: ${failure}`);
+    }
+    const line = `${passed} passed, ${failures.length} failed, ${skipped} skipped`;
     console.log(`\n${input.signal.aborted ? "interrupted: " : ""}${line}`);
-    return failed === 0 && !input.signal.aborted ? 0 : 1;
+    return failures.length === 0 && !input.signal.aborted ? 0 : 1;
   } finally {
     await suite.cleanUp();
     if (!hadDefinition) {

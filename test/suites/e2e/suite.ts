@@ -18,7 +18,8 @@ export interface SuiteDependencies {
 
 export interface SuiteResult {
   readonly passed: number;
-  readonly failed: number;
+  /** Each failed scenario, with its error. */
+  readonly failures: readonly string[];
   readonly skipped: number;
 }
 
@@ -40,7 +41,7 @@ export class Suite {
   async run(scenarios: readonly Scenario[], signal: AbortSignal): Promise<SuiteResult> {
     const { kubernetes, operator } = this.#dependencies;
     let passed = 0;
-    let failed = 0;
+    const failures: string[] = [];
     let skipped = 0;
     for (const scenario of scenarios) {
       if (signal.aborted) {
@@ -61,13 +62,13 @@ export class Suite {
         passed += 1;
         console.log(`   passed in ${secondsSince(started)}`);
       } catch (error) {
-        failed += 1;
+        failures.push(`${scenario.name}\n   after ${secondsSince(started)}: ${describe(error)}`);
         console.log(`   FAILED after ${secondsSince(started)}: ${describe(error)}`);
         await printDiagnostics({ kubernetes, operator, namespaces: this.#namespaces.slice(first) });
       }
       await this.#deleteNamespaces(this.#namespaces.slice(first));
     }
-    return { passed, failed, skipped };
+    return { passed, failures, skipped };
   }
 
   /**
