@@ -25,14 +25,20 @@ export function decodeSecret(secret: object | null): SecretTexts {
 export class SecretClient implements Disposable {
   readonly #channel: Client;
   readonly #secret: SecretTexts;
+  readonly #callMs: number;
   #token: string | null = null;
 
-  constructor(address: string, secret: SecretTexts) {
+  constructor(
+    address: string,
+    secret: SecretTexts,
+    { callMs = WAIT_MAX_MS }: { callMs?: number } = {},
+  ) {
     const { "ca.crt": ca, "tls.crt": cert, "tls.key": key } = secret;
     const security =
       ca === undefined ? null : { secureContext: createSecureContext({ ca, cert, key }) };
     this.#channel = openChannel(address, { isShared: false, security });
     this.#secret = secret;
+    this.#callMs = callMs;
   }
 
   [Symbol.dispose](): void {
@@ -95,7 +101,7 @@ export class SecretClient implements Disposable {
     return callUnary(this.#channel, {
       method,
       request,
-      deadline: Date.now() + WAIT_MAX_MS,
+      deadline: Date.now() + this.#callMs,
       signal: new AbortController().signal,
       metadata: Metadata.fromHttp2Headers(headers),
     });

@@ -20,6 +20,8 @@ import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
 const KEYS = "keys";
 const WAIT_MAX_MS = 300_000;
+/** Nothing answers at the address of a deleted pod, and the other members must get their turn. */
+const WRITE_MS = 5000;
 
 interface Scene {
   readonly context: ScenarioContext;
@@ -81,7 +83,7 @@ async function restoreTwice(scene: Scene): Promise<void> {
     if (host === undefined) {
       return false;
     }
-    using client = new SecretClient(`${host}:${CLIENT_PORT}`, {});
+    using client = new SecretClient(`${host}:${CLIENT_PORT}`, {}, { callMs: WRITE_MS });
     const [put] = await Promise.allSettled([client.call(KV.Put, { key: Buffer.from(name) })]);
     if (put.status === "fulfilled") {
       acknowledged.push({ name, revision: put.value.header?.revision ?? 0, host });
