@@ -1,15 +1,13 @@
 import type { NodeStatus } from "../node.ts";
 import type { AuthStatus } from "./auth/auth-status.ts";
 import type { Divergence } from "../raft/index.ts";
-import type { HoldPolicy } from "../model/history-holds.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
 import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
 import type { AccessChoices } from "../state-machine/kv/auth/restored-access.ts";
 import type { StoreIdentity } from "../storage/types.ts";
-import type { PeerPlace } from "../transport/types.ts";
 import type { NodeTlsStatus } from "../tls/node-tls.ts";
-import type { TlsPolicy } from "../tls/policy.ts";
 import type { IdentityRequest, RecoveryRequest } from "./identity-request.ts";
+import type { MemberSettings } from "./member-settings.ts";
 
 /** Whether this node should receive client traffic. */
 export type ReadinessResult =
@@ -114,38 +112,10 @@ export interface ProcessStatus {
  */
 export interface ProcessControl {
   status(): ProcessStatus;
-  /** Tells the process the size of the PersistentVolumeClaim that its volume was created for. */
-  claimVolume(bytes: number): void;
-  /**
-   * Sets the IP addresses at which members can be reached. Ignored until this node belongs to a
-   * cluster.
-   */
-  setPeerPlaces(places: readonly PeerPlace[]): void;
-  /**
-   * Records that an operator manages the members. `command` is what users should run to scale the
-   * cluster.
-   */
-  setScaleCommand(command: string): void;
-  /**
-   * Sets how much key-value history (old revisions) to keep, by age and by number of revisions.
-   * Without any bound, the process's own options apply.
-   */
-  setHistoryBounds(bounds: HistoryBounds, origin: { readonly areDefault: boolean }): void;
-  /** Sets which archivers and mirrors automatic compaction waits for. */
-  setHoldPolicy?(policy: HoldPolicy): void;
-  /**
-   * Sets the ids of all former clusters that a disaster recovery has replaced with a new cluster.
-   * Members of those clusters stop serving.
-   */
-  setAbandonedClusters(clusterIds: readonly string[]): void;
-  /** Notes for good that a restore in place has replaced this cluster. */
-  noteReplaced?(clusterId: string): void;
-  /** Stops keeping clients out after a restore in place, if the node is in this cluster. */
-  admitClientsOf?(clusterId: string): Promise<void>;
+  /** Takes the settings that come with the admin call `Status`. */
+  configure(settings: MemberSettings): Promise<void>;
   /** Stores the access with which a cluster begins on the restored volume `storeId`. */
   carryAccess?(storeId: string, access: CarriedAccess): Promise<void>;
-  /** Sets the TLS policy for connections. The policy takes effect once it has been stored. */
-  setTlsPolicy(policy: TlsPolicy): void;
   bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void>;
   join(request: IdentityRequest): Promise<void>;
   /**

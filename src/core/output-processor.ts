@@ -16,7 +16,7 @@ import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
 import { andThen, type Pending } from "../utils/pending.ts";
 import type { KeyValueWrite } from "../model/key-value.ts";
-import { commandsText } from "../utils/failed-command.ts";
+import { applyCommands } from "./apply-commands.ts";
 import type { ApplyWatch } from "./apply-watch.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
@@ -388,52 +388,12 @@ export class OutputProcessor {
     };
   }
 
-  /**
-   * Passes committed commands to the state machine, collects its writes in `stateWrites`, and
-   * returns one result for each applied command. The state machine may stop early, so there can be
-   * fewer results than commands.
-   */
-  async #applyCommands(
+  #applyCommands(
     commands: readonly Command[],
     stateWrites: KeyValueWrite[],
   ): Promise<readonly CommandResult[]> {
-    const [first] = commands;
-    const last = commands.at(-1);
-    if (first === undefined || last === undefined) {
-      return [];
-    }
-    const { applyWatch } = this.#dependencies;
-    const range = { first: first.index, last: last.index };
-    let results: readonly CommandResult[];
-    applyWatch?.begin(range, first.index <= this.#singlyThrough);
-    try {
-      results = await this.#dependencies.stateMachine.apply(commands, {
-        write: (write) => {
-          stateWrites.push(write);
-        },
-      });
-    } catch (cause) {
-      const error = new RaftError(
-        `the state machine failed to apply ${commandsText(range)}: this node must stop`,
-        { code: "STATE_MACHINE", rejection: "failed" },
-        { cause },
-      );
-      applyWatch?.failed(error);
-      throw error;
-    }
-    applyWatch?.end();
-    const distrust = this.#dependencies.whyUntrusted?.() ?? null;
-    if (distrust !== null) {
-      throw distrust;
-    }
-    assert(
-      results.length > 0 && results.length <= commands.length,
-      "the state machine gave {} results for {} commands, allowed are 1 to {}",
-      results.length,
-      commands.length,
-      commands.length,
-    );
-    return results;
+    const wasStored = (commands[0]?.index ?? 0) <= this.#singlyThrough;
+    return applyCommands(commands, { stateWrites, wasStored }, this.#dependencies);
   }
 
   /** Sends messages that belong to no output, and that promise nothing about this node's disk. */

@@ -1,19 +1,18 @@
 import { Registry } from "prom-client";
 import { isApplyingRecovery } from "../core/members/cluster-recovery.ts";
 import { DivergedError } from "../raft/index.ts";
-import type { IdentityAssignment, Storage, StoreIdentity } from "../storage/types.ts";
-import type { HoldPolicy } from "../model/history-holds.ts";
-import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
+import type { IdentityAssignment, StoreIdentity } from "../storage/types.ts";
+import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
-import type { Introduction, PeerPlace } from "../transport/types.ts";
+import type { Introduction } from "../transport/types.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import type { OutgoingSecurity } from "../tls/secure-socket.ts";
-import type { TlsPolicy } from "../tls/policy.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
 import { sendsClientsAway } from "../core/serving-watch.ts";
 import { HistorySetting } from "./chores/history-setting.ts";
+import { applySettings, type MemberSettings } from "../api/member-settings.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
 import type {
   CarriedAccess,
@@ -60,7 +59,7 @@ import {
   type ProcessParts,
 } from "./process-wiring.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
-import { recoverStorage } from "./identity/recover-storage.ts";
+import { type RecoverableStorage, recoverStorage } from "./identity/recover-storage.ts";
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
@@ -87,7 +86,7 @@ const RECOVERY_POLL_MS = 5;
 export class NodeProcess implements ProcessControl {
   readonly #options: NodeProcessOptions;
   readonly #dependencies: NodeProcessDependencies;
-  readonly #storage: Storage;
+  readonly #storage: RecoverableStorage;
   readonly #tls: NodeTls;
   readonly #ports: Ports;
   readonly #integrity: Integrity;
@@ -123,7 +122,7 @@ export class NodeProcess implements ProcessControl {
     this.#options = options;
     this.#hold = new ClientHold(options.dataDir);
     this.#restored = new RestoredStart(options, dependencies);
-    const hasTenants = (): boolean => (this.#assigned?.kv?.auth.state.tenants.size ?? 0) > 0;
+    const hasTenants = (): boolean => (this.#kv()?.auth.state.tenants.size ?? 0) > 0;
     const history = { ...dependencies, hasTenants, maxLagSeconds: options.readerLagSecondsMax };
     this.#history = new HistorySetting(options.history, history);
     this.#dependencies = dependencies;
@@ -168,6 +167,7 @@ export class NodeProcess implements ProcessControl {
       readiness: this.#readiness,
       withdrawnNode: () => this.#withdrawnNode(),
       hasDiverged: () => this.#divergence() !== null,
+      kv: () => this.#kv(),
     });
     this.#readinessTimer = dependencies.clock.every(
       Math.max(50, Math.floor(electionTimeoutMs / 4)),
@@ -240,8 +240,8 @@ export class NodeProcess implements ProcessControl {
       restartReason: this.#restartReason(),
       tls: this.#tls.status(),
       lastTerm: lastTermOf(this.#storage),
-      revision: this.#assigned?.kv?.revision() ?? null,
-      auth: authStatusOf(this.#assigned?.kv?.auth.state, this.#anonymousCalls),
+      revision: this.#kv()?.revision() ?? null,
+      auth: authStatusOf(this.#kv()?.auth.state, this.#anonymousCalls),
       givenUpClusterIds: this.#dependencies.abandoned.givenUp,
       holdsClients: this.#hold.isHeld && this.#restored.isFit,
       isCheckingRestore: this.#restored.isChecking,
@@ -251,8 +251,12 @@ export class NodeProcess implements ProcessControl {
     };
   }
 
+  #kv(): KvStateMachine | null {
+    return this.#assigned?.served.kv ?? null;
+  }
+
   #access(): MemberAccess | null {
-    const kv = this.#assigned?.kv;
+    const kv = this.#kv();
     if (!kv || this.#assigned?.node.status().isStateMissing || this.#divergence() !== null) {
       return null;
     }
@@ -275,36 +279,32 @@ export class NodeProcess implements ProcessControl {
     return isEnding(this.#state) ? null : whyPlanAgain(memory.limitBytes, memoryLimitBytes());
   }
 
-  claimVolume(bytes: number): void {
-    this.#storage.claimVolume?.(bytes);
+  async configure(settings: MemberSettings): Promise<void> {
+    const { abandoned } = this.#dependencies;
+    await applySettings(settings, {
+      claimBytes: (bytes) => this.#storage.claimVolume?.(bytes),
+      peerPlaces: (places) => this.#assigned?.transport.setPeerPlaces(places),
+      scaleCommand: (command) => {
+        this.#scaleCommand = command;
+      },
+      history: ({ bounds, areDefault }) => this.#history.set(bounds, { areDefault }),
+      holdPolicy: (policy) => {
+        this.#history.holdPolicy = policy;
+      },
+      tlsPolicy: (policy) => this.#tls.setPolicy(policy),
+      abandonedClusterIds: (clusterIds) => abandoned.set(clusterIds),
+      checkSchedule: (schedule) => this.#integrity.setSchedule(schedule),
+      replacedClusterId: (clusterId) => this.#noteReplaced(clusterId),
+      admittedClusterId: (clusterId) => this.#admitClientsOf(clusterId),
+    });
   }
 
-  setPeerPlaces(places: readonly PeerPlace[]): void {
-    this.#assigned?.transport.setPeerPlaces(places);
-  }
-
-  setScaleCommand(command: string): void {
-    this.#scaleCommand = command;
-  }
-
-  setHistoryBounds(bounds: HistoryBounds, origin: { readonly areDefault: boolean }): void {
-    this.#history.set(bounds, origin);
-  }
-
-  setHoldPolicy(policy: HoldPolicy): void {
-    this.#history.holdPolicy = policy;
-  }
-
-  setAbandonedClusters(clusterIds: readonly string[]): void {
-    this.#dependencies.abandoned.set(clusterIds);
-  }
-
-  noteReplaced(clusterId: string): void {
+  #noteReplaced(clusterId: string): void {
     this.#dependencies.abandoned.add(clusterId);
     void this.#followAbandonment();
   }
 
-  async admitClientsOf(clusterId: string): Promise<void> {
+  async #admitClientsOf(clusterId: string): Promise<void> {
     const identity = this.#storage.identity();
     if (this.#hold.isHeld && identity.kind === "assigned" && identity.clusterId === clusterId) {
       await this.#hold.release();
@@ -312,12 +312,8 @@ export class NodeProcess implements ProcessControl {
     }
   }
 
-  setTlsPolicy(policy: TlsPolicy): void {
-    this.#tls.setPolicy(policy);
-  }
-
   async bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void> {
-    const initial = newClusterState(request, this.#options.stateMachine);
+    const initial = newClusterState(request, this.#dependencies.kind.firstFormatVersion);
     await this.#assign(request, { name: "bootstrap", initial });
   }
 
@@ -405,8 +401,8 @@ export class NodeProcess implements ProcessControl {
       await this.#assigned?.node.close();
       await this.#dependencies.abandoned.leave(abandonedClusterId);
       const raise = request.raise === undefined ? null : { ...request.raise, nowMs: Date.now() };
-      const [dataDir, isKv] = [this.#options.dataDir, this.#options.stateMachine.kind === "kv"];
-      await recoverStorage(this.#storage, { dataDir, clusterId, isKv, raise });
+      const [{ dataDir }, { raised }] = [this.#options, this.#dependencies.kind];
+      await recoverStorage(this.#storage, { dataDir, clusterId, raised, raise });
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -602,6 +598,7 @@ export class NodeProcess implements ProcessControl {
     const assigned = await AssignedNode.create(
       { ...this.#options, identity: { nodeId, clusterId } },
       {
+        kind: this.#dependencies.kind,
         storage: this.#storage,
         memory,
         clock,
@@ -613,10 +610,7 @@ export class NodeProcess implements ProcessControl {
         historyBounds: () => this.#history.bounds,
         holdPolicy: () => this.#history.holdPolicy,
         isAbandoned: (id) => this.#dependencies.abandoned.isReplaced(id),
-        abandoned: () => {
-          this.#dependencies.abandoned.add(clusterId);
-          void this.#followAbandonment();
-        },
+        abandoned: () => this.#noteReplaced(clusterId),
         authorization: () => adminToken.authorization(),
         accepts: (authorization) => adminToken.accepts(authorization),
         security: () => this.#tls.outgoing(),

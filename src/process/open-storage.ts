@@ -1,5 +1,6 @@
-import type { Storage } from "../storage/types.ts";
 import type { Logger } from "../utils/logger.ts";
+import type { RecoverableStorage } from "./identity/recover-storage.ts";
+import type { MachineKind } from "./machines/machine-kind.ts";
 import type { MemoryPlan } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
 
@@ -10,11 +11,12 @@ import type { NodeProcessOptions } from "./options.ts";
 export async function openStorage(
   options: NodeProcessOptions,
   dependencies: {
+    readonly kind: Pick<MachineKind, "hasValueFiles">;
     readonly memory: MemoryPlan;
     readonly logger: Logger;
     readonly crashPoint: (name: string) => void;
   },
-): Promise<Storage> {
+): Promise<RecoverableStorage> {
   const { checkNoUnfinishedRestore } = await import("./identity/unfinished-restore.ts");
   await checkNoUnfinishedRestore(options.dataDir);
   const { RocksDbStorage } = await import("../storage/rocksdb-storage.ts");
@@ -23,7 +25,7 @@ export async function openStorage(
       path: options.dataDir,
       persistIn: options.persistMode,
       memoryBudgetBytes: dependencies.memory.databaseBytes,
-      hasValueFiles: options.stateMachine.kind === "kv",
+      hasValueFiles: dependencies.kind.hasValueFiles,
       windowBytesMax: dependencies.memory.entryWindowBytes,
       ...(options.diskLimitBytes === null ? {} : { diskBytesMax: options.diskLimitBytes }),
     },

@@ -1,6 +1,6 @@
 import type { ApplyWatch } from "../core/apply-watch.ts";
 import type { Registry } from "prom-client";
-import type { Storage } from "../storage/types.ts";
+import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
@@ -22,6 +22,8 @@ import { SlowLog } from "../api/tracing/slow-log.ts";
 import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
+import type { RecoverableStorage } from "./identity/recover-storage.ts";
+import type { MachineKind } from "./machines/machine-kind.ts";
 import { registerHoldMetrics } from "./holds/hold-metrics.ts";
 import type { AssignedNode } from "./assigned-node.ts";
 import { registerMachineMetrics } from "./hosting/machine-metrics.ts";
@@ -36,7 +38,7 @@ import { reportFairness } from "./fairness-metrics.ts";
 import { createRangeBudgets } from "./memory/range-budgets.ts";
 import { ownNames } from "./ports/own-names.ts";
 import type { Readiness } from "./readiness.ts";
-import { createMemberAuth, createProcessMetrics, createWatchHubs } from "./service-parts.ts";
+import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
 /**
  * The share of the memory limit for clients' requests that are not answered yet. Clients' streaming
@@ -47,10 +49,11 @@ const REQUESTS_MEMORY_SHARE = 0.1;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface NodeProcessDependencies {
+  readonly kind: MachineKind;
   /** Names a command that stops a custom state machine. A program that embeds a member has none. */
   readonly applyWatch?: ApplyWatch | undefined;
   /** An open store. The process owns it from now on and closes it. */
-  readonly storage: Storage;
+  readonly storage: RecoverableStorage;
   /**
    * If this is set, the database is too damaged to be opened, and `storage` is an empty stand-in
    * that only has the member's ids.
@@ -101,6 +104,8 @@ interface PortParts extends ProcessParts {
    */
   readonly withdrawnNode: () => AssignedNode;
   readonly hasDiverged: () => boolean;
+  /** Returns the keys and users that the API reports on, or null if there are none. */
+  readonly kv: () => KvStateMachine | null;
 }
 
 /** Creates the component that finds and repairs damaged data, and connects it to the peers. */
@@ -125,7 +130,7 @@ export function createIntegrity(
 /** Creates the ports of a process with all their services. The ports are not opened yet. */
 export function createPorts(options: NodeProcessOptions, parts: PortParts): Ports {
   const { clock, logger, version, adminToken, memory, registry, storage, tls } = parts;
-  const { assigned, running, control, integrity, anonymousCalls, hasDiverged } = parts;
+  const { assigned, running, control, integrity, anonymousCalls, hasDiverged, kv } = parts;
   if (options.ignored.length > 0) {
     const fields = { options: options.ignored };
     logger.warn("these options have no effect, because they are for the key-value store", fields);
@@ -139,21 +144,20 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const metrics = createProcessMetrics({
     registry,
     storage,
-    kv: () => assigned()?.kv ?? null,
+    kv,
     hasDiverged,
     tls,
     watchHubs,
     version,
   });
-  registerHoldMetrics(registry, () => assigned()?.history ?? null);
-  const customMachine = (): AssignedNode["observer"] => assigned()?.observer ?? null;
+  registerHoldMetrics(registry, () => assigned()?.machine.shown.holds ?? null);
+  const customMachine = () => assigned()?.machine.shown.observer ?? null;
   registerMachineMetrics(registry, () => customMachine()?.status() ?? null);
   const releases = new ReleaseOfAll(() => assigned()?.node.status().formats ?? null);
-  const machine = (): AssignedNode["kv"] => assigned()?.kv ?? null;
-  const meters = reportedMeters({ registry, fairness, machine });
+  const meters = reportedMeters({ registry, fairness, machine: kv });
   const activity = new Activity({ clock, meters, hubs: watchHubs });
-  const { retiredTokens, ...logins } = createLogins(parts);
-  const memberAuth = createMemberAuth(options, parts);
+  const { retiredTokens, ...logins } = createLogins({ ...parts, running: () => running().served });
+  const memberAuth = parts.kind.createMemberAuth(options, parts);
   const host: ServiceEnvironment = {
     memberAuth,
     running: () => running().served,
@@ -165,7 +169,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     adminToken,
     ...logins,
     version,
-    isKv: options.stateMachine.kind === "kv",
+    isKv: parts.kind.hasKeys,
     isEmbedded: options.stateMachine.kind === "function",
     advertisePeerAddress: options.advertisePeerAddress,
     requestTimeoutMs: options.requestTimeoutMs,
@@ -195,7 +199,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     diskTime: parts.diskTime,
     activity,
     meters,
-    machine,
+    machine: kv,
   };
   const pipelines = createPipelines(host, { tracing, token: adminToken });
   return new Ports(options, {
@@ -219,18 +223,18 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     onClosed: () => audit.flush(),
     sharing: {
       fairness,
-      isLoginRequired: () => assigned()?.kv?.auth.state.mode === "Require",
+      isLoginRequired: () => kv()?.auth.state.mode === "Require",
       onOpened: (counts) => {
         meters.connections = counts;
       },
       hasSeveralUsers: () => {
-        const state = assigned()?.kv?.auth.state;
+        const state = kv()?.auth.state;
         return state !== undefined && isShared(state);
       },
     },
     revocations:
       memberAuth === undefined
-        ? revocationsOf(() => assigned()?.kv?.auth.state ?? null)
+        ? revocationsOf(() => kv()?.auth.state ?? null)
         : memberRevocations(memberAuth.setting),
     retiredTokens,
     tls,

@@ -119,19 +119,14 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   const memory = readMemoryPlan(options, logger);
   limitGarbage(memory, { clock });
   const { NodeProcess } = await import("./node-process.ts");
-  if (options.stateMachine.kind === "module") {
-    // The module of the user's state machine is imported now to reveal mistakes early. The state
-    // machine itself is created once the volume belongs to a cluster, which may be much later.
-    const { importStateMachine } = await import("./hosting/state-machine-module.ts");
-    const { codeHashOf } = await import("./hosting/code-hash.ts");
-    await importStateMachine(options.stateMachine);
-    await codeHashOf(options.stateMachine);
-  }
+  const { kindOf } = await import("./machines/choose-kind.ts");
+  const kind = kindOf(options.stateMachine);
+  await kind.load();
   const adminToken = new AdminToken({ path: options.adminTokenFile }, { clock, logger });
   const { IntegrityNotes } = await import("./integrity/integrity-notes.ts");
   const notes = new IntegrityNotes(options, { logger });
   let openError: unknown = null;
-  const storage = await openStorage(options, { memory, logger, crashPoint }).catch(
+  const storage = await openStorage(options, { kind, memory, logger, crashPoint }).catch(
     async (error: unknown) => {
       openError = error;
       const { standInForDamaged } = await import("./integrity/unopened-store.ts");
@@ -145,13 +140,10 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
     const { reason } = NATIVE_CHECKSUMS;
     logger.warn("checksums are slower, because @node-rs/crc32 cannot be loaded", { reason });
   }
-  const { CommandWatch } = await import("./poison/command-watch.ts");
   const token = (): string => adminToken.authorization().replace(/^Bearer /, "");
   const node = new NodeProcess(options, {
-    applyWatch:
-      options.stateMachine.kind === "kv"
-        ? undefined
-        : new CommandWatch(options, { storage, token, logger }),
+    kind,
+    applyWatch: await kind.watchCommands(options, { storage, token, logger }),
     // The audit log is written whatever the log level is.
     auditLogger:
       options.logLevel === "info" ? logger : createLogger({ level: "info", name: "raft-node" }),

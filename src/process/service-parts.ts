@@ -1,16 +1,11 @@
 import type { Registry } from "prom-client";
-import type { AdminTokens } from "../api/admin-token.ts";
-import { MemberAuth } from "../api/auth/member-auth.ts";
 import { WatchHubs } from "../api/watch/watch-hubs.ts";
 import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { Storage } from "../storage/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
 import { yieldToIo } from "../utils/clock.ts";
-import type { Logger } from "../utils/logger.ts";
-import { StoredAuthMode } from "./identity/stored-auth-mode.ts";
 import type { MemoryPlan } from "./memory/memory-plan.ts";
-import type { NodeProcessOptions } from "./options.ts";
 import { ProcessMetrics } from "./process-metrics.ts";
 import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
 
@@ -41,18 +36,6 @@ export function createWatchHubs(
     },
     { fairness, yieldToIo },
   );
-}
-
-/** Returns undefined for the key-value store, which keeps its users and its mode in its state. */
-export function createMemberAuth(
-  options: NodeProcessOptions,
-  { adminToken, logger }: { readonly adminToken: AdminTokens; readonly logger: Logger },
-): MemberAuth | undefined {
-  if (options.stateMachine.kind === "kv") {
-    return undefined;
-  }
-  const setting = new StoredAuthMode(options, { logger });
-  return new MemberAuth({ setting, adminToken, wallMs: Date.now });
 }
 
 export function createProcessMetrics(dependencies: {

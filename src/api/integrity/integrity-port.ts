@@ -102,11 +102,6 @@ export interface MemberChecks {
 export interface IntegrityPort extends MemberChecks {
   status(): IntegrityStatus;
   /**
-   * Sets the schedule of regular data integrity checks. If `bytesPerSecond` is 0, the read rate
-   * from the process's own options applies.
-   */
-  setSchedule(schedule: CheckSchedule): void;
-  /**
    * Starts a scrub (a full check of this member's stored data).
    *
    * @throws RpcError if this process is not running a Raft node.

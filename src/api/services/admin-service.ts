@@ -1,44 +1,26 @@
-import { isIP } from "node:net";
 import { ADMIN } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import type { NodeStatus } from "../../node.ts";
 import { setAuthModeMethod, toAuthStatus, toMemberAuthStatus } from "../auth/auth-mode.ts";
 import type { MemberAuth } from "../auth/member-auth.ts";
-import { checkBound } from "../limits/bounded-field.ts";
-import { checkAdvisedCommand } from "../limits/advised-command.ts";
 import { createAccessMethods, toAccessFields } from "../admin/access-methods.ts";
 import { compactLogMethod } from "../admin/compact-log.ts";
 import { hashStateMethod } from "../admin/hash-state.ts";
 import {
-  checkAbandoned,
-  checkClusterId,
   checkIdentityRequest,
   checkPeerAddress,
   checkRecoveryRequest,
 } from "../identity-request.ts";
-import { checkSchedule, toIntegrityMessage } from "../integrity/integrity-messages.ts";
+import { toIntegrityMessage } from "../integrity/integrity-messages.ts";
 import type { IntegrityPort } from "../integrity/integrity-port.ts";
 import type { MachinePort } from "../integrity/machine-port.ts";
 import { createMembershipMethods } from "../admin/membership-methods.ts";
+import { decodeSettings } from "../member-settings.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import {
-  HISTORY_AGE_SECONDS_MAX,
-  HISTORY_AGE_SECONDS_MIN,
-  HISTORY_REVISIONS_MAX,
-  HISTORY_REVISIONS_MIN,
-  type HistoryBounds,
-} from "../../state-machine/kv/history-window.ts";
-import {
-  type HoldPolicy,
-  READER_LAG_SECONDS_MAX,
-  READER_LAG_SECONDS_MIN,
-} from "../../model/history-holds.ts";
-import type { PeerPlace } from "../../transport/types.ts";
 import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
-import { parseHostPort } from "../../utils/host-port.ts";
-import { checkTlsPolicy, toTlsStatus } from "../admin/tls-messages.ts";
+import { toTlsStatus } from "../tls-messages.ts";
 import type { ProcessControl, ProcessStatus } from "../process-control.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
@@ -52,14 +34,6 @@ export interface AdminServiceOptions {
   readonly advertisePeerAddress: string | null;
   readonly requestBytesMax?: number;
 }
-
-/**
- * The smallest accepted size of a PersistentVolumeClaim. `--disk-limit-mb` has the same minimum.
- */
-const CLAIM_BYTES_MIN = 64 * 1024 * 1024;
-/** The most peer addresses that a Status request may list. No cluster has this many members. */
-const PLACES_MAX = 64;
-const FOUND_AT_LENGTH_MAX = 60;
 
 const NODE_STATES = {
   unassigned: raft.v1.NodeState.UNASSIGNED,
@@ -109,7 +83,7 @@ export function createAdminService(
     readonly control: ProcessControl;
     readonly access: NodeAccess;
     /** If this is omitted, the status has no information about integrity checks. */
-    readonly integrity?: Pick<IntegrityPort, "status" | "setSchedule">;
+    readonly integrity?: Pick<IntegrityPort, "status">;
     /** If this is omitted, the status has no information about a custom state machine. */
     readonly customMachine?: () => Pick<MachinePort, "status"> | null;
     /** If this is omitted, the status has no information about rotations. */
@@ -139,48 +113,7 @@ export function createAdminService(
     toStatus: toRaftStatus,
     methods: [
       unaryMethod(ADMIN.Status, async (request) => {
-        const { claimBytes, peerPlaces, scaleCommand, historyBounds, tlsPolicy } = request;
-        const abandoned = checkAbandoned(request.abandonedClusters);
-        const { replacedClusterId, admittedClusterId } = request;
-        if (replacedClusterId !== "") {
-          checkClusterId(replacedClusterId, "replaced_cluster_id");
-        }
-        const places = checkPlaces(peerPlaces);
-        const command = checkAdvisedCommand("scale_command", scaleCommand);
-        const bounds = checkHistoryBounds(historyBounds);
-        const holdPolicy = request.holdPolicy ? checkHoldPolicy(request.holdPolicy) : null;
-        const policy = checkTlsPolicy(tlsPolicy);
-        const schedule = checkSchedule(request.checkSchedule);
-        if (claimBytes > 0) {
-          control.claimVolume(checkClaim(claimBytes));
-        }
-        if (places.length > 0) {
-          control.setPeerPlaces(places);
-        }
-        if (command !== "") {
-          control.setScaleCommand(command);
-        }
-        if (bounds !== null) {
-          control.setHistoryBounds(bounds, { areDefault: request.historyBoundsAreDefault });
-        }
-        if (holdPolicy !== null) {
-          control.setHoldPolicy?.(holdPolicy);
-        }
-        if (policy !== null) {
-          control.setTlsPolicy(policy);
-        }
-        if (abandoned !== null) {
-          control.setAbandonedClusters(abandoned);
-        }
-        if (schedule !== null) {
-          integrity?.setSchedule(schedule);
-        }
-        if (replacedClusterId !== "") {
-          control.noteReplaced?.(replacedClusterId);
-        }
-        if (admittedClusterId !== "") {
-          await control.admitClientsOf?.(admittedClusterId);
-        }
+        await control.configure(decodeSettings(request));
         const status = control.status();
         const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
         const machine = dependencies.customMachine?.()?.status();
@@ -217,64 +150,6 @@ export function createAdminService(
       hashStateMethod(dependencies),
     ],
   };
-}
-
-function checkClaim(bytes: number): number {
-  if (!Number.isSafeInteger(bytes) || bytes < CLAIM_BYTES_MIN) {
-    throw new RpcError(
-      RPC_CODE.INVALID_ARGUMENT,
-      `claim_bytes must be 0 or an integer from ${CLAIM_BYTES_MIN} to 2^53 - 1, found ${bytes}`,
-    );
-  }
-  return bytes;
-}
-
-function checkHistoryBounds(
-  message: raft.v1.HistoryBounds.$Properties | null | undefined,
-): HistoryBounds | null {
-  return message === null || message === undefined
-    ? null
-    : {
-        maxAgeSeconds: checkBound("history_bounds.max_age_seconds", message.maxAgeSeconds, {
-          min: HISTORY_AGE_SECONDS_MIN,
-          max: HISTORY_AGE_SECONDS_MAX,
-        }),
-        maxRevisions: checkBound("history_bounds.max_revisions", message.maxRevisions, {
-          min: HISTORY_REVISIONS_MIN,
-          max: HISTORY_REVISIONS_MAX,
-        }),
-      };
-}
-
-function checkHoldPolicy(message: raft.v1.HoldPolicy.$Properties): HoldPolicy {
-  return {
-    maxLagSeconds: checkBound("hold_policy.max_lag_seconds", message.maxLagSeconds, {
-      min: READER_LAG_SECONDS_MIN,
-      max: READER_LAG_SECONDS_MAX,
-    }),
-    removedArchiverHost: message.removedArchiverHost ?? "",
-  };
-}
-
-function checkPlaces(places: readonly raft.v1.PeerPlace.$Properties[]): readonly PeerPlace[] {
-  if (places.length > PLACES_MAX) {
-    throw new RpcError(
-      RPC_CODE.INVALID_ARGUMENT,
-      `peer_places must be at most ${PLACES_MAX}, found ${places.length}`,
-    );
-  }
-  return places.map((place) => {
-    const address = place.address ?? "";
-    const foundAt = place.foundAt ?? "";
-    const found = foundAt.length > FOUND_AT_LENGTH_MAX ? null : parseHostPort(foundAt);
-    if (found === null || found.port === 0 || isIP(found.host) === 0) {
-      throw new RpcError(
-        RPC_CODE.INVALID_ARGUMENT,
-        `found_at of peer_places must be an IP address and a port, such as 10.0.0.7:2380 or [fd00::7]:2380, found ${JSON.stringify(foundAt.slice(0, 100))}`,
-      );
-    }
-    return { address: checkPeerAddress(address), foundAt };
-  });
 }
 
 function toStatusResponse(

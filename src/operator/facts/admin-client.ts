@@ -9,12 +9,13 @@ import {
   openChannel,
   tokenMetadata,
 } from "../../grpc/unary-client.ts";
-import { decodePolicy, encodePolicy, UnknownPolicyError } from "../../tls/policy-messages.ts";
+import { decodePolicy, UnknownPolicyError } from "../../tls/policy-messages.ts";
 import type { TlsPolicy } from "../../tls/policy.ts";
 import type { AuthMode } from "../crd/api-types.ts";
 import type { ClosedAs } from "../crd/closed-cluster.ts";
-import type { HistoryBounds, HoldPolicy } from "../crd/compaction.ts";
+import type { HistoryBounds } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
+import { encodeSettings, type MemberSettings } from "./member-settings.ts";
 import {
   accessFrom,
   type AccessPage,
@@ -214,52 +215,7 @@ export interface AdminCallOptions {
   readonly signal: AbortSignal;
 }
 
-export interface StatusCallOptions extends AdminCallOptions {
-  /**
-   * The size of the volume claim, which the node then treats as its storage limit. Older releases
-   * may ignore it.
-   */
-  readonly claimBytes?: number;
-  /**
-   * The current IP addresses of the members. The node uses them while the members' DNS names still
-   * resolve to earlier pods.
-   */
-  readonly peerPlaces?: readonly { readonly address: string; readonly foundAt: string }[];
-  /**
-   * The command that scales the cluster. The node suggests it in the error when a client tries to
-   * change the members.
-   */
-  readonly scaleCommand?: string;
-  /**
-   * How much key history the node keeps. The operator sends this with its status request instead of
-   * putting it on the node's command line, so that changing it needs no restart.
-   */
-  readonly historyBounds?: HistoryBounds;
-  /**
-   * True if the limits on key history in this request are defaults that the user has not chosen. A
-   * cluster with tenants (users that each have their own keyspace) then keeps fewer old revisions.
-   */
-  readonly historyBoundsAreDefault?: boolean;
-  readonly holdPolicy?: HoldPolicy | undefined;
-  /** The TLS policy that the node must enforce on its connections. */
-  readonly tlsPolicy?: TlsPolicy;
-  /**
-   * The ids of all clusters that were replaced after losing their quorum, whose members must not
-   * serve clients. The list replaces the one that was sent before.
-   */
-  readonly abandonedClusterIds?: readonly string[];
-  readonly checkSchedule?: CheckSchedule;
-  /** A cluster that a restore in place has abandoned. No later call takes this back. */
-  readonly replacedClusterId?: string;
-  /** The cluster whose restored member may open its client port. */
-  readonly admittedClusterId?: string;
-}
-
-/** How often and how fast a node checks its data. `integrity.proto` describes the fields. */
-export interface CheckSchedule {
-  readonly intervalSeconds: number;
-  readonly bytesPerSecond: number;
-}
+export type StatusCallOptions = AdminCallOptions & MemberSettings;
 
 export interface BootstrapCall {
   readonly clusterId: string;
@@ -502,23 +458,8 @@ export class AdminClient implements AdminApi {
   }
 
   async status(target: AdminTarget, options: StatusCallOptions): Promise<NodeStatus> {
-    const { claimBytes = 0, peerPlaces = [], scaleCommand = "", historyBounds = null } = options;
-    const tlsPolicy = options.tlsPolicy === undefined ? null : encodePolicy(options.tlsPolicy);
-    const { abandonedClusterIds: clusterIds } = options;
-    const request = {
-      claimBytes,
-      peerPlaces: [...peerPlaces],
-      scaleCommand,
-      historyBounds,
-      historyBoundsAreDefault: options.historyBoundsAreDefault ?? false,
-      holdPolicy: options.holdPolicy ?? null,
-      tlsPolicy,
-      checkSchedule: options.checkSchedule ?? null,
-      replacedClusterId: options.replacedClusterId ?? "",
-      admittedClusterId: options.admittedClusterId ?? "",
-      abandonedClusters: clusterIds === undefined ? null : { clusterIds: [...clusterIds] },
-    };
-    const answer = await call(target, ADMIN.Status, request, options);
+    const { deadlineMs: _deadlineMs, signal: _signal, ...settings } = options;
+    const answer = await call(target, ADMIN.Status, encodeSettings(settings), options);
     return statusFrom(answer, target.address);
   }
 

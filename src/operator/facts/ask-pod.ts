@@ -1,13 +1,11 @@
 import { assertNever } from "../../utils/assert.ts";
 import { parseHostPort } from "../../utils/host-port.ts";
 import type { Credentials } from "../../tls/certificate-folder.ts";
-import type { TlsPolicy } from "../../tls/policy.ts";
 import type { ChannelSecurity } from "../../grpc/unary-client.ts";
 import { secureContextOf } from "../../tls/secure-socket.ts";
 import { AdminError } from "./admin-client.ts";
-import type { AdminApi, CheckSchedule, NodeStatus, StatusCallOptions } from "./admin-client.ts";
+import type { AdminApi, NodeStatus, StatusCallOptions } from "./admin-client.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
-import type { HistoryBounds } from "../crd/compaction.ts";
 import type { PodObservation } from "./host.ts";
 
 /**
@@ -93,21 +91,9 @@ function waysToReach(
   return isCreatedWithTls ? tls : [...tls, ...plaintext];
 }
 
-export interface PodRequest {
+export interface PodRequest extends Omit<StatusCallOptions, "claimBytes"> {
   readonly token: string | null;
-  readonly deadlineMs: number;
   readonly claimBytes: number | null;
-  readonly peerPlaces: NonNullable<StatusCallOptions["peerPlaces"]>;
-  readonly scaleCommand: string;
-  readonly historyBounds: HistoryBounds | undefined;
-  readonly historyBoundsAreDefault: boolean;
-  readonly holdPolicy?: StatusCallOptions["holdPolicy"];
-  readonly tlsPolicy: TlsPolicy | undefined;
-  readonly abandonedClusterIds: readonly string[] | undefined;
-  readonly checkSchedule?: CheckSchedule | undefined;
-  readonly replacedClusterId?: string | undefined;
-  readonly admittedClusterId?: string | undefined;
-  readonly signal: AbortSignal;
 }
 
 async function askPod(
@@ -115,34 +101,18 @@ async function askPod(
   pod: PodObservation,
   options: PodRequest & { readonly security: ChannelSecurity | null },
 ): Promise<NodeReport> {
-  const { token, deadlineMs, claimBytes, peerPlaces, scaleCommand, signal } = options;
-  const { historyBounds, historyBoundsAreDefault, holdPolicy, tlsPolicy } = options;
-  const { abandonedClusterIds, checkSchedule, security } = options;
-  const { replacedClusterId, admittedClusterId } = options;
+  const { token, security, claimBytes, ...request } = options;
   if (token === null) {
     return { kind: "unreachable", reason: "the admin token does not exist yet" };
   }
   try {
     const target = { address: pod.adminAddress, token, security };
-    const status = await admin.status(target, {
-      deadlineMs,
-      signal,
-      peerPlaces,
-      ...(claimBytes === null || claimBytes < CLAIM_BYTES_MIN || claimBytes > CLAIM_BYTES_MAX
-        ? {}
-        : { claimBytes }),
-      scaleCommand,
-      ...(historyBounds === undefined ? {} : { historyBounds, historyBoundsAreDefault }),
-      ...(holdPolicy === undefined ? {} : { holdPolicy }),
-      ...(tlsPolicy === undefined ? {} : { tlsPolicy }),
-      ...(abandonedClusterIds === undefined ? {} : { abandonedClusterIds }),
-      ...(checkSchedule === undefined ? {} : { checkSchedule }),
-      ...(replacedClusterId === undefined ? {} : { replacedClusterId }),
-      ...(admittedClusterId === undefined ? {} : { admittedClusterId }),
-    });
+    const isLimit =
+      claimBytes !== null && claimBytes >= CLAIM_BYTES_MIN && claimBytes <= CLAIM_BYTES_MAX;
+    const status = await admin.status(target, isLimit ? { ...request, claimBytes } : request);
     return { kind: "answered", status };
   } catch (error) {
-    signal.throwIfAborted();
+    request.signal.throwIfAborted();
     if (error instanceof AdminError) {
       // If the node cannot be reached because its process is in a crash loop, the reason that the
       // process has logged tells the user more than the connection error.

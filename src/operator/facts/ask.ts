@@ -4,9 +4,10 @@ import type { Look } from "./look.ts";
 import { type Credentials, credentialsOf } from "../../tls/certificate-folder.ts";
 import type { AdminApi } from "./admin-client.ts";
 import type { RaftClusterStatus } from "../crd/api-types.ts";
-import { askSecurely, notDialled, type PodAnswer, type PodRequest } from "./ask-pod.ts";
+import { askSecurely, notDialled, type PodAnswer } from "./ask-pod.ts";
 import { historyBoundsOf, holdPolicyOf, isCompactionAsked } from "../crd/compaction.ts";
 import type { CompleteBackup, HostObservation, PodObservation } from "./host.ts";
+import type { MemberSettings } from "./member-settings.ts";
 import type { RestoreObservation } from "./restore-host.ts";
 import { activeRestore, isIrreversible } from "../crd/restore.ts";
 import type { RetainedStatus } from "../crd/retention.ts";
@@ -137,9 +138,7 @@ export async function ask(
  * Returns the settings that are sent to every node with the status request. If a setting is
  * undefined, the nodes keep its current value.
  */
-function settingsOf(
-  seen: Look,
-): Omit<PodRequest, "token" | "deadlineMs" | "claimBytes" | "signal"> {
+function settingsOf(seen: Look): MemberSettings {
   const { cluster, scaleCommand } = seen;
   const { spec, status } = cluster;
   const peerPlaces = podsToAsk(seen).flatMap(({ peerAddress: address, peerFoundAt: foundAt }) =>
@@ -158,7 +157,7 @@ function settingsOf(
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
     holdPolicy: spec.paused ? undefined : holdPolicyOf(cluster),
-    historyBoundsAreDefault: !isCompactionAsked(spec),
+    historyBoundsAreDefault: hasNewSettings ? !isCompactionAsked(spec) : undefined,
     // The schedule of data integrity checks is sent to the nodes even if `spec.integrityChecks` is
     // unset, so that removing the field restores the defaults.
     checkSchedule: spec.paused

@@ -14,8 +14,8 @@ import type { Storage } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { MemberExchange } from "../integrity/member-exchange.ts";
-import type { StateMachineChoice } from "../options.ts";
 import { codeHashOf } from "./code-hash.ts";
+import type { CustomChoice } from "./trial-machine.ts";
 
 interface Identity {
   readonly nodeId: NodeId;
@@ -33,15 +33,11 @@ interface ObserverDependencies extends RemoteExchangeDependencies {
   readonly logger: Logger;
 }
 
-/** Returns null for the key-value store. */
 export async function createObserver(
-  options: { readonly identity: Identity; readonly stateMachine: StateMachineChoice },
+  options: { readonly identity: Identity; readonly choice: CustomChoice },
   dependencies: ObserverDependencies,
-): Promise<MachineObserver | null> {
-  const { identity, stateMachine: choice } = options;
-  if (choice.kind === "kv") {
-    return null;
-  }
+): Promise<MachineObserver> {
+  const { identity, choice } = options;
   // Node.js reports no time zone if TZ names one that it does not know, and then uses UTC.
   const { timeZone, locale } = new Intl.DateTimeFormat().resolvedOptions();
   const code = {

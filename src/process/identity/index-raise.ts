@@ -1,8 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { ApplyWatch } from "../../core/apply-watch.ts";
-import { RaftError } from "../../core/errors.ts";
+import { applyCommands, type ApplyDependencies } from "../../core/apply-commands.ts";
 import { unappliedEntries } from "../../core/members/cluster-recovery.ts";
 import type { KeyValueWrite } from "../../model/key-value.ts";
 import { raisedRevision } from "../../model/raised-revision.ts";
@@ -35,13 +34,10 @@ export async function planIndexRaise(
   await writeDurably(join(dataDir, RAISE_FILE), JSON.stringify({ clusterId, term, from, to }));
 }
 
-interface RaiseParts {
+interface RaiseParts extends Omit<ApplyDependencies, "stateMachine"> {
   readonly storage: Storage;
   readonly machine: StateMachine;
   readonly logger: Logger;
-  readonly applyWatch?: ApplyWatch | undefined;
-  /** Returns the failed read after which the machine's results must not be stored, or null. */
-  readonly whyUntrusted: () => Error | null;
 }
 
 /** Carries out the plan of `planIndexRaise`, if there is one. A crash at any step repeats it. */
@@ -61,14 +57,15 @@ export async function raiseIndex(dataDir: string, parts: RaiseParts): Promise<vo
     identity.clusterId === textAt(plan, "clusterId") &&
     storage.initialState().hardState.term === integerAt(plan, "term") &&
     storage.lastIndex() === integerAt(plan, "from");
-  if (isDue && (machine.keepsOwnStore === true || storage.skipLog === undefined)) {
+  if (isDue && machine.keepsOwnStore === true) {
     // Such a machine could not replay the log after a crash, if the log had a gap.
     logger.warn("the log index is not raised, because the state machine keeps its own store");
   } else if (isDue) {
+    assert(storage.skipLog !== undefined, "a volume that is recovered can skip indexes");
     for (const entry of unappliedEntries(storage)) {
       await applyEntry(entry, parts);
     }
-    await storage.skipLog?.(to);
+    await storage.skipLog(to);
     machine.applied(to);
     logger.info("the log of the recovered cluster continues at a raised index", { index: to });
   }
@@ -76,29 +73,13 @@ export async function raiseIndex(dataDir: string, parts: RaiseParts): Promise<vo
 }
 
 async function applyEntry(entry: Entry, parts: RaiseParts): Promise<void> {
-  const { storage, machine, applyWatch } = parts;
+  const { storage, machine } = parts;
   const { index, term, data } = entry;
   assert(entry.type === "normal", "a recovery replaces the membership change at {}", index);
   const stateWrites: KeyValueWrite[] = [];
-  applyWatch?.begin({ first: index, last: index }, true);
-  try {
-    if (data.length > 0) {
-      await machine.apply([{ index, term, data }], { write: (one) => stateWrites.push(one) });
-    }
-  } catch (cause) {
-    const error = new RaftError(
-      `the state machine failed to apply the command at index ${index}: this node must stop`,
-      { code: "STATE_MACHINE", rejection: "failed" },
-      { cause },
-    );
-    applyWatch?.failed(error);
-    throw error;
-  }
-  applyWatch?.end();
-  const distrust = parts.whyUntrusted();
-  if (distrust !== null) {
-    throw distrust;
-  }
+  const commands = data.length > 0 ? [{ index, term, data }] : [];
+  const dependencies = { ...parts, stateMachine: machine };
+  await applyCommands(commands, { stateWrites, wasStored: true }, dependencies);
   const unchanged = { confState: null, memberBook: null };
   await storage.apply({ appliedIndex: index, appliedTerm: term, stateWrites, ...unchanged });
   machine.applied(index);

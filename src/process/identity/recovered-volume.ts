@@ -84,7 +84,8 @@ export async function recoverVolume(
       );
       await abandoned.leave(clusterId);
       const raise = keepsRevision ? null : { highestKnown: 0, nowMs: Date.now() };
-      await recoverStorage(storage, { dataDir, clusterId: chosen, isKv, raise });
+      const raised = isKv ? "revision" : "index";
+      await recoverStorage(storage, { dataDir, clusterId: chosen, raised, raise });
     }
   } finally {
     await storage.close();

@@ -1,42 +1,40 @@
-import { INITIAL_SNAPSHOT_INDEX } from "../../core/members/initial-cluster-state.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import type { StateMachine, StateStage } from "../../state-machine/types.ts";
+import type { StateStore } from "../../state-machine/types.ts";
 import type { IdentityAssignment, Storage } from "../../storage/types.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
-import { whyWrongMachine, withTrialMachine } from "../hosting/trial-machine.ts";
-import type { NodeProcessOptions } from "../options.ts";
 import { AccessCarrier, accessFileIn } from "./carried-access.ts";
 import { type IdentityStep, whyNotStartRestored } from "./identity-checks.ts";
-import {
-  checkedOwnChunks,
-  hasOwnChunks,
-  readRestoredMachine,
-  removeOwnChunks,
-  type RestoredMachine,
-} from "./restored-machine.ts";
+import { readRestoredMachine, type RestoredMachine } from "./restored-machine.ts";
 
-type Options = Pick<NodeProcessOptions, "dataDir" | "stateMachine">;
 type Initial = IdentityAssignment["initial"];
 
 /** The status has to stay small, whatever a state machine throws. */
 const REFUSAL_LENGTH_MAX = 1000;
 
-/** A state machine with its own store has nothing to write to the node's store. */
-const NO_STAGE: StateStage = {
-  write: async (writes) => {
-    if (writes.length > 0) {
-      throw new RangeError("a state machine with keepsOwnStore must not stage rows for a restore");
-    }
-  },
-};
+/** The part of the decision that depends on the kind of state machine. */
+export interface RestoreCheck {
+  /**
+   * True if the state has users and fences, which a restore in place takes from the old cluster.
+   */
+  readonly carriesAccess: boolean;
+  /**
+   * Returns why the state machine cannot continue from the restored volume, or null if it can.
+   * `restored` is null for a backup of the key-value store.
+   */
+  whyUnfit(
+    restored: RestoredMachine | null,
+    volume: { readonly store: StateStore; readonly dataDir: string; readonly signal: AbortSignal },
+  ): Promise<string | null>;
+}
 
 /**
  * Decides whether and how a cluster begins on a volume that was filled from a backup. The restore
  * runs without the state machine's module, so the node is the first to know whether the two fit.
  */
 export class RestoredStart {
-  readonly #options: Options;
+  readonly #dataDir: string;
+  readonly #kind: RestoreCheck;
   readonly #storage: Storage;
   readonly #logger: Logger;
   readonly #stopping = new AbortController();
@@ -45,8 +43,12 @@ export class RestoredStart {
   #isChecking: boolean;
   #refusal: string | null = null;
 
-  constructor(options: Options, { storage, logger }: { storage: Storage; logger: Logger }) {
-    this.#options = options;
+  constructor(
+    options: { readonly dataDir: string },
+    { storage, logger, kind }: { storage: Storage; logger: Logger; kind: RestoreCheck },
+  ) {
+    this.#dataDir = options.dataDir;
+    this.#kind = kind;
     this.#storage = storage;
     this.#logger = logger;
     this.#carrier = new AccessCarrier({ storage, file: accessFileIn(options.dataDir) });
@@ -69,7 +71,7 @@ export class RestoredStart {
   /** It is null unless a cluster with the key-value store can begin on a restored volume. */
   get carrier(): AccessCarrier | null {
     const isWaiting = this.#storage.isFilled?.() === true && this.isFit;
-    return isWaiting && this.#options.stateMachine.kind === "kv" ? this.#carrier : null;
+    return isWaiting && this.#kind.carriesAccess ? this.#carrier : null;
   }
 
   /** Tries the state machine on a restored volume, and changes nothing. It never rejects. */
@@ -124,58 +126,13 @@ export class RestoredStart {
   }
 
   async #whyUnfit(): Promise<string | null> {
-    const { dataDir, stateMachine: choice } = this.#options;
-    const restored = readRestoredMachine(dataDir);
-    this.#restored = restored;
-    const wrong = await whyWrongMachine(restored?.machine ?? null, choice);
-    if (wrong !== null || restored === null || choice.kind === "kv") {
+    const dataDir = this.#dataDir;
+    this.#restored = readRestoredMachine(dataDir);
+    if (this.#kind.carriesAccess) {
       await this.#carrier.load();
-      return wrong;
     }
     const store = { view: () => this.#storage.stateView() };
-    return await withTrialMachine(choice, store, async (machine) => {
-      if (machine.keepsOwnStore !== true) {
-        return null;
-      }
-      if (machine.appliedIndex() > INITIAL_SNAPSHOT_INDEX) {
-        return `the state machine's own store already has data up to index ${machine.appliedIndex()}, and a restore never overwrites data`;
-      }
-      await stageOwnChunks(machine, { dataDir, restored, signal: this.#stopping.signal });
-      return null;
-    });
-  }
-}
-
-async function stageOwnChunks(
-  machine: StateMachine,
-  from: { dataDir: string; restored: RestoredMachine; signal: AbortSignal },
-): Promise<void> {
-  const chunks = await checkedOwnChunks(from.dataDir, from.restored, from.signal);
-  try {
-    await machine.applySnapshot(chunks, NO_STAGE);
-  } finally {
-    await chunks.return();
-  }
-}
-
-/**
- * Hands a restored snapshot to a state machine with its own store, before the node runs. The file
- * stays until the machine reports that state as durable, so a crash only repeats this step.
- */
-export async function installOwnStore(
-  dataDir: string,
-  { machine, storage }: { readonly machine: StateMachine; readonly storage: Storage },
-): Promise<void> {
-  const restored = hasOwnChunks(dataDir) ? readRestoredMachine(dataDir) : null;
-  if (restored === null || machine.keepsOwnStore !== true) {
-    return;
-  }
-  const { index } = restored;
-  if (machine.appliedIndex() < index && storage.firstIndex() === index + 1) {
-    await stageOwnChunks(machine, { dataDir, restored, signal: new AbortController().signal });
-    machine.installed(index);
-  }
-  if (machine.appliedIndex() >= index) {
-    await removeOwnChunks(dataDir);
+    const { signal } = this.#stopping;
+    return await this.#kind.whyUnfit(this.#restored, { store, dataDir, signal });
   }
 }

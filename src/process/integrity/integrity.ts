@@ -16,7 +16,7 @@ import type {
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RaftNode } from "../../node.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
-import type { KvStateMachine, ValueRepairs } from "../../state-machine/kv/kv-state-machine.ts";
+import type { ValueRepairs } from "../../state-machine/kv/kv-state-machine.ts";
 import type { Storage } from "../../storage/types.ts";
 import { StorageError } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
@@ -27,7 +27,6 @@ import { IntegrityMetrics } from "./integrity-metrics.ts";
 import { type IntegrityNotes, NO_NOTES } from "./integrity-notes.ts";
 import { Scrubber } from "./scrubber.ts";
 import { type HashCall, StateHasher } from "./state-hasher.ts";
-import { readCopies } from "./value-copies.ts";
 import { ValueRepair } from "./value-repair.ts";
 
 const POLL_INTERVAL_MS = 2000;
@@ -38,11 +37,21 @@ const POLL_INTERVAL_MS = 2000;
 const FIRST_CHECK_AFTER_MS = 30_000;
 const HAND_OVER_MS = 1000;
 
+/** The part of the checks that depends on the kind of state machine. */
+export interface CheckedMachine {
+  /**
+   * True if equal states always have equal hashes. The hash is computed from a snapshot, and the
+   * snapshots of a custom state machine may differ although its states are the same.
+   */
+  readonly isHashExact: boolean;
+  /** @throws RpcError FAILED_PRECONDITION if the machine has no value files. */
+  readCopies(wanted: readonly WantedValue[]): readonly ValueCopy[];
+}
+
 /** The parts of a started node that the data integrity checks use. */
 export interface CheckedNode {
   readonly node: RaftNode;
-  /** The key-value state machine, or null if the node runs a custom state machine. */
-  readonly kv: KvStateMachine | null;
+  readonly machine: CheckedMachine;
 }
 
 export interface IntegrityDependencies {
@@ -187,7 +196,7 @@ export class Integrity implements IntegrityPort {
   start(checked: CheckedNode): void {
     const { clock } = this.#dependencies;
     const timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
-    this.#started = { node: checked.node, kv: checked.kv, atMs: clock.now(), timer };
+    this.#started = { node: checked.node, machine: checked.machine, atMs: clock.now(), timer };
     this.#isRepairingAtStart = (this.#repair?.damagedFiles.length ?? 0) > 0;
     this.#repair?.start();
     this.noteMember();
@@ -262,6 +271,7 @@ export class Integrity implements IntegrityPort {
     return { damage, repairedValues, runningScrub, lastScrub, runningComparison, lastComparison };
   }
 
+  /** If `bytesPerSecond` is 0, the rate from the options of the process applies. */
   setSchedule({ intervalSeconds, bytesPerSecond }: CheckSchedule): void {
     this.#schedule = {
       intervalSeconds,
@@ -293,11 +303,7 @@ export class Integrity implements IntegrityPort {
     if (this.#started === null && this.#isStopped) {
       return wanted.map(() => ({ kind: "damaged" }));
     }
-    const { kv } = this.#node();
-    if (kv === null) {
-      throw new RpcError(RPC_CODE.FAILED_PRECONDITION, "this node has no value files");
-    }
-    return readCopies(wanted, { storage: this.#dependencies.storage, kv });
+    return this.#node().machine.readCopies(wanted);
   }
 
   async hashAt(index: LogIndex, call: HashCall): Promise<HashAnswer> {
@@ -313,13 +319,10 @@ export class Integrity implements IntegrityPort {
 
   async report({ comparison, outvotedNodeIds }: ComparisonReport): Promise<void> {
     const { logger, changed } = this.#dependencies;
-    const { node, kv } = this.#node();
+    const { node, machine } = this.#node();
     const level = comparison.outcome === "different" ? "error" : "info";
     logger[level]("the states of the members were compared", { ...comparison, outvotedNodeIds });
-    // A member whose state hash differs from the majority's is taken out of service only if it runs
-    // the built-in key-value store. The hash is computed from a snapshot, and the snapshots of a
-    // custom state machine may differ although its states are the same.
-    const isOutvoted = kv !== null && outvotedNodeIds.includes(node.position().nodeId);
+    const isOutvoted = machine.isHashExact && outvotedNodeIds.includes(node.position().nodeId);
     this.#notes.update({ lastComparison: comparison });
     if (isOutvoted && this.outvotedAt === null) {
       this.#notes.recordVerdict({ outvotedAt: comparison.index });

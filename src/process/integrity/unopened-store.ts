@@ -1,5 +1,5 @@
 import { MemoryStorage } from "../../storage/memory/memory-storage.ts";
-import { type Storage, StorageError } from "../../storage/types.ts";
+import { StorageError } from "../../storage/types.ts";
 import { corruptionIn, forOnlyVoter } from "./damage-report.ts";
 import type { IntegrityNotes } from "./integrity-notes.ts";
 
@@ -10,7 +10,10 @@ import type { IntegrityNotes } from "./integrity-notes.ts";
  *
  * @throws `error` if it has another cause, or if there is no other member to replace this one from.
  */
-export async function standInForDamaged(error: unknown, notes: IntegrityNotes): Promise<Storage> {
+export async function standInForDamaged(
+  error: unknown,
+  notes: IntegrityNotes,
+): Promise<MemoryStorage> {
   const corruption = corruptionIn(error);
   const { member } = notes.current;
   if (corruption === null || member === null) {

@@ -11,6 +11,7 @@ import { assertNever } from "../../utils/assert.ts";
 import { SystemClock } from "../../utils/clock.ts";
 import { type Logger, SILENT_LOGGER } from "../../utils/logger.ts";
 import { AbandonedClusters } from "../identity/abandoned-clusters.ts";
+import { kindOf } from "../machines/choose-kind.ts";
 import { planMemory } from "../memory/memory-plan.ts";
 import { NodeProcess } from "../node-process.ts";
 import { openStorage } from "../open-storage.ts";
@@ -72,7 +73,7 @@ export class Member {
   }
 
   get stateMachine(): StateMachine {
-    return this.#process.running().stateMachine;
+    return this.#process.running().served.stateMachine;
   }
 
   /** This member's id and address, to be passed to `addPeer` on the leader. */
@@ -92,7 +93,8 @@ export class Member {
     { timeoutMs = REQUEST_MS_MAX }: { readonly timeoutMs?: number } = {},
   ): Promise<unknown> {
     const deadlineMs = performance.now() + timeoutMs;
-    const { node, application } = this.#process.running();
+    const { node, served } = this.#process.running();
+    const { application } = served;
     const proposal = encodeJson(command);
     const stamped = application?.stamp(proposal, { deadlineMs, caller: null }) ?? proposal;
     const data = stamped instanceof Promise ? await stamped : stamped;
@@ -195,8 +197,10 @@ export async function startMember(options: MemberOptions): Promise<Member> {
         tokens: () => LOCAL_TOKENS,
       };
   const crashPoint = (): void => undefined;
-  const storage = await openStorage(node, { memory: plan.plan, logger, crashPoint });
+  const kind = kindOf(node.stateMachine);
+  const storage = await openStorage(node, { kind, memory: plan.plan, logger, crashPoint });
   const process = new NodeProcess(node, {
+    kind,
     storage,
     adminToken,
     abandoned: new AbandonedClusters(

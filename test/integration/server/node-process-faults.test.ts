@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { AdminToken } from "../../../src/api/admin-token.ts";
 import { initialClusterState } from "../../../src/node.ts";
 import { AbandonedClusters } from "../../../src/process/identity/abandoned-clusters.ts";
+import { kindOf } from "../../../src/process/machines/choose-kind.ts";
 import { NodeProcess } from "../../../src/process/node-process.ts";
 import { type NodeProcessOptions, parseNodeOptions } from "../../../src/process/options.ts";
 import {
@@ -57,6 +58,7 @@ async function startInProcess(
   const storage = new MemoryStorage({}, { beforeWrite });
   await prepare(storage);
   const node = new NodeProcess(options, {
+    kind: kindOf(options.stateMachine),
     storage,
     adminToken: new AdminToken({ path: join(folder, "token") }, { clock, logger: SILENT_LOGGER }),
     abandoned: new AbandonedClusters(

@@ -122,7 +122,7 @@ async function localOnes(context: CommandContext): Promise<readonly OldVolume[]>
   const { terminal, signal } = context;
   const cluster = await findCluster(context);
   const { isUnreadableVolume, withStoppedVolume } = await import(
-    "../../../process/identity/volume-snapshot.ts"
+    "../../../process/machines/volume-snapshot.ts"
   );
   const path = cluster.state.stateMachine;
   const choice =

@@ -1,6 +1,7 @@
 import { WITHOUT_TLS } from "../../../support/service-fakes.ts";
 import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { initialClusterState } from "../../../../src/node.ts";
+import type { MemberSettings } from "../../../../src/api/member-settings.ts";
 import { createAdminService } from "../../../../src/api/services/admin-service.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
 import type {
@@ -120,25 +121,15 @@ export class NodeControl implements ProcessControl {
     return this.#readiness.check().ready;
   }
 
-  /** Simulated volumes have their own size. */
-  claimVolume(): void {}
-
-  /** Simulated members are reached by their ids. */
-  setPeerPlaces(): void {}
-
-  setScaleCommand(): void {}
-
-  setHistoryBounds(): void {}
-
-  setTlsPolicy(): void {}
-
-  setAbandonedClusters(clusterIds: readonly string[]): void {
-    this.#simulation.abandonment.tell(this.#life, clusterIds);
-    this.#life.schedule(0, () => this.#life.followAbandonment());
-  }
-
-  noteReplaced(clusterId: string): void {
-    if (this.#life.parts?.clusterId === clusterId) {
+  /**
+   * The other settings concern what is not simulated, such as addresses and the size of volumes.
+   */
+  async configure({ abandonedClusterIds, replacedClusterId }: MemberSettings): Promise<void> {
+    if (abandonedClusterIds !== null) {
+      this.#simulation.abandonment.tell(this.#life, abandonedClusterIds);
+      this.#life.schedule(0, () => this.#life.followAbandonment());
+    }
+    if (replacedClusterId !== null && this.#life.parts?.clusterId === replacedClusterId) {
       this.#life.hearOfSuccessor();
     }
   }

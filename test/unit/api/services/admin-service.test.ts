@@ -38,12 +38,10 @@ function setup(
       auth: null,
       ...options.status,
     }),
-    claimVolume: (bytes) => void calls.push({ claimVolume: bytes }),
-    setPeerPlaces: (places) => void calls.push({ setPeerPlaces: places }),
-    setScaleCommand: (command) => void calls.push({ setScaleCommand: command }),
-    setHistoryBounds: (bounds) => void calls.push({ setHistoryBounds: bounds }),
-    setTlsPolicy: (policy) => void calls.push({ setTlsPolicy: policy }),
-    setAbandonedClusters: (clusterIds) => void calls.push({ setAbandonedClusters: clusterIds }),
+    configure: async (settings) => {
+      const given = Object.entries(settings).filter(([, value]) => value !== null);
+      calls.push(...given.map(([name, value]) => ({ [name]: value })));
+    },
     bootstrap: async (request) => void calls.push({ bootstrap: request }),
     join: async (request) => void calls.push({ join: request }),
     recover: async (request) => void calls.push({ recover: request }),
@@ -93,7 +91,7 @@ describe("admin Status", () => {
     await ask(0);
     await ask(2 ** 30);
 
-    expect(calls).toEqual([{ claimVolume: 2 ** 30 }]);
+    expect(calls).toEqual([{ claimBytes: 2 ** 30 }]);
     await expect(ask(1000)).rejects.toThrow(/claim_bytes must be 0 or an integer from 67108864/);
   });
 
@@ -109,7 +107,7 @@ describe("admin Status", () => {
     await tell();
     await tell(...places);
 
-    expect(calls).toEqual([{ setPeerPlaces: places }]);
+    expect(calls).toEqual([{ peerPlaces: places }]);
     const [place] = places;
     for (const foundAt of ["", "demo-0:2380", "10.0.0.7", "10.0.0.7:0", "1".repeat(1000)]) {
       await expect(tell({ ...place, foundAt })).rejects.toThrow(/must be an IP address and a port/);
@@ -127,7 +125,7 @@ describe("admin Status", () => {
     await tell("");
     await tell("kubectl scale raft demo --replicas=N");
 
-    expect(calls).toEqual([{ setScaleCommand: "kubectl scale raft demo --replicas=N" }]);
+    expect(calls).toEqual([{ scaleCommand: "kubectl scale raft demo --replicas=N" }]);
     for (const command of ["two\nlines", "x".repeat(1001)]) {
       await expect(tell(command)).rejects.toThrow(/must be one line of at most 1000 characters/);
     }
@@ -144,8 +142,8 @@ describe("admin Status", () => {
     await tell({ maxAgeSeconds: 3600, maxRevisions: 5000 });
 
     expect(calls).toEqual([
-      { setHistoryBounds: { maxAgeSeconds: 0, maxRevisions: 0 } },
-      { setHistoryBounds: { maxAgeSeconds: 3600, maxRevisions: 5000 } },
+      { history: { bounds: { maxAgeSeconds: 0, maxRevisions: 0 }, areDefault: false } },
+      { history: { bounds: { maxAgeSeconds: 3600, maxRevisions: 5000 }, areDefault: false } },
     ]);
     await expect(tell({ maxAgeSeconds: 59 })).rejects.toThrow(
       "history_bounds.max_age_seconds must be 0 or an integer from 60 to 315360000, found 59",
@@ -163,7 +161,7 @@ describe("admin Status", () => {
     await tell({ client: 3, clientCertificates: 2, peers: 3 });
 
     expect(calls).toEqual([
-      { setTlsPolicy: { client: "Require", clientCertificates: "Optional", peers: "Require" } },
+      { tlsPolicy: { client: "Require", clientCertificates: "Optional", peers: "Require" } },
     ]);
     await expect(tell({ client: 2, clientCertificates: 1 })).rejects.toThrow(
       "tls_policy.peers must be one of 1, 2, 3, found 0",
@@ -180,7 +178,7 @@ describe("admin Status", () => {
     await tell({});
     await tell({ clusterIds: ["c1", "c2"] });
 
-    expect(calls).toEqual([{ setAbandonedClusters: [] }, { setAbandonedClusters: ["c1", "c2"] }]);
+    expect(calls).toEqual([{ abandonedClusterIds: [] }, { abandonedClusterIds: ["c1", "c2"] }]);
     await expect(tell({ clusterIds: ["two words"] })).rejects.toThrow(
       /^abandoned_clusters.cluster_ids must be 1 to 128 of the characters/,
     );

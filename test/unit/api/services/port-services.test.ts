@@ -40,12 +40,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     customMachine: () => null,
     control: {
       status: refuse("the process was asked"),
-      claimVolume: refuse("the process was asked"),
-      setPeerPlaces: refuse("the process was asked"),
-      setScaleCommand: refuse("the process was asked"),
-      setHistoryBounds: refuse("the process was asked"),
-      setTlsPolicy: refuse("the process was asked"),
-      setAbandonedClusters: refuse("the process was asked"),
+      configure: refuse("the process was asked"),
       bootstrap: refuse("the process was asked"),
       join: refuse("the process was asked"),
       recover: refuse("the process was asked"),
@@ -54,7 +49,6 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     },
     integrity: {
       status: refuse("the checks were asked"),
-      setSchedule: refuse("the checks were asked"),
       startScrub: refuse("the checks were asked"),
       startComparison: refuse("the checks were asked"),
       fetchValues: refuse("the checks were asked"),

@@ -1,3 +1,4 @@
+import type { HistoryBounds } from "../../../../src/operator/crd/compaction.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
 import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
 import type {
@@ -851,7 +852,9 @@ export class FakeWorld implements Host, AdminApi {
       ready,
       notReadyReason: ready ? "" : (reason ?? "no leader"),
       spaceShortage: this.areVolumesFull ? "writes are refused" : "",
-      ...(this.#historyBounds === undefined ? {} : { historyBounds: this.#historyBounds }),
+      ...(this.#historyBounds === undefined
+        ? {}
+        : { historyBounds: this.#historyBounds as HistoryBounds }),
       version: "0.1.0",
       ...(this.hasChecks ? { integrity } : {}),
       ...(this.auth === null ? {} : { auth: { lastAnonymousCall: null, ...this.auth } }),

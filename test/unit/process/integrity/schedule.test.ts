@@ -46,13 +46,14 @@ async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
     },
   };
   const registry = new Registry();
+  const machine = { isHashExact: false, readCopies: () => [] };
   const integrity = new Integrity(
     { intervalSeconds, bytesPerSecond: MIB },
     {
       storage: Object.assign(storage, { checks }),
       notes: new IntegrityNotes({ dataDir }, { logger: SILENT_LOGGER }),
       peers: () => new Map(),
-      running: () => ({ node, kv: null }),
+      running: () => ({ node, machine }),
       withdraw: () => undefined,
       changed: () => undefined,
       registry,
@@ -60,7 +61,7 @@ async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
       logger: SILENT_LOGGER,
     },
   );
-  integrity.start({ node, kv: null });
+  integrity.start({ node, machine });
   const pass = async (seconds: number): Promise<void> => {
     for (let second = 0; second < seconds; second += 1) {
       await nextIteration();

@@ -1,8 +1,8 @@
-import type { raft } from "../../gen/proto.js";
-import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import type { NodeTlsStatus } from "../../tls/node-tls.ts";
-import { decodePolicy, encodePolicy, UnknownPolicyError } from "../../tls/policy-messages.ts";
-import type { TlsPolicy } from "../../tls/policy.ts";
+import type { raft } from "../gen/proto.js";
+import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import type { NodeTlsStatus } from "../tls/node-tls.ts";
+import { decodePolicy, encodePolicy, UnknownPolicyError } from "../tls/policy-messages.ts";
+import type { TlsPolicy } from "../tls/policy.ts";
 
 /**
  * Validates and decodes the TLS policy of a request. Returns null if the request has no policy.

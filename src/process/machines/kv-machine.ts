@@ -1,0 +1,144 @@
+import { createNodeLeases } from "../../api/lease/node-leases.ts";
+import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../../api/maintenance/snapshot-file.ts";
+import {
+  FORMAT_VERSION_CHECKPOINTS,
+  FORMAT_VERSION_VALUE_FILES,
+  FORMAT_VERSION_VALUES_ONCE,
+  formatVersionOfBackup,
+} from "../../model/format-versions.ts";
+import { whyNotContinued } from "../../model/saved-machine.ts";
+import type { RaftNode } from "../../node.ts";
+import { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { hideSessionRows } from "../../state-machine/sessions/session-rows.ts";
+import { SessionStateMachine } from "../../state-machine/sessions/session-state-machine.ts";
+import type { GrpcTransport } from "../../transport/grpc-transport.ts";
+import { assert } from "../../utils/assert.ts";
+import { createCheckpointSwitch } from "../chores/checkpoint-switch.ts";
+import { FormatSwitch } from "../chores/format-switch.ts";
+import { KeyCounter } from "../chores/key-counter.ts";
+import { KvCompactor } from "../chores/kv-compactor.ts";
+import { KvSweeper } from "../chores/kv-sweeper.ts";
+import { createNodeHolds } from "../holds/node-holds.ts";
+import { guardStateStore } from "../hosting/guarded-state-store.ts";
+import { readCopies } from "../integrity/value-copies.ts";
+import { shareRangeBytes } from "../memory/memory-plan.ts";
+import {
+  type AssignedOptions,
+  type CreatedMachine,
+  formatUsedBy,
+  type HostedMachine,
+  type MachineDependencies,
+  type MachineKind,
+} from "./machine-kind.ts";
+
+/** The built-in key-value store, which serves the etcd API. */
+export const KV_KIND: MachineKind = {
+  hasKeys: true,
+  hasValueFiles: true,
+  firstFormatVersion: FORMAT_VERSION_VALUE_FILES,
+  raised: "revision",
+  carriesAccess: true,
+  load: async () => undefined,
+  watchCommands: async () => undefined,
+  createMemberAuth: () => undefined,
+  whyUnfit: async (restored) => whyNotContinued(restored?.machine ?? null, null),
+  create: async (options, dependencies) => create(options, dependencies),
+  async snapshot({ store, header, signal }, save) {
+    const machine = new KvStateMachine({}, { store: hideSessionRows(store) });
+    const { chunks, revision } = machine.openSnapshot({
+      chunkBytesMax: SNAPSHOT_CHUNK_BYTES,
+      signal,
+      reader: { kind: "client" },
+    });
+    const formatVersion = formatVersionOfBackup(header.formatVersion);
+    return await save(snapshotFile({ ...header, formatVersion, revision }, chunks));
+  },
+};
+
+function create(options: AssignedOptions, dependencies: MachineDependencies): CreatedMachine {
+  const { storage, memory, repairs, failed, sessionMetrics: metrics } = dependencies;
+  let isServing = false;
+  let node: RaftNode | null = null;
+  const store = guardStateStore({ storage, isServing: () => isServing, failed });
+  const { rangeAnswerBytesMax } = shareRangeBytes({
+    rangeBytes: memory.rangeBytes,
+    requestBytesMax: options.limits.requestBytesMax,
+  });
+  const kv = new KvStateMachine(
+    {
+      cacheBytesMax: memory.recordCacheBytes,
+      rangeBytesMax: rangeAnswerBytesMax,
+      mayStoreOnce: () => formatUsedBy(storage) >= FORMAT_VERSION_VALUES_ONCE,
+      // Lease checkpoints came with the first release that loads only the values it needs.
+      hasOlderMembers: () => {
+        assert(node !== null, "commands are applied only by a node");
+        return node.status().formats.knownByAll < FORMAT_VERSION_CHECKPOINTS;
+      },
+    },
+    { store: hideSessionRows(store), repairs },
+  );
+  const stateMachine = new SessionStateMachine({}, { store, inner: kv, metrics });
+  isServing = true;
+  return {
+    stateMachine,
+    rulesVersions: null,
+    guards: {},
+    start: async (parts) => {
+      ({ node } = parts);
+      return start(options, { ...dependencies, ...parts, machine: kv, stateMachine });
+    },
+  };
+}
+
+function start(
+  options: AssignedOptions,
+  parts: MachineDependencies & {
+    readonly node: RaftNode;
+    readonly transport: GrpcTransport;
+    readonly machine: KvStateMachine;
+    readonly stateMachine: SessionStateMachine;
+  },
+): HostedMachine {
+  const { node, machine, stateMachine, storage, clock, logger, failed } = parts;
+  const { identity, dataDir, newFormatsAfterMs: delayMs } = options;
+  const holds = createNodeHolds({ ...identity, dataDir }, parts);
+  const common = { node, machine, clock, logger };
+  const chores = [
+    new KvCompactor({
+      ...common,
+      bounds: parts.historyBounds,
+      readers: holds.wait,
+      formatVersion: () => node.status().formats.used,
+    }),
+    new KvSweeper(common),
+    new FormatSwitch({ version: FORMAT_VERSION_VALUE_FILES, delayMs }, common),
+    createCheckpointSwitch(options, common),
+    new KeyCounter({
+      machine,
+      isStateMissing: () => storage.isStateMissing?.() === true,
+      clock,
+      failed,
+    }),
+  ];
+  const leases = createNodeLeases(
+    {
+      clusterId: identity.clusterId,
+      electionTimeoutMs: options.electionTicks * options.tickMs,
+      heapBytes: parts.memory.heapBytes,
+      proposalBytesMax: options.limits.requestBytesMax,
+    },
+    parts,
+  );
+  return {
+    served: { stateMachine, kv: machine, leases, holds: holds.shared, application: null },
+    shown: { holds },
+    isHashExact: true,
+    readCopies: (wanted) => readCopies(wanted, { storage, kv: machine }),
+    whileRunning: () => undefined,
+    [Symbol.dispose]() {
+      for (const part of [leases, holds.shared, ...chores]) {
+        part[Symbol.dispose]();
+      }
+    },
+  };
+}
