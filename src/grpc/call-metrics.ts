@@ -1,7 +1,9 @@
-import { Counter, Gauge, type Registry } from "prom-client";
-import { BatchedHistogram } from "../utils/batched-histogram.ts";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../utils/metric-set.ts";
 import type { RpcShape } from "./rpc.ts";
 import { type RpcCode, rpcCodeName } from "./rpc-error.ts";
+
+const PROTOCOLS = ["plaintext", "tls"] as const;
 
 /** Identifies a gRPC method on one port, for the labels of its metrics. */
 interface MethodName {
@@ -46,73 +48,70 @@ export interface MessageTraffic {
 
 /** The metrics of calls and connections, over all gRPC ports of a process. */
 export class CallMetrics {
-  readonly #seconds: BatchedHistogram<"grpc_service" | "grpc_method">;
   readonly #methods = new Map<string, MethodCalls>();
   readonly #traffic = new Map<string, MessageTraffic>();
-  /** For each server, a function that counts the calls that have no response yet. */
-  readonly #inFlight: { readonly port: string; readonly count: () => number }[] = [];
-  readonly connectionsRefused: Counter<"port">;
+  /** For each server of a port, a function that counts the calls that have no response yet. */
+  readonly #inFlight = new Map<string, readonly (() => number)[]>();
   readonly #connections = new Map<string, (protocol: "plaintext" | "tls") => number>();
+  readonly #set = new MetricSet();
+  readonly handled = this.#set.readCounter(
+    "grpc_server_handled_total",
+    "Calls answered, by service, method and status code",
+    {
+      labels: ["grpc_service", "grpc_method", "grpc_code"],
+      read: () =>
+        [...this.#methods.values()].flatMap(({ name, ended }) =>
+          [...ended].map(
+            ([code, count]) =>
+              [{ ...labelsOf(name), grpc_code: rpcCodeName(code) }, count] as const,
+          ),
+        ),
+    },
+  );
+  readonly #seconds = this.#set.batched(
+    "grpc_server_handling_seconds",
+    "Time from a request's arrival to its answer, unary calls only",
+    {
+      labels: ["grpc_service", "grpc_method"],
+      buckets: [0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5],
+    },
+  );
+  readonly inFlight = this.#set.readGauge(
+    "grpc_server_in_flight",
+    "Calls that are in progress, by port",
+    {
+      labels: ["port"],
+      read: () =>
+        [...this.#inFlight].map(([port, counts]) => [
+          { port },
+          counts.reduce((sum, count) => sum + count(), 0),
+        ]),
+    },
+  );
+  readonly connections = this.#set.readGauge(
+    "grpc_server_connections",
+    "Open connections, by port and protocol: plaintext or tls",
+    {
+      labels: ["port", "protocol"],
+      read: () =>
+        [...this.#connections].flatMap(([port, count]) =>
+          PROTOCOLS.map((protocol) => [{ port, protocol }, count(protocol)] as const),
+        ),
+    },
+  );
+  readonly connectionsRefused = this.#set.counter(
+    "grpc_server_connections_refused_total",
+    "Connections that were closed because they exceeded the limit or sent no request in time",
+    ["port"],
+  );
 
   constructor(dependencies: { readonly registry: Registry }) {
-    const registers = [dependencies.registry];
-    const handled = new Counter({
-      name: "grpc_server_handled_total",
-      help: "Calls answered, by service, method and status code",
-      labelNames: ["grpc_service", "grpc_method", "grpc_code"],
-      registers,
-      collect: () => {
-        handled.reset();
-        for (const { name, ended } of this.#methods.values()) {
-          const labels = { grpc_service: name.service, grpc_method: name.method };
-          for (const [code, count] of ended) {
-            handled.inc({ ...labels, grpc_code: rpcCodeName(code) }, count);
-          }
-        }
-      },
-    });
-    this.#seconds = new BatchedHistogram({
-      name: "grpc_server_handling_seconds",
-      help: "Time from a request's arrival to its answer, unary calls only",
-      labelNames: ["grpc_service", "grpc_method"],
-      buckets: [0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5],
-      registers,
-    });
-    const inFlight = new Gauge({
-      name: "grpc_server_in_flight",
-      help: "Calls that are in progress, by port",
-      labelNames: ["port"],
-      registers,
-      collect: () => {
-        inFlight.reset();
-        for (const { port, count } of this.#inFlight) {
-          inFlight.inc({ port }, count());
-        }
-      },
-    });
-    const connections = new Gauge({
-      name: "grpc_server_connections",
-      help: "Open connections, by port and protocol: plaintext or tls",
-      labelNames: ["port", "protocol"],
-      registers,
-      collect: () => {
-        for (const [port, count] of this.#connections) {
-          connections.set({ port, protocol: "plaintext" }, count("plaintext"));
-          connections.set({ port, protocol: "tls" }, count("tls"));
-        }
-      },
-    });
-    this.connectionsRefused = new Counter({
-      name: "grpc_server_connections_refused_total",
-      help: "Connections that were closed because they exceeded the limit or sent no request in time",
-      labelNames: ["port"],
-      registers,
-    });
+    this.#set.addTo(dependencies.registry);
   }
 
   /** Registers a function that counts a port's running calls. It is called on each scrape. */
   observeInFlight(port: string, count: () => number): void {
-    this.#inFlight.push({ port, count });
+    this.#inFlight.set(port, [...(this.#inFlight.get(port) ?? []), count]);
   }
 
   /** Registers a function that counts a port's open connections. It is called on each scrape. */
@@ -125,8 +124,7 @@ export class CallMetrics {
     const key = `${name.port} ${name.service}/${name.method}`;
     let calls = this.#methods.get(key);
     if (calls === undefined) {
-      const labels = { grpc_service: name.service, grpc_method: name.method };
-      calls = new MethodCalls(name, this.#seconds.observer(labels));
+      calls = new MethodCalls(name, this.#seconds.observer(labelsOf(name)));
       this.#methods.set(key, calls);
     }
     return calls;
@@ -150,4 +148,8 @@ export class CallMetrics {
     }
     return traffic;
   }
+}
+
+function labelsOf({ service, method }: MethodName) {
+  return { grpc_service: service, grpc_method: method };
 }

@@ -1,62 +1,53 @@
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../utils/metric-set.ts";
 import type { MirrorStatus } from "./mirror-status.ts";
 import { PHASES } from "./plans.ts";
 
-const GAUGES: readonly (readonly [string, string, (status: MirrorStatus) => number | null])[] = [
-  [
-    "healthy",
-    "1 while the mirror works, and 0 while it reports a problem.",
-    ({ isHealthy }) => Number(isHealthy),
-  ],
-  [
-    "lag_seconds",
-    "The time since the target last had all writes of the source. It is 0 before the first copy is complete, and after the promotion.",
-    ({ lagSeconds }) => lagSeconds,
-  ],
-  ["position", "The last revision of the source that the target has.", ({ position }) => position],
-  [
-    "source_revision",
-    "The source's revision when the mirror last asked.",
-    ({ sourceRevision }) => sourceRevision,
-  ],
-  [
-    "source_written",
-    "1 if the source has writes that the promoted target lacks.",
-    ({ isSourceWritten }) => Number(isSourceWritten),
-  ],
-];
-
 /** The metrics of `raftctl mirror`. */
 export class MirrorMetrics {
-  readonly copiedBytesTotal: Counter;
-  readonly #phase: Gauge<"phase">;
-  readonly #setters: readonly ((status: MirrorStatus) => void)[];
+  readonly #set = new MetricSet();
+  readonly #phase = this.#set.gauge(
+    "raft_mirror_phase",
+    "1 for the mirror's current phase, and 0 for the other phases.",
+    ["phase"],
+  );
+  readonly #healthy = this.#set.gauge(
+    "raft_mirror_healthy",
+    "1 while the mirror works, and 0 while it reports a problem.",
+  );
+  readonly #lagSeconds = this.#set.gauge(
+    "raft_mirror_lag_seconds",
+    "The time since the target last had all writes of the source. It is 0 before the first copy is complete, and after the promotion.",
+  );
+  readonly #position = this.#set.gauge(
+    "raft_mirror_position",
+    "The last revision of the source that the target has.",
+  );
+  readonly #sourceRevision = this.#set.gauge(
+    "raft_mirror_source_revision",
+    "The source's revision when the mirror last asked.",
+  );
+  readonly #sourceWritten = this.#set.gauge(
+    "raft_mirror_source_written",
+    "1 if the source has writes that the promoted target lacks.",
+  );
+  readonly copiedBytesTotal = this.#set.counter(
+    "raft_mirror_copied_bytes_total",
+    "The size of the changes that this process has written to the target.",
+  );
 
   constructor({ registry }: { readonly registry: Registry }) {
-    const registers = [registry];
-    this.#phase = new Gauge({
-      name: "raft_mirror_phase",
-      help: "1 for the mirror's current phase, and 0 for the other phases.",
-      labelNames: ["phase"],
-      registers,
-    });
-    this.#setters = GAUGES.map(([name, help, valueOf]) => {
-      const gauge = new Gauge({ name: `raft_mirror_${name}`, help, registers });
-      return (status) => gauge.set(valueOf(status) ?? 0);
-    });
-    this.copiedBytesTotal = new Counter({
-      name: "raft_mirror_copied_bytes_total",
-      help: "The size of the changes that this process has written to the target.",
-      registers,
-    });
+    this.#set.addTo(registry);
   }
 
   set(status: MirrorStatus): void {
     for (const phase of PHASES) {
       this.#phase.set({ phase }, Number(phase === status.phase));
     }
-    for (const set of this.#setters) {
-      set(status);
-    }
+    this.#healthy.set(Number(status.isHealthy));
+    this.#lagSeconds.set(status.lagSeconds ?? 0);
+    this.#position.set(status.position ?? 0);
+    this.#sourceRevision.set(status.sourceRevision ?? 0);
+    this.#sourceWritten.set(Number(status.isSourceWritten));
   }
 }

@@ -1,4 +1,5 @@
-import { Counter, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../utils/metric-set.ts";
 import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
@@ -13,12 +14,11 @@ export function reportFairness(dependencies: {
   readonly logger: Logger;
 }): FairBudgetDependencies {
   const { registry, clock, logger } = dependencies;
-  const events = new Counter({
-    name: "raft_fair_share_events_total",
-    help: "Times that a shared budget held a client back, by budget, kind of client and outcome: delayed, queueFull, expired, evicted",
-    labelNames: ["budget", "client", "outcome"],
-    registers: [registry],
-  });
+  const events = new MetricSet(registry).counter(
+    "raft_fair_share_events_total",
+    "Times that a shared budget held a client back, by budget, kind of client and outcome: delayed, queueFull, expired, evicted",
+    ["budget", "client", "outcome"],
+  );
   const nextLogAtMs = new Map<string, number>();
   return {
     clock,

@@ -1,4 +1,5 @@
-import { Counter, Gauge, type Registry, collectDefaultMetrics } from "prom-client";
+import { collectDefaultMetrics, type Counter, type Registry } from "prom-client";
+import { MetricSet } from "../utils/metric-set.ts";
 import type { StorageSpace } from "../storage/types.ts";
 import type { Refusal } from "../fairness/fair-budget.ts";
 import { registerLogMetrics } from "../utils/log-metrics.ts";
@@ -33,120 +34,100 @@ export class ProcessMetrics {
     readonly certificateExpiresAtMs?: () => number | undefined;
     readonly version: string;
   }) {
-    const registers = [dependencies.registry];
-    collectDefaultMetrics({ register: dependencies.registry });
-    registerLogMetrics(dependencies.registry);
-    registerUsage(
-      registers,
+    const { registry, storageUsage, storageSpace, leaseCount, revisions, watchCounts } =
+      dependencies;
+    collectDefaultMetrics({ register: registry });
+    registerLogMetrics(registry);
+    const metrics = new MetricSet(registry);
+    metrics.readGauge(
       "raft_server_range_bytes_in_flight",
       "Bytes reserved for read responses that are being built or have not been sent yet",
       () => this.#rangeBytes,
     );
-    this.#rangesRefused = new Counter({
-      name: "raft_server_range_refusals_total",
-      help: "Reads refused because the memory for responses was used up, by reason: queueFull, expired",
-      labelNames: ["reason"],
-      registers,
-    });
-    const { storageUsage, storageSpace, leaseCount, revisions, watchCounts } = dependencies;
-    registerUsage(
-      registers,
+    this.#rangesRefused = metrics.counter(
+      "raft_server_range_refusals_total",
+      "Reads refused because the memory for responses was used up, by reason: queueFull, expired",
+      ["reason"],
+    );
+    metrics.readGauge(
       "raft_tls_certificate_expiry_timestamp_seconds",
       "When this member's certificate expires, in seconds since 1970; 0 if it has none",
       () => (dependencies.certificateExpiresAtMs?.() ?? 0) / 1000,
     );
-    registerUsage(
-      registers,
+    metrics.readGauge(
       "rocksdb_disk_bytes",
       "Bytes of the database on disk",
-      () => storageUsage()?.diskBytes,
+      () => storageUsage()?.diskBytes ?? 0,
     );
-    registerUsage(
-      registers,
+    metrics.readGauge(
       "rocksdb_memory_bytes",
       "Memory budgeted for RocksDB's memtables and caches, plus the log entries held in memory",
-      () => storageUsage()?.memoryBytes,
+      () => storageUsage()?.memoryBytes ?? 0,
     );
     if (storageSpace !== undefined) {
-      registerUsage(
-        registers,
+      metrics.readGauge(
         "raft_storage_free_bytes",
         "Bytes that the store can still use on its volume; less if other programs fill the same disk",
-        () => storageSpace()?.freeBytes,
+        () => storageSpace()?.freeBytes ?? 0,
       );
-      registerUsage(
-        registers,
+      metrics.readGauge(
         "raft_storage_margin_bytes",
         "Free space below which writes are refused",
-        () => storageSpace()?.marginBytes,
+        () => storageSpace()?.marginBytes ?? 0,
       );
     }
-    const quota: Gauge = new Gauge({
-      name: "raft_storage_quota_bytes",
-      help: "Database size at which writes are refused; missing if there is no limit",
-      registers,
-      collect: () => {
-        const bytes = dependencies.quotaBytes();
-        if (bytes === null) {
-          quota.remove();
-        } else {
-          quota.set(bytes);
-        }
+    metrics.readGauge(
+      "raft_storage_quota_bytes",
+      "Database size at which writes are refused; missing if there is no limit",
+      dependencies.quotaBytes,
+    );
+    metrics.readGauge(
+      "raft_alarm",
+      "1 while this member raises the alarm, else 0: NOSPACE for a full volume, which stops writes on all members; CORRUPT for data that differs from the majority's",
+      {
+        labels: ["alarm"],
+        read: () =>
+          Object.entries(dependencies.alarms()).map(([alarm, isRaised]) => [
+            { alarm },
+            Number(isRaised),
+          ]),
       },
-    });
-    const alarms: Gauge<"alarm"> = new Gauge({
-      name: "raft_alarm",
-      help: "1 while this member raises the alarm, else 0: NOSPACE for a full volume, which stops writes on all members; CORRUPT for data that differs from the majority's",
-      labelNames: ["alarm"],
-      registers,
-      collect: () => {
-        for (const [alarm, isRaised] of Object.entries(dependencies.alarms())) {
-          alarms.set({ alarm }, isRaised ? 1 : 0);
-        }
-      },
-    });
+    );
     if (leaseCount !== undefined) {
-      registerUsage(
-        registers,
+      metrics.readGauge(
         "raft_kv_leases",
         "Number of leases in the key-value store",
-        leaseCount,
+        () => leaseCount() ?? 0,
       );
     }
     if (revisions !== undefined) {
-      registerUsage(
-        registers,
+      metrics.readGauge(
         "raft_kv_revision",
         "Revision of the key-value store at this member",
-        () => revisions()?.latest,
+        () => revisions()?.latest ?? 0,
       );
-      registerUsage(
-        registers,
+      metrics.readGauge(
         "raft_kv_compacted_revision",
         "Revision up to which the history is compacted; 0 or less if it was never compacted",
-        () => revisions()?.compacted,
+        () => revisions()?.compacted ?? 0,
       );
     }
     if (watchCounts !== undefined) {
-      registerUsage(
-        registers,
+      metrics.readGauge(
         "raft_kv_watches",
         "Watches that clients have open at this member",
-        () => watchCounts()?.all,
+        () => watchCounts()?.all ?? 0,
       );
-      registerUsage(
-        registers,
+      metrics.readGauge(
         "raft_kv_watches_behind",
         "Watches with events that their clients have not received yet",
-        () => watchCounts()?.behind,
+        () => watchCounts()?.behind ?? 0,
       );
     }
-    new Gauge({
-      name: "raft_build_info",
-      help: "Always 1; the label has the version of the release",
-      labelNames: ["version"],
-      registers,
-    }).set({ version: dependencies.version }, 1);
+    metrics.readGauge("raft_build_info", "Always 1; the label has the version of the release", {
+      labels: ["version"],
+      read: () => [[{ version: dependencies.version }, 1]],
+    });
   }
 
   /** Adds to the memory that is reserved for read responses. `bytes` is negative for a release. */
@@ -157,20 +138,4 @@ export class ProcessMetrics {
   rangeRefused(reason: Refusal): void {
     this.#rangesRefused.inc({ reason });
   }
-}
-
-function registerUsage(
-  registers: Registry[],
-  name: string,
-  help: string,
-  read: () => number | undefined,
-): void {
-  const gauge: Gauge = new Gauge({
-    name,
-    help,
-    registers,
-    collect: () => {
-      gauge.set(read() ?? 0);
-    },
-  });
 }

@@ -1,5 +1,5 @@
-import { Counter, Gauge, Histogram, type Registry } from "prom-client";
-import { TalliedCounter } from "../utils/tallied-counter.ts";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../utils/metric-set.ts";
 import type { NodeId } from "../raft/index.ts";
 
 /** The buckets for round trips range from members in one rack to a link that stalls. */
@@ -7,6 +7,8 @@ const ROUND_TRIP_BUCKETS_SECONDS = [
   0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.15, 0.25, 0.5, 1,
   2.5,
 ];
+
+const PEER = ["peer"] as const;
 
 /** The counters of one peer. */
 export interface PeerMetrics {
@@ -23,68 +25,65 @@ export interface PeerMetrics {
 
 /** Traffic between members, by peer. The metrics registry belongs to the process. */
 export class TransportMetrics {
-  readonly #framesSentTotal: TalliedCounter<"peer">;
-  readonly #bytesSentTotal: TalliedCounter<"peer">;
-  readonly #framesReceivedTotal: TalliedCounter<"peer">;
-  readonly #bytesReceivedTotal: TalliedCounter<"peer">;
-  readonly #roundTripSeconds: Histogram<"peer">;
-  readonly #connectsTotal: Counter<"peer">;
-  readonly #connected: Gauge<"peer">;
-  readonly #droppedTotal: Counter<"peer">;
-  readonly #queueMessages: Gauge<"peer">;
-  readonly #snapshotsTotal: Counter<"peer" | "outcome">;
-  readonly #snapshotBytesTotal: Counter<"peer">;
+  readonly #set = new MetricSet();
+  readonly #framesSentTotal = this.#set.tallied(
+    "raft_peer_frames_sent_total",
+    "Frames sent to a peer; a frame is a batch of Raft messages",
+    PEER,
+  );
+  readonly #bytesSentTotal = this.#set.tallied(
+    "raft_peer_sent_bytes_total",
+    "Bytes of frames sent to a peer",
+    PEER,
+  );
+  readonly #framesReceivedTotal = this.#set.tallied(
+    "raft_peer_frames_received_total",
+    "Frames received from a peer",
+    PEER,
+  );
+  readonly #bytesReceivedTotal = this.#set.tallied(
+    "raft_peer_received_bytes_total",
+    "Bytes of frames received from a peer",
+    PEER,
+  );
+  readonly #roundTripSeconds = this.#set.histogram(
+    "raft_peer_round_trip_seconds",
+    "Time from sending a frame until the peer acknowledges it; not every frame is acknowledged",
+    { buckets: ROUND_TRIP_BUCKETS_SECONDS, labels: PEER },
+  );
+  readonly #connectsTotal = this.#set.tallied(
+    "raft_peer_connects_total",
+    "Streams that this member has opened to a peer; each one after the first is a reconnection",
+    PEER,
+  );
+  readonly #connected = this.#set.gauge(
+    "raft_peer_connected",
+    "1 while a stream to the peer is open, else 0",
+    PEER,
+  );
+  readonly #droppedTotal = this.#set.tallied(
+    "raft_peer_messages_dropped_total",
+    "Messages that were not sent, because the queue for the peer was full or the peer was not connected",
+    PEER,
+  );
+  readonly #queueMessages = this.#set.gauge(
+    "raft_peer_queue_messages",
+    "Messages that wait to be sent to a peer",
+    PEER,
+  );
+  readonly #snapshotBytesTotal = this.#set.tallied(
+    "raft_peer_snapshot_sent_bytes_total",
+    "Bytes of snapshots sent to a peer",
+    PEER,
+  );
+  readonly #snapshotsTotal = this.#set.counter(
+    "raft_peer_snapshots_total",
+    "Snapshots sent to a peer, by outcome",
+    ["peer", "outcome"],
+  );
 
   constructor(dependencies: { readonly registry: Registry }) {
-    const registers = [dependencies.registry];
-    const labelNames = ["peer"] as const;
-    const counter = (name: string, help: string): TalliedCounter<"peer"> =>
-      new TalliedCounter({ name, help, labelNames, registers });
-    const gauge = (name: string, help: string): Gauge<"peer"> =>
-      new Gauge({ name, help, labelNames, registers });
-    this.#framesSentTotal = counter(
-      "raft_peer_frames_sent_total",
-      "Frames sent to a peer; a frame is a batch of Raft messages",
-    );
-    this.#bytesSentTotal = counter("raft_peer_sent_bytes_total", "Bytes of frames sent to a peer");
-    this.#framesReceivedTotal = counter(
-      "raft_peer_frames_received_total",
-      "Frames received from a peer",
-    );
-    this.#bytesReceivedTotal = counter(
-      "raft_peer_received_bytes_total",
-      "Bytes of frames received from a peer",
-    );
-    this.#roundTripSeconds = new Histogram({
-      name: "raft_peer_round_trip_seconds",
-      help: "Time from sending a frame until the peer acknowledges it; not every frame is acknowledged",
-      labelNames,
-      buckets: ROUND_TRIP_BUCKETS_SECONDS,
-      registers,
-    });
-    this.#connectsTotal = counter(
-      "raft_peer_connects_total",
-      "Streams that this member has opened to a peer; each one after the first is a reconnection",
-    );
-    this.#connected = gauge("raft_peer_connected", "1 while a stream to the peer is open, else 0");
-    this.#droppedTotal = counter(
-      "raft_peer_messages_dropped_total",
-      "Messages that were not sent, because the queue for the peer was full or the peer was not connected",
-    );
-    this.#queueMessages = gauge(
-      "raft_peer_queue_messages",
-      "Messages that wait to be sent to a peer",
-    );
-    this.#snapshotBytesTotal = counter(
-      "raft_peer_snapshot_sent_bytes_total",
-      "Bytes of snapshots sent to a peer",
-    );
-    this.#snapshotsTotal = new Counter({
-      name: "raft_peer_snapshots_total",
-      help: "Snapshots sent to a peer, by outcome",
-      labelNames: ["peer", "outcome"],
-      registers,
-    });
+    this.#set.addTo(dependencies.registry);
   }
 
   ofPeer(nodeId: NodeId): PeerMetrics {

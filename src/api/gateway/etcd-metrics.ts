@@ -2,6 +2,7 @@ import { Counter, Gauge, type LabelValues, type Metric, Registry } from "prom-cl
 import type { CallMetrics, MethodCalls } from "../../grpc/call-metrics.ts";
 import { RPC_CODE, rpcCodeName } from "../../grpc/rpc-error.ts";
 import { assert } from "../../utils/assert.ts";
+import { MetricSet } from "../../utils/metric-set.ts";
 
 type Labels = LabelValues<string>;
 
@@ -160,54 +161,39 @@ function registerFailedProposals(registry: Registry, proposals: Metric): void {
 }
 
 function registerCalls(registry: Registry, calls: CallMetrics): void {
-  const registers = [registry];
-  const started = new Counter({
-    name: "grpc_server_started_total",
-    help: "Calls started on the client port",
-    labelNames: METHOD_LABELS,
-    registers,
-    collect: () => {
-      started.reset();
-      for (const method of calls.methodsOf("client")) {
-        started.inc(methodLabels(method), method.started);
-      }
-    },
+  const metrics = new MetricSet(registry);
+  metrics.readCounter("grpc_server_started_total", "Calls started on the client port", {
+    labels: METHOD_LABELS,
+    read: () => calls.methodsOf("client").map((method) => [methodLabels(method), method.started]),
   });
-  const handled = new Counter({
-    name: "grpc_server_handled_total",
-    help: "Calls answered on the client port, by status code",
-    labelNames: [...METHOD_LABELS, "grpc_code"],
-    registers,
-    collect: () => {
-      handled.reset();
-      for (const method of calls.methodsOf("client")) {
-        // Like etcd, report codes whose count is 0, too. Started calls minus handled calls is the
-        // number of open streams.
-        for (const code of Object.values(RPC_CODE)) {
-          const labels = { ...methodLabels(method), grpc_code: etcdCodeName(code) };
-          handled.inc(labels, method.ended.get(code) ?? 0);
-        }
-      }
+  metrics.readCounter(
+    "grpc_server_handled_total",
+    "Calls answered on the client port, by status code",
+    {
+      labels: [...METHOD_LABELS, "grpc_code"],
+      // Like etcd, report codes whose count is 0, too. Started calls minus handled calls is the number of
+      // open streams.
+      read: () =>
+        calls
+          .methodsOf("client")
+          .flatMap((method) =>
+            Object.values(RPC_CODE).map(
+              (code) =>
+                [
+                  { ...methodLabels(method), grpc_code: etcdCodeName(code) },
+                  method.ended.get(code) ?? 0,
+                ] as const,
+            ),
+          ),
     },
-  });
+  );
   const traffic = calls.trafficOf("client");
-  const bytes = (name: string, help: string, read: () => number): void => {
-    const counter: Counter = new Counter({
-      name,
-      help,
-      registers,
-      collect: () => {
-        counter.reset();
-        counter.inc(read());
-      },
-    });
-  };
-  bytes(
+  metrics.readCounter(
     "etcd_network_client_grpc_received_bytes_total",
     "Bytes of messages received from clients",
     () => traffic.receivedBytes,
   );
-  bytes(
+  metrics.readCounter(
     "etcd_network_client_grpc_sent_bytes_total",
     "Bytes of messages sent to clients",
     () => traffic.sentBytes,

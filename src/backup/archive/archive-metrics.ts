@@ -1,46 +1,42 @@
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../../utils/metric-set.ts";
 import type { ArchiveState } from "./archiver.ts";
 
 /** The metrics of `raftctl archive`. */
 export class ArchiveMetrics {
-  readonly failuresTotal: Counter<"of">;
-  readonly #lagSeconds: Gauge;
-  readonly #gaps: Gauge;
-  readonly #lastGap: Gauge;
-  readonly #from: Gauge;
-  readonly #until: Gauge;
-  readonly #bufferedBytes: Gauge;
+  readonly #set = new MetricSet();
+  readonly #lagSeconds = this.#set.gauge(
+    "raft_archive_lag_seconds",
+    "Age of the newest state that can be restored. It can reach a minute in an idle cluster, although no write is missing then.",
+  );
+  readonly #gaps = this.#set.gauge(
+    "raft_archive_gaps",
+    "Periods that are missing from the archive.",
+  );
+  readonly #lastGap = this.#set.gauge(
+    "raft_archive_last_gap_timestamp_seconds",
+    "When the newest gap ended. It is the current time while the gap is open, and 0 if there is no gap.",
+  );
+  readonly #from = this.#set.gauge(
+    "raft_archive_recoverable_from_timestamp_seconds",
+    "Time of the oldest state that can be restored; 0 if there is none.",
+  );
+  readonly #until = this.#set.gauge(
+    "raft_archive_recoverable_until_timestamp_seconds",
+    "Time of the newest state that can be restored; 0 if there is none.",
+  );
+  readonly #bufferedBytes = this.#set.gauge(
+    "raft_archive_buffered_bytes",
+    "Size of the change files that wait for their upload.",
+  );
+  readonly failuresTotal = this.#set.counter(
+    "raft_archive_failures_total",
+    "Failed attempts to read the cluster or to use the destination.",
+    ["of"],
+  );
 
   constructor(dependencies: { readonly registry: Registry }) {
-    const registers = [dependencies.registry];
-    const gauge = (name: string, help: string): Gauge => new Gauge({ name, help, registers });
-    this.#lagSeconds = gauge(
-      "raft_archive_lag_seconds",
-      "Age of the newest state that can be restored. It can reach a minute in an idle cluster, although no write is missing then.",
-    );
-    this.#gaps = gauge("raft_archive_gaps", "Periods that are missing from the archive.");
-    this.#lastGap = gauge(
-      "raft_archive_last_gap_timestamp_seconds",
-      "When the newest gap ended. It is the current time while the gap is open, and 0 if there is no gap.",
-    );
-    this.#from = gauge(
-      "raft_archive_recoverable_from_timestamp_seconds",
-      "Time of the oldest state that can be restored; 0 if there is none.",
-    );
-    this.#until = gauge(
-      "raft_archive_recoverable_until_timestamp_seconds",
-      "Time of the newest state that can be restored; 0 if there is none.",
-    );
-    this.#bufferedBytes = gauge(
-      "raft_archive_buffered_bytes",
-      "Size of the change files that wait for their upload.",
-    );
-    this.failuresTotal = new Counter({
-      name: "raft_archive_failures_total",
-      help: "Failed attempts to read the cluster or to use the destination.",
-      labelNames: ["of"],
-      registers,
-    });
+    this.#set.addTo(dependencies.registry);
     for (const of of ["cluster", "destination"]) {
       this.failuresTotal.inc({ of }, 0);
     }

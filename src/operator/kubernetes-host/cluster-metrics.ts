@@ -1,4 +1,5 @@
-import { Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../../utils/metric-set.ts";
 import { listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isArchiveStopped } from "../crd/archive-suspension.ts";
@@ -86,42 +87,30 @@ export function registerClusterMetrics(dependencies: {
   readonly clusters: () => readonly KubeObject[];
 }): void {
   const { clusters } = dependencies;
-  const registers = [dependencies.registry];
-  const conditions: Gauge = new Gauge({
-    name: "raft_operator_cluster_condition",
-    help: "1 for each condition of each RaftCluster, with its present status (True, False or Unknown) and reason",
-    labelNames: [...CLUSTER_LABELS, "condition", "status", "reason"],
-    registers,
-    collect: () => {
-      conditions.reset();
-      for (const cluster of clusters()) {
-        for (const condition of listAt(cluster, "status", "conditions")) {
-          const labels = {
-            ...labelsOf(cluster),
-            condition: textAt(condition, "type") ?? "",
-            status: textAt(condition, "status") ?? "",
-            reason: textAt(condition, "reason") ?? "",
-          };
-          conditions.set(labels, 1);
-        }
-      }
+  const metrics = new MetricSet(dependencies.registry);
+  metrics.readGauge(
+    "raft_operator_cluster_condition",
+    "1 for each condition of each RaftCluster, with its present status (True, False or Unknown) and reason",
+    {
+      labels: [...CLUSTER_LABELS, "condition", "status", "reason"],
+      read: () =>
+        clusters().flatMap((cluster) =>
+          listAt(cluster, "status", "conditions").map((condition) => {
+            const labels = {
+              ...labelsOf(cluster),
+              condition: textAt(condition, "type") ?? "",
+              status: textAt(condition, "status") ?? "",
+              reason: textAt(condition, "reason") ?? "",
+            };
+            return [labels, 1] as const;
+          }),
+        ),
     },
-  });
+  );
   for (const { name, help, read } of GAUGES) {
-    const gauge: Gauge = new Gauge({
-      name,
-      help,
-      labelNames: CLUSTER_LABELS,
-      registers,
-      collect: () => {
-        gauge.reset();
-        for (const cluster of clusters()) {
-          const value = read(cluster["status"]);
-          if (value !== null) {
-            gauge.set(labelsOf(cluster), value);
-          }
-        }
-      },
+    metrics.readGauge(name, help, {
+      labels: CLUSTER_LABELS,
+      read: () => clusters().map((cluster) => [labelsOf(cluster), read(cluster["status"])]),
     });
   }
 }

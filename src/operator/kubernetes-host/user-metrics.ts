@@ -1,4 +1,5 @@
-import { Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../../utils/metric-set.ts";
 import { textAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 
@@ -25,21 +26,20 @@ export function registerUserMetrics(dependencies: {
   readonly registry: Registry;
   readonly users: () => readonly KubeObject[];
 }): void {
-  const ready: Gauge = new Gauge({
-    name: "raft_operator_user_ready",
-    help: "1 for each RaftUser that is ready, and 0 for the others; missing while it waits for a cluster that a mirror has closed",
-    labelNames: ["namespace", "raftuser", "raftcluster"],
-    registers: [dependencies.registry],
-    collect: () => {
-      ready.reset();
-      const users = dependencies
-        .users()
-        .filter((user) => textAt(user, "reason") !== "ClusterClosed");
-      for (const user of users) {
-        const { namespace = "", name: raftuser } = user.metadata;
-        const raftcluster = textAt(user, "clusterName") ?? "";
-        ready.set({ namespace, raftuser, raftcluster }, textAt(user, "reason") === "Ready" ? 1 : 0);
-      }
+  new MetricSet(dependencies.registry).readGauge(
+    "raft_operator_user_ready",
+    "1 for each RaftUser that is ready, and 0 for the others; missing while it waits for a cluster that a mirror has closed",
+    {
+      labels: ["namespace", "raftuser", "raftcluster"],
+      read: () =>
+        dependencies.users().map((user) => {
+          const { namespace = "", name: raftuser } = user.metadata;
+          const [raftcluster, reason] = [textAt(user, "clusterName") ?? "", textAt(user, "reason")];
+          return [
+            { namespace, raftuser, raftcluster },
+            reason === "ClusterClosed" ? null : Number(reason === "Ready"),
+          ];
+        }),
     },
-  });
+  );
 }

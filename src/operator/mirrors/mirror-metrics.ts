@@ -1,4 +1,5 @@
-import { Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../../utils/metric-set.ts";
 import { textAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { isHealthy } from "./mirror-status.ts";
@@ -16,18 +17,21 @@ export function registerMirrorMetrics(dependencies: {
   readonly registry: Registry;
   readonly mirrors: () => readonly KubeObject[];
 }): void {
-  const healthy: Gauge = new Gauge({
-    name: "raft_operator_mirror_healthy",
-    help: "1 for each RaftMirror that works or whose cluster is suspended, and 0 if it has a problem or no running pod",
-    labelNames: ["namespace", "raftmirror", "raftcluster"],
-    registers: [dependencies.registry],
-    collect: () => {
-      healthy.reset();
-      for (const mirror of dependencies.mirrors()) {
-        const { namespace = "", name: raftmirror } = mirror.metadata;
-        const labels = { namespace, raftmirror, raftcluster: textAt(mirror, "clusterName") ?? "" };
-        healthy.set(labels, Number(isHealthy(textAt(mirror, "reason") ?? "")));
-      }
+  new MetricSet(dependencies.registry).readGauge(
+    "raft_operator_mirror_healthy",
+    "1 for each RaftMirror that works or whose cluster is suspended, and 0 if it has a problem or no running pod",
+    {
+      labels: ["namespace", "raftmirror", "raftcluster"],
+      read: () =>
+        dependencies.mirrors().map((mirror) => {
+          const { namespace = "", name: raftmirror } = mirror.metadata;
+          const labels = {
+            namespace,
+            raftmirror,
+            raftcluster: textAt(mirror, "clusterName") ?? "",
+          };
+          return [labels, Number(isHealthy(textAt(mirror, "reason") ?? ""))];
+        }),
     },
-  });
+  );
 }

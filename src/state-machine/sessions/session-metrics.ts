@@ -1,4 +1,5 @@
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
+import { MetricSet } from "../../utils/metric-set.ts";
 
 /** The effect of one applied batch of log entries on the client sessions. */
 export interface SessionActivity {
@@ -27,34 +28,24 @@ export interface SessionUsage {
  * them count the same from their start on.
  */
 export class SessionMetrics {
-  readonly #sessions: Gauge;
-  readonly #results: Gauge;
-  readonly #evictedTotal: Counter;
-  readonly #requestsTotal: Counter<"outcome">;
+  readonly #set = new MetricSet();
+  readonly #sessions = this.#set.gauge("raft_client_sessions", "Client sessions that are open");
+  readonly #results = this.#set.gauge(
+    "raft_client_session_results",
+    "Results that are kept for retries, because their client has not acknowledged them yet",
+  );
+  readonly #evictedTotal = this.#set.counter(
+    "raft_client_sessions_evicted_total",
+    "Client sessions that were ended to make room; the session that has been idle longest goes first",
+  );
+  readonly #requestsTotal = this.#set.counter(
+    "raft_client_session_requests_total",
+    "Requests of client sessions, by outcome: applied, repeated (a retry that got the stored result) or refused",
+    ["outcome"],
+  );
 
   constructor(dependencies: { readonly registry: Registry }) {
-    const registers = [dependencies.registry];
-    this.#sessions = new Gauge({
-      name: "raft_client_sessions",
-      help: "Client sessions that are open",
-      registers,
-    });
-    this.#results = new Gauge({
-      name: "raft_client_session_results",
-      help: "Results that are kept for retries, because their client has not acknowledged them yet",
-      registers,
-    });
-    this.#evictedTotal = new Counter({
-      name: "raft_client_sessions_evicted_total",
-      help: "Client sessions that were ended to make room; the session that has been idle longest goes first",
-      registers,
-    });
-    this.#requestsTotal = new Counter({
-      name: "raft_client_session_requests_total",
-      help: "Requests of client sessions, by outcome: applied, repeated (a retry that got the stored result) or refused",
-      labelNames: ["outcome"],
-      registers,
-    });
+    this.#set.addTo(dependencies.registry);
   }
 
   loaded(usage: SessionUsage): void {
