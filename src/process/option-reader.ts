@@ -1,29 +1,13 @@
 import { parseArgs } from "node:util";
 import { closestWord } from "../utils/closest-word.ts";
 import { type CrashPoint, parseCrashPoint } from "../utils/crash-point.ts";
-import { type HostPort, parseHostPort } from "../utils/host-port.ts";
-
-/**
- * One option, as the help text shows it. `default` is null if the option is required, and "" if
- * leaving it out has a meaning of its own.
- */
-export interface OptionSpec {
-  readonly placeholder: string;
-  readonly default: string | null;
-  readonly repeatable?: true;
-  readonly help: string;
-}
-
-interface GivenValue {
-  readonly text: string;
-  /** Where the value came from, for messages: the option or the environment variable. */
-  readonly source: string;
-}
-
-/** The environment variable of an option: `--data-dir` becomes `RAFT_DATA_DIR`. */
-export function environmentName(option: string): string {
-  return `RAFT_${option.toUpperCase().replaceAll("-", "_")}`;
-}
+import {
+  type DeclareOption,
+  environmentName,
+  type GivenValue,
+  type OptionSpec,
+  parseOption,
+} from "./option-rows.ts";
 
 /**
  * Reads a command line and an environment according to a table of specs. It never throws: every
@@ -65,67 +49,13 @@ export class OptionReader {
     return this.#flags.has(name);
   }
 
-  /**
-   * Returns an option's value, or null if it is missing and has no default. A missing option is
-   * added to `problems` only if it is `required`.
-   */
-  text(name: string, { required }: { readonly required: boolean }): string | null {
-    const value = this.#value(name);
-    if (value === null && required) {
-      this.problems.push(
-        `--${name} is missing: give --${name}=${this.#spec(name).placeholder} or ${environmentName(name)}`,
-      );
-    }
-    return value?.text ?? null;
-  }
+  readonly option: DeclareOption = (row) =>
+    parseOption(row, this.#given.get(row.name) ?? [], this.problems);
 
-  /** All values of a repeatable option; the environment can hold only one. */
-  all(name: string): readonly { readonly text: string; readonly source: string }[] {
-    return this.#given.get(name) ?? [];
-  }
-
-  integer(name: string, { min, max }: { readonly min: number; readonly max: number }): number {
-    const value = this.#value(name);
-    const found = value === null ? Number.NaN : Number(value.text);
-    if (value === null || !/^\d+$/.test(value.text) || found < min || found > max) {
-      this.#addProblem(name, value, `an integer from ${min} to ${max}`);
-      return min;
-    }
-    return found;
-  }
-
-  /** Like `integer`, but also accepts 0, which has a special meaning such as "no limit". */
-  integerOrZero(name: string, range: { readonly min: number; readonly max: number }): number {
-    const value = this.#value(name);
-    const found = value === null ? Number.NaN : Number(value.text);
-    const isAllowed = found === 0 || (found >= range.min && found <= range.max);
-    if (value === null || !/^\d+$/.test(value.text) || !isAllowed) {
-      this.#addProblem(name, value, `0 or an integer from ${range.min} to ${range.max}`);
-      return 0;
-    }
-    return found;
-  }
-
-  choice<T extends string>(name: string, allowed: readonly [T, ...T[]]): T {
-    const value = this.#value(name);
-    const found = allowed.find((candidate) => candidate === value?.text);
-    if (found === undefined) {
-      this.#addProblem(name, value, `one of ${allowed.join(", ")}`);
-    }
-    return found ?? allowed[0];
-  }
-
-  hostPort(name: string, { portMin }: { readonly portMin: 0 | 1 }): HostPort {
-    const value = this.#value(name);
-    const found = value === null ? null : parseHostPort(value.text);
-    if (found === null || found.port < portMin) {
-      this.#addProblem(
-        name,
-        value,
-        `host:port or [IPv6 address]:port with a port from ${portMin} to 65535`,
-      );
-    }
-    return found ?? { host: "::", port: 0 };
+  /** Returns true if the option is given, and differs from its default. */
+  isChanged(name: string): boolean {
+    const text = this.#given.get(name)?.at(-1)?.text;
+    return text !== undefined && text !== this.#specs[name]?.default;
   }
 
   /**
@@ -139,26 +69,6 @@ export class OptionReader {
       return null;
     }
     return parsed.point;
-  }
-
-  #value(name: string): GivenValue | null {
-    const fallback = this.#spec(name).default;
-    return (
-      this.#given.get(name)?.at(-1) ??
-      (fallback === null || fallback === "" ? null : { text: fallback, source: `--${name}` })
-    );
-  }
-
-  #addProblem(name: string, value: GivenValue | null, allowed: string): void {
-    this.problems.push(
-      value === null
-        ? `--${name} is missing: ${allowed} is needed`
-        : `${value.source} must be ${allowed}, found ${JSON.stringify(value.text)}`,
-    );
-  }
-
-  #spec(name: string): OptionSpec {
-    return this.#specs[name] ?? { placeholder: "VALUE", default: null, help: "" };
   }
 
   #readArguments(flags: readonly string[], args: readonly string[]): void {
@@ -197,8 +107,8 @@ export class OptionReader {
   }
 
   #readOption(name: string, rawName: string, value: string | undefined, inline: boolean): void {
-    const spec = Object.hasOwn(this.#specs, name) ? this.#spec(name) : null;
-    if (spec === null) {
+    const spec = Object.hasOwn(this.#specs, name) ? this.#specs[name] : undefined;
+    if (spec === undefined) {
       const names = [...Object.keys(this.#specs), ...this.#flagNames];
       const meant = closestWord(name, names);
       this.problems.push(

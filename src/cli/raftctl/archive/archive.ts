@@ -62,8 +62,7 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const [path = ""] = command.arguments;
   const options = archiverOptions(command);
-  const bytesMax =
-    MIB * integerOption(command, "buffer-mib", { min: 1, max: 1e6, otherwise: 2048 });
+  const bytesMax = MIB * integerOption(command, "buffer-mib");
   const address = listenAddress(command);
   if ((await asKeptFolder(path.replace(/(?<=[^/])$/, "/"))) !== null) {
     throw usage(
@@ -166,8 +165,8 @@ function localPathOf({ destination, key }: ArchiveFolder): readonly string[] {
 
 /** @throws CliError */
 function archiverOptions(command: Command): ArchiverOptions {
-  const days = integerOption(command, "keep-days", { min: 1, max: 1e6, otherwise: Infinity });
-  const hours = integerOption(command, "snapshot-hours", { min: 1, max: 1e6, otherwise: 24 });
+  const days = integerOption(command, "keep-days");
+  const hours = integerOption(command, "snapshot-hours");
   return {
     writer: randomBytes(4).toString("hex"),
     fileBytes: FILE_BYTES,

@@ -26,7 +26,6 @@ const RETRY_MS = 500;
  * so that a compaction of other keys' history does not end it.
  */
 const PROGRESS_INTERVAL_MS = 2000;
-const REVISION_MAX = 10 ** 15 - 1;
 
 /** Runs `raftctl kv watch`, which prints each change once and in order, until Ctrl-C. */
 export async function kvWatch(context: CommandContext): Promise<ExitCode> {
@@ -39,7 +38,7 @@ export async function kvWatch(context: CommandContext): Promise<ExitCode> {
   const range = isPrefix
     ? prefixRange(Buffer.from(key))
     : { key: Buffer.from(key), rangeEnd: new Uint8Array() };
-  const first = integerOption(command, "rev", { min: 1, max: REVISION_MAX, otherwise: 0 });
+  const first = integerOption(command, "rev");
   const target = await clientTarget(context);
   const name = target.cluster?.key.name;
   // A local cluster is looked up again for each connection, because it may have been scaled.

@@ -1,6 +1,6 @@
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { clientTarget } from "../connect/client-target.ts";
-import { integerOption, usage } from "../shell/command-line.ts";
+import { integerIn, usage } from "../shell/command-line.ts";
 import type { Command } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KvClient } from "../../../etcd-client/kv-client.ts";
@@ -35,7 +35,7 @@ export async function kvGet(context: CommandContext): Promise<ExitCode> {
     requireKey(key);
   }
   requireOneForm(flags);
-  const limit = integerOption(command, "limit", {
+  const limit = integerIn(command, "limit", {
     min: 1,
     max: 100_000,
     otherwise: LIMIT_DEFAULT,

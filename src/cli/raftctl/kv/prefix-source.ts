@@ -48,8 +48,7 @@ export async function withPrefixSource<T>(
       use({ saved, revision, origin }),
     );
   }
-  const range = { min: 1, max: Number.MAX_SAFE_INTEGER, otherwise: 0 };
-  const revision = integerOption(context.command, "to-revision", range);
+  const revision = integerOption(context.command, "to-revision");
   // The keys are copied first, because a compaction may remove them during the restore.
   using rows = new SortedRows({ parent, signal });
   const count = await copyHistory(context, { ...prefixRange(prefix), revision }, rows);

@@ -24,7 +24,7 @@ const TOKEN_BYTES = 24;
 /** Runs `raftctl ui`, which serves a web page with the cluster's live state until Ctrl-C. */
 export async function ui(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, environment, signal } = context;
-  const port = integerOption(command, "port", { min: 1, max: 65_535, otherwise: 0 });
+  const port = integerOption(command, "port");
   const files = await readPageFiles();
   const source = await sourceOf(context);
   const feed = new LiveFeed(source, { source, unixMs: Date.now });

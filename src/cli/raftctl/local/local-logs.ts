@@ -24,7 +24,7 @@ const CONSTANT_FIELDS: ReadonlySet<string> = new Set(["pid", "hostname", "name"]
 export async function localLogs(given: CommandContext): Promise<ExitCode> {
   const context = await withMemberAsName(given);
   const { command, terminal, signal } = context;
-  let tail = integerOption(command, "tail", { min: 0, max: 1e9, otherwise: Infinity });
+  let tail = integerOption(command, "tail");
   const cluster = await findPlace(context);
   const folder = logFolder(cluster.folder);
   const member = await chosenMember(context, cluster);

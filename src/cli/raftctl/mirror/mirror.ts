@@ -102,7 +102,7 @@ function mirrorOptions(command: Command): MirrorOptions {
       );
     }
   }
-  const rate = integerOption(command, "copy-rate-mib", { min: 1, max: 1e6, otherwise: Infinity });
+  const rate = integerOption(command, "copy-rate-mib");
   const wasPromoted = command.flags.has("promoted");
   return {
     name,

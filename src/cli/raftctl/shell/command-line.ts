@@ -10,7 +10,15 @@ import {
   type Program,
   TIMEOUT_SECONDS_DEFAULT,
 } from "./command-spec.ts";
-import { findOption, type OptionName, OPTIONS, takesValue } from "./options.ts";
+import {
+  findOption,
+  type IntegerRange,
+  type OptionName,
+  OPTIONS,
+  type RangedOption,
+  rangeOf,
+  takesValue,
+} from "./options.ts";
 import { seeHelp, unknownCommand } from "./unknown-command.ts";
 import { missingCommand, unknownOption } from "./unknown-option.ts";
 
@@ -76,8 +84,6 @@ export function parseCommandLine<Spec extends CommandSpec>(
   return { kind: "command", command: withJsonOutput(withNamedCluster(command)) };
 }
 
-/** The options that can be repeated, and that also take several values separated by commas. */
-const LISTS: ReadonlySet<OptionName> = new Set(["endpoint", "endpoints", "recipient"]);
 const HELP: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 
 /** Splits off options before the command, as in `--endpoints=HOST:PORT get KEY`. */
@@ -160,12 +166,13 @@ function withJsonOutput<Spec extends CommandSpec>(command: Command<Spec>): Comma
     : { ...command, flags: new Set([...command.flags, "json"]) };
 }
 
-/** Reads an integer option. @throws CliError */
-export function integerOption(
-  command: Command,
-  option: OptionName,
-  range: { readonly min: number; readonly max: number; readonly otherwise: number },
-): number {
+/** Reads an integer option within the range of its row. @throws CliError */
+export function integerOption(command: Command, option: RangedOption): number {
+  return integerIn(command, option, rangeOf(option));
+}
+
+/** Reads an integer option whose range depends on the command. @throws CliError */
+export function integerIn(command: Command, option: OptionName, range: IntegerRange): number {
   const text = command.values.get(option);
   if (text === undefined) {
     return range.otherwise;
@@ -229,9 +236,8 @@ function parseOptions(
 } {
   const options = Object.fromEntries(
     spec.options.map((option) => {
-      const { short } = OPTIONS[option];
+      const { short, isList: multiple = false } = OPTIONS[option];
       const type = takesValue(option) ? ("string" as const) : ("boolean" as const);
-      const multiple = LISTS.has(option);
       return [option, short === undefined ? { type, multiple } : { type, multiple, short }];
     }),
   );

@@ -1,97 +1,3 @@
-/** The name of any option of raftctl, without the leading dashes. */
-export type OptionName =
-  | "file"
-  | "data-dir"
-  | "bump-revision"
-  | "raise-revision-above"
-  | "in-place"
-  | "down"
-  | "to-revision"
-  | "to-time"
-  | "timeline"
-  | "from-tenant"
-  | "skip-hash-check"
-  | "detach"
-  | "state-machine"
-  | "dir"
-  | "namespace"
-  | "cluster"
-  | "endpoint"
-  | "endpoints"
-  | "cacert"
-  | "cert"
-  | "key"
-  | "insecure-skip-tls-verify"
-  | "login"
-  | "password"
-  | "admin-endpoint"
-  | "admin-token-file"
-  | "prefix"
-  | "keys-only"
-  | "print-value-only"
-  | "raw"
-  | "limit"
-  | "sort"
-  | "tenant"
-  | "serializable"
-  | "release"
-  | "encryption-key"
-  | "recipient"
-  | "s3-endpoint"
-  | "s3-virtual-host"
-  | "s3-sse"
-  | "s3-kms-key-id"
-  | "keep"
-  | "keep-days"
-  | "keep-forever"
-  | "snapshot-hours"
-  | "buffer-dir"
-  | "buffer-mib"
-  | "listen"
-  | "timeout"
-  | "no-wait"
-  | "continue"
-  | "skip-client-wait"
-  | "cancel"
-  | "yes"
-  | "from"
-  | "from-prefix"
-  | "from-secret"
-  | "from-cacert"
-  | "from-cert"
-  | "from-key"
-  | "from-login"
-  | "copy-rate-mib"
-  | "id"
-  | "dry-run"
-  | "clients-stopped"
-  | "source-is-gone"
-  | "discard"
-  | "prune"
-  | "keep-revision"
-  | "users-from-backup"
-  | "promoted"
-  | "abandoned"
-  | "accept-data-loss"
-  | "replicas"
-  | "data"
-  | "member"
-  | "follow"
-  | "tail"
-  | "rev"
-  | "watch"
-  | "interval"
-  | "port"
-  | "no-open"
-  | "kubernetes"
-  | "kubeconfig"
-  | "context"
-  | "user"
-  | "as"
-  | "server"
-  | "json"
-  | "output";
-
 /** The headings under which a command's help lists the options that many commands share. */
 export const OPTION_TOPICS = {
   bucket: "S3 buckets",
@@ -100,19 +6,35 @@ export const OPTION_TOPICS = {
   kubernetes: "Kubernetes",
 } as const;
 
+export interface IntegerRange {
+  readonly min: number;
+  readonly max: number;
+  /** The value if the option is left out. */
+  readonly otherwise: number;
+}
+
 export interface OptionSpec {
   readonly short?: string;
   /** How the help names the option's value. An option without a placeholder takes no value. */
   readonly placeholder?: string;
   /** The only values that are allowed, which the shell's completion offers. */
   readonly choices?: readonly string[];
+  /** Missing unless the value is a whole number with the same range in every command. */
+  readonly range?: IntegerRange;
+  /** Set if the option can be repeated, and also takes several values separated by commas. */
+  readonly isList?: true;
   /** Missing for an option that the help lists first, among the command's own. */
   readonly topic?: keyof typeof OPTION_TOPICS;
   /** Missing if the meaning depends on the command, whose row in the table must then explain it. */
   readonly help?: string;
 }
 
-export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
+/** The part of a row for a whole number whose default the help shows. */
+function wholeNumber(help: string, range: IntegerRange) {
+  return { placeholder: "N", help: `${help} (default ${range.otherwise})`, range };
+}
+
+const ROWS = {
   file: { short: "f", placeholder: "FILE" },
   "data-dir": {
     placeholder: "DIR",
@@ -120,6 +42,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   "to-revision": {
     placeholder: "N",
+    range: { min: 1, max: Number.MAX_SAFE_INTEGER, otherwise: 0 },
     help: "use the state at this revision, which must be in the history of the file or folder",
   },
   "to-time": {
@@ -133,6 +56,8 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "from-tenant": { placeholder: "TENANT" },
   "bump-revision": {
     placeholder: "N",
+    // This covers many years of writes, and is still far below the highest possible revision.
+    range: { min: 1, max: 10 ** 12, otherwise: 0 },
     help: "raise the restored revision by N, so that clients that saw newer revisions reload",
   },
   "raise-revision-above": {
@@ -173,11 +98,13 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   endpoint: {
     placeholder: "HOST:PORT",
+    isList: true,
     topic: "cluster",
     help: "the client address of a member, instead of a local cluster; several separated by commas",
   },
   endpoints: {
     placeholder: "HOST:PORT",
+    isList: true,
     topic: "cluster",
     help: "the same as --endpoint, as in etcdctl (default $ETCDCTL_ENDPOINTS if there is no local cluster)",
   },
@@ -238,6 +165,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   recipient: {
     placeholder: "AGE1...",
+    isList: true,
     help: "encrypt new files to this age public key, too; several separated by commas",
   },
   "s3-endpoint": {
@@ -262,27 +190,31 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   keep: {
     placeholder: "N",
+    range: { min: 1, max: 1e6, otherwise: Infinity },
     help: "after saving, delete all but the N newest snapshots in FOLDER/",
   },
   "keep-days": {
     placeholder: "N",
+    range: { min: 1, max: 1e6, otherwise: Infinity },
     help: "delete backups in FOLDER/ that are older than N days, but never the newest",
   },
   "keep-forever": {
     help: "save into FOLDER/kept-forever/, where retention deletes nothing",
   },
-  "snapshot-hours": {
-    placeholder: "N",
-    help: "save a snapshot once the newest one in FOLDER/ is N hours old (default 24)",
-  },
+  "snapshot-hours": wholeNumber("save a snapshot once the newest one in FOLDER/ is N hours old", {
+    min: 1,
+    max: 1e6,
+    otherwise: 24,
+  }),
   "buffer-dir": {
     placeholder: "DIR",
     help: "where changes wait while FOLDER/ cannot be reached (default: a temporary folder)",
   },
-  "buffer-mib": {
-    placeholder: "N",
-    help: "the size limit of the buffer in --buffer-dir, in MiB (default 2048)",
-  },
+  "buffer-mib": wholeNumber("the size limit of the buffer in --buffer-dir, in MiB", {
+    min: 1,
+    max: 1e6,
+    otherwise: 2048,
+  }),
   listen: {
     placeholder: "[HOST]:PORT",
     help: "serve /status, /metrics and /healthz at this address",
@@ -307,6 +239,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   "copy-rate-mib": {
     placeholder: "N",
+    range: { min: 1, max: 1e6, otherwise: Infinity },
     help: "read at most N MiB a second from the source while copying or comparing",
   },
   id: {
@@ -344,15 +277,21 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   data: { help: "also delete the cluster's folder, with its volumes, logs and credentials" },
   member: { placeholder: "MEMBER", help: "print only the log of this member, such as demo-1" },
   follow: { short: "f", help: "keep printing new lines until Ctrl-C" },
-  tail: { placeholder: "N", help: "begin with the last N lines (default: all)" },
+  tail: {
+    placeholder: "N",
+    range: { min: 0, max: 1e9, otherwise: Infinity },
+    help: "begin with the last N lines (default: all)",
+  },
   rev: {
     placeholder: "N",
+    range: { min: 1, max: 10 ** 15 - 1, otherwise: 0 },
     help: "begin with the changes of this revision (default: the next one)",
   },
   watch: { short: "w", help: "keep the output up to date until Ctrl-C" },
   interval: { placeholder: "DURATION" },
   port: {
     placeholder: "N",
+    range: { min: 1, max: 65_535, otherwise: 0 },
     help: "the port of the dashboard on this machine (default: any free one)",
   },
   "no-open": { help: "only print the address, and open no browser" },
@@ -381,7 +320,21 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     choices: ["json"],
     help: "the same as --json, as in kubectl",
   },
-};
+} as const satisfies Readonly<Record<string, OptionSpec>>;
+
+/** The name of any option of raftctl, without the leading dashes. */
+export type OptionName = keyof typeof ROWS;
+
+export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = ROWS;
+
+/** The options whose row has their range. */
+export type RangedOption = {
+  [Name in OptionName]: (typeof ROWS)[Name] extends { readonly range: IntegerRange } ? Name : never;
+}[OptionName];
+
+export function rangeOf(name: RangedOption): IntegerRange {
+  return ROWS[name].range;
+}
 
 /** Returns the option that is typed like this, such as `--namespace` or `-n`. */
 export function findOption(typed: string, among: readonly OptionName[]): OptionName | undefined {

@@ -19,7 +19,7 @@ import { raisedBefore, restoreVolume } from "../../../snapshot-files/restored-vo
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { integerOption, usage } from "../shell/command-line.ts";
+import { integerIn, integerOption, usage } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
 import { plainDocument } from "../local/local-prepare.ts";
@@ -29,11 +29,6 @@ import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 import { resultLine } from "../shell/result.ts";
 
-/**
- * The maximum of `--bump-revision`. It covers many years of writes, and is still far below the
- * highest possible revision.
- */
-const BUMP_REVISION_MAX = 1_000_000_000_000;
 /** The default name of the restored cluster, the same as for `local up`. */
 const NAME_DEFAULT = "demo";
 
@@ -54,11 +49,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   if (dataDir !== undefined && name !== undefined) {
     throw usage("--data-dir is for one volume and NAME for a local cluster: give one of them");
   }
-  const later = integerOption(command, "bump-revision", {
-    min: 1,
-    max: BUMP_REVISION_MAX,
-    otherwise: 0,
-  });
+  const later = integerOption(command, "bump-revision");
   const above = revisionToExceed(context);
   const inPlace = command.values.get("in-place");
   const access = inPlace === undefined ? null : parseAccess(inPlace);
@@ -122,7 +113,7 @@ function revisionToExceed({ command, environment }: CommandContext): number | nu
   const range = { min: 0, max: COPIED_REVISION_MAX - LOST_REVISIONS, otherwise: 0 };
   return text === undefined
     ? null
-    : integerOption({ ...command, values: new Map([[option, text]]) }, option, range);
+    : integerIn({ ...command, values: new Map([[option, text]]) }, option, range);
 }
 
 async function raisedSnapshot(

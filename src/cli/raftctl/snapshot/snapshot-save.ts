@@ -172,10 +172,9 @@ function retentionOf({ command }: Pick<CommandContext, "command">): Retention | 
   if (!command.values.has("keep") && !command.values.has("keep-days")) {
     return null;
   }
-  const range = { min: 1, max: 1_000_000, otherwise: Infinity };
   return {
-    keep: integerOption(command, "keep", range),
-    keepDays: integerOption(command, "keep-days", range),
+    keep: integerOption(command, "keep"),
+    keepDays: integerOption(command, "keep-days"),
   };
 }
 

@@ -115,8 +115,7 @@ async function fromFolder(
 
 /** @throws CliError */
 export function targetOf(command: Command): RestoreTarget {
-  const range = { min: 1, max: Number.MAX_SAFE_INTEGER, otherwise: 0 };
-  const revision = integerOption(command, "to-revision", range);
+  const revision = integerOption(command, "to-revision");
   const time = command.values.get("to-time");
   if (time === undefined) {
     return revision === 0 ? { kind: "newest" } : { kind: "revision", revision };

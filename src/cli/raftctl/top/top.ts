@@ -1,7 +1,7 @@
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { type Command, integerOption, secondsOption, usage } from "../shell/command-line.ts";
+import { type Command, integerIn, secondsOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
 import { pause } from "../../../utils/pause.ts";
@@ -104,7 +104,7 @@ async function showLive(
 }
 
 function rowsOf(command: Command, otherwise: number): number {
-  return integerOption(command, "limit", { min: 1, max: 10_000, otherwise });
+  return integerIn(command, "limit", { min: 1, max: 10_000, otherwise });
 }
 
 function sortOf({ values }: Command): SortField | null {
