@@ -1,5 +1,6 @@
 import { bytesText } from "../../../utils/bytes-text.ts";
-import type { ClusterView, MemberView, NodeAnswer } from "../status/cluster-view.ts";
+import type { ClusterView, NodeAnswer } from "../status/cluster-view.ts";
+import type { MemberView } from "../status/member-view.ts";
 import { fit } from "../status/member-table.ts";
 import { table } from "../shell/terminal.ts";
 import { assignedOf } from "./check-calls.ts";

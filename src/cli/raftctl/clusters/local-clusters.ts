@@ -150,6 +150,23 @@ export function isUp({ runBy, unsupervisedPids }: LocalCluster): boolean {
 }
 
 /**
+ * Returns advice for a local cluster that no `raftctl local up` process supervises, or null if one
+ * does.
+ */
+export function unattended(
+  context: Pick<CommandContext, "invocation" | "command">,
+  cluster: LocalCluster,
+): string | null {
+  if (cluster.runBy !== null) {
+    return null;
+  }
+  const up = hintLine(context, `local up ${cluster.key.name}`);
+  return isUp(cluster)
+    ? `the members run unsupervised, so none is restarted if it fails: run ${up}`
+    : `the cluster is stopped: start it with ${up}`;
+}
+
+/**
  * Returns the cluster that the command names, or else the running one.
  *
  * @throws CliError that lists the clusters.

@@ -1,4 +1,5 @@
-import type { ClusterView, MemberView, VolumeUse } from "../status/cluster-view.ts";
+import type { ClusterView } from "../status/cluster-view.ts";
+import type { MemberView, VolumeUse } from "../status/member-view.ts";
 import type { KeyStore } from "./key-store.ts";
 
 export type { VolumeUse };

@@ -13,7 +13,8 @@ import {
   readCluster,
   rootFolder,
 } from "../clusters/local-clusters.ts";
-import { askNodes, unattended } from "../status/node-answers.ts";
+import { askNodes } from "../status/node-answers.ts";
+import { unattended } from "../clusters/local-clusters.ts";
 import { askVolumes, withVolumes } from "../status/node-volumes.ts";
 import { rangeOf } from "./key-store.ts";
 import type { LiveSource } from "./live-state.ts";

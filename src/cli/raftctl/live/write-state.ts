@@ -1,4 +1,4 @@
-import type { MemberView } from "../status/cluster-view.ts";
+import type { MemberView } from "../status/member-view.ts";
 import type { WriteState } from "./live-state.ts";
 
 /** Judges from the members' status whether clients can write. It does not try a write. */

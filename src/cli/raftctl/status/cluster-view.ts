@@ -4,9 +4,16 @@ import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { activeRestore } from "../../../operator/crd/restore.ts";
 import { isGone } from "../../../operator/reconcile/other-operator.ts";
 import { CLOSED_TEXTS, type ClosedAs, closedAs } from "../../../operator/crd/closed-cluster.ts";
-import { damageSummary, integrityView, type IntegrityView } from "./integrity-view.ts";
+import { damageSummary, integrityView } from "./integrity-view.ts";
 import { machineView } from "./machine-view.ts";
-import type { NodeMachine } from "../../../operator/facts/node-machine.ts";
+import {
+  type AskedMember,
+  type MemberRole,
+  membersOf,
+  type MemberView,
+  newestLeader,
+  UNREPORTED,
+} from "./member-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
 /** The result of asking one node for its status. */
@@ -15,55 +22,6 @@ export interface NodeAnswer {
   /** The node's status, or null if it did not respond; `problem` then says why. */
   readonly status: NodeStatus | null;
   readonly problem: string;
-}
-
-export type MemberRole =
-  | "Leader"
-  | "Voter"
-  | "Learner"
-  | "Joining"
-  | "Removed"
-  | "Unassigned"
-  | "-";
-
-/**
- * One row of the table of `raftctl status`: a member, or a node that is not yet or no longer a
- * member. Unknown values are null.
- */
-export interface MemberView {
-  /** The pod's name, or the address if the name is unknown. */
-  readonly pod: string;
-  readonly address: string | null;
-  readonly nodeId: string | null;
-  readonly role: MemberRole;
-  readonly term: number | null;
-  readonly commit: number | null;
-  readonly applied: number | null;
-  /** Committed entries that this member lacks, according to the leader. */
-  readonly lag: number | null;
-  readonly ready: boolean;
-  /** Why the member is not ready, refuses writes or has damaged data. Empty if all is well. */
-  readonly problem: string;
-  /**
-   * Why the member refuses writes for lack of disk space. Null if it does not, or if that is
-   * unknown.
-   */
-  readonly spaceShortage: string | null;
-  /** How full the member's volume is, or null if that is unknown. */
-  readonly volume: VolumeUse | null;
-  /**
-   * The results of the member's checks for data corruption. Absent if the member did not answer, or
-   * runs a release that does not check its data.
-   */
-  readonly integrity?: IntegrityView;
-  /** What the member reports about its custom state machine. Absent if it reports none. */
-  readonly machine?: NodeMachine;
-}
-
-export interface VolumeUse {
-  readonly usedBytes: number;
-  /** The disk usage of the member's volume at which the member begins to refuse writes. */
-  readonly limitBytes: number;
 }
 
 export interface ClusterView {
@@ -118,7 +76,7 @@ export function viewOfAnswers(
 ): ClusterView {
   const leader = leaderOf(answers);
   const known = { leader, book: leader ?? newestBook(answers) };
-  const asked = answers.map((answer) => memberOf(answer, known));
+  const asked = membersOf(answers.map((answer) => askedMember(answer, known)));
   const shown = new Set(asked.map(({ nodeId }) => nodeId));
   const notAsked = (known.book?.members ?? [])
     .filter(({ nodeId }) => !shown.has(String(nodeId)))
@@ -128,14 +86,10 @@ export function viewOfAnswers(
         address: member.address,
         nodeId: String(member.nodeId),
         role: member.role,
-        term: null,
-        commit: null,
-        applied: null,
-        lag: lagOf(leader, member.nodeId, 0),
+        ...UNREPORTED,
+        lag: lagOf(leader, member.nodeId),
         ready: false,
         problem: "no node at this address",
-        spaceShortage: null,
-        volume: null,
       }),
     );
   return {
@@ -152,12 +106,11 @@ export function viewOfAnswers(
  * to.
  */
 export function leaderOf(answers: readonly NodeAnswer[]): AssignedNodeStatus | null {
-  return answers
-    .flatMap(({ status }) => (status?.state === "Assigned" && status.leading ? [status] : []))
-    .reduce<AssignedNodeStatus | null>(
-      (best, next) => (best === null || next.term > best.term ? next : best),
-      null,
-    );
+  return newestLeader(
+    answers.flatMap(({ status }) =>
+      status?.state === "Assigned" && status.leading ? [status] : [],
+    ),
+  );
 }
 
 /**
@@ -190,14 +143,11 @@ export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterVie
       address: member.address,
       nodeId: member.nodeID,
       role: leads ? "Leader" : member.role,
+      ...UNREPORTED,
       term: leads ? Number(leader.term) : null,
-      commit: null,
-      applied: null,
       lag: member.lagEntries ?? null,
       ready: member.ready,
       problem: member.ready ? "" : (member.notReadyReason ?? "not ready"),
-      spaceShortage: null,
-      volume: null,
     };
   });
   return {
@@ -236,14 +186,10 @@ function joiningOf({ metadata, status }: RaftCluster): readonly MemberView[] {
       address: null,
       nodeId: operation.nodeID,
       role: "Joining",
-      term: null,
-      commit: null,
-      applied: null,
+      ...UNREPORTED,
       lag: null,
       ready: false,
       problem: operation.phase ?? "not a member yet",
-      spaceShortage: null,
-      volume: null,
     },
   ];
 }
@@ -309,53 +255,56 @@ export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>>
   };
 }
 
-function memberOf({ endpoint, status, problem }: NodeAnswer, known: Known): MemberView {
+/** Converts the answer of an admin port. The member is listed as the Raft configuration has it. */
+function askedMember({ endpoint, status, problem }: NodeAnswer, known: Known): AskedMember {
   const { leader, book } = known;
-  const place = { pod: endpoint.name, address: endpoint.address };
-  const silent = {
-    term: null,
-    commit: null,
-    applied: null,
+  const row = {
+    ...UNREPORTED,
+    pod: endpoint.name,
+    address: endpoint.address,
+    lag: null,
     ready: false,
-    spaceShortage: null,
-    volume: null,
+    problem: "",
   };
   if (status === null) {
     // A node that does not respond cannot tell its id, so its address is looked up in another
     // node's Raft configuration.
     const member = book?.members.find(({ address }) => address === endpoint.peerAddress);
     const nodeId = member === undefined ? null : String(member.nodeId);
-    const lag = member === undefined ? null : lagOf(leader, member.nodeId, 0);
-    return { ...place, ...silent, nodeId, role: member?.role ?? "-", lag, problem };
+    const lag = member === undefined ? null : lagOf(leader, member.nodeId);
+    return {
+      listed: { ...row, nodeId, role: member?.role ?? "-", lag },
+      answer: { kind: "silent", problem },
+    };
   }
   if (status.state === "Unassigned") {
-    const waits = "waits for an identity";
-    return { ...place, ...silent, nodeId: null, role: "Unassigned", lag: null, problem: waits };
+    const answer = { kind: "silent", problem: "waits for an identity" } as const;
+    return { listed: { ...row, nodeId: null, role: "Unassigned" }, answer };
   }
-  const integrity = status.integrity && integrityView(status.integrity);
-  const member = leader?.members.find(({ nodeId }) => nodeId === status.nodeId);
-  return {
-    ...place,
-    ...(integrity === undefined ? {} : { integrity }),
-    ...(status.machine === undefined ? {} : { machine: status.machine }),
-    nodeId: String(status.nodeId),
-    role: roleOf(status, known),
+  const { nodeId, appliedIndex: applied } = status;
+  const integrity = status.integrity === undefined ? null : integrityView(status.integrity);
+  const member = leader?.members.find((one) => one.nodeId === nodeId);
+  const report = {
+    leads: status.leading,
     term: status.term,
     commit: status.commitIndex,
-    applied: status.appliedIndex,
-    lag: lagOf(leader, status.nodeId, status.appliedIndex),
-    ready: status.ready && !status.stopping && member?.shortfall === undefined,
+    applied,
+    // A new leader may not have heard from the member yet, so its match index may be too low.
+    has: leader?.nodeId === nodeId ? applied : Math.max(member?.matchIndex ?? 0, applied) || null,
+    ready: status.ready && !status.stopping,
     problem:
       problemOf(status, leader) || (integrity?.damage ? damageSummary(integrity.damage) : ""),
     spaceShortage: shortageOf(status) || null,
     volume: null,
+    integrity,
+    machine: status.machine ?? null,
   };
+  const ready = member?.shortfall === undefined;
+  const listed = { ...row, nodeId: String(nodeId), role: roleOf(status, known), ready };
+  return { listed, answer: { kind: "reported", report } };
 }
 
 function roleOf(status: AssignedNodeStatus, known: Known): MemberRole {
-  if (known.leader?.nodeId === status.nodeId) {
-    return "Leader";
-  }
   const book = known.book ?? status;
   if (book.members.length === 0 && status.integrity?.damage?.stopped === true) {
     // A member that cannot open its database does not know the Raft configuration, so its role is
@@ -400,19 +349,12 @@ export function behind(commitIndex: number, has: number): number | null {
 }
 
 /**
- * Returns how many committed entries a member lacks. It uses the higher of the leader's match index
- * and the member's applied index, because a new leader may not have heard from the member yet.
- * Returns null if neither is known, as for a member that has been down since before the election.
+ * Returns how many committed entries a silent member lacks. Returns null if the leader does not
+ * know, as for a member that has been down since before the election.
  */
-function lagOf(leader: AssignedNodeStatus | null, nodeId: number, applied: number): number | null {
-  if (leader === null) {
-    return null;
-  }
-  if (leader.nodeId === nodeId) {
-    return Math.max(0, leader.commitIndex - leader.appliedIndex);
-  }
-  const matchIndex = leader.members.find((one) => one.nodeId === nodeId)?.matchIndex ?? 0;
-  return behind(leader.commitIndex, Math.max(matchIndex, applied));
+function lagOf(leader: AssignedNodeStatus | null, nodeId: number): number | null {
+  const matchIndex = leader?.members.find((one) => one.nodeId === nodeId)?.matchIndex ?? 0;
+  return leader === null ? null : behind(leader.commitIndex, matchIndex);
 }
 
 function doingOf(resource: RaftCluster, members: readonly MemberView[]): string {

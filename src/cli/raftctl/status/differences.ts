@@ -1,4 +1,5 @@
-import type { ClusterView, MemberView } from "./cluster-view.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { MemberView } from "./member-view.ts";
 import type { ComparisonView } from "./integrity-view.ts";
 
 type Members = readonly Pick<MemberView, "pod" | "nodeId" | "role">[];

@@ -1,8 +1,9 @@
-import { assertNever } from "../../../utils/assert.ts";
 import { commandsIn } from "../../../utils/failed-command.ts";
-import type { ClusterView, MemberView } from "./cluster-view.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { MemberView } from "./member-view.ts";
 import { damageSummary, integrityOfGauges } from "./integrity-view.ts";
 import { machineOfGauges } from "./machine-view.ts";
+import { type AskedMember, type MemberReport, membersOf } from "./member-view.ts";
 import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
 
 /** What a pod has answered to the requests for its metrics and its readiness. */
@@ -29,86 +30,47 @@ export function withAnswers(
   view: ClusterView,
   answers: ReadonlyMap<string, PodAnswer>,
 ): ClusterView {
-  const leader = leaderOf(answers);
-  const isAsked = [...answers.values()].some(({ kind }) => kind !== "forbidden");
-  return {
-    ...view,
-    members: view.members.map((member) => {
-      const answer = answers.get(member.pod);
-      // The RaftCluster's status may still name a member as leader whose pod's metrics do not
-      // confirm that. Such a member is shown as an ordinary voter.
-      const isFormer = isAsked && member.role === "Leader" && member.pod !== leader?.pod;
-      const known: MemberView = isFormer ? { ...member, role: "Voter", term: null } : member;
-      if (answer === undefined) {
-        return known;
-      }
-      // A command that stops the member explains why it is silent or has no leader.
-      const blame = commandsIn(known.problem) === null ? {} : { problem: known.problem };
-      switch (answer.kind) {
-        case "gauges":
-          return { ...withGauges(known, answer, leader), ...blame };
-        case "away":
-          return { ...known, term: null, ready: false, problem: answer.problem, ...blame };
-        case "forbidden":
-          return known;
-        default:
-          return assertNever(answer);
-      }
-    }),
-  };
+  const asked = view.members.map((listed) => ({
+    listed,
+    answer: answerOf(answers.get(listed.pod), listed),
+  }));
+  return { ...view, members: membersOf(asked) };
 }
 
-interface Leader {
-  readonly pod: string;
-  readonly term: number;
-  readonly commit: number;
+function answerOf(answer: PodAnswer | undefined, listed: MemberView): AskedMember["answer"] {
+  if (answer === undefined || answer.kind === "forbidden") {
+    return { kind: "unasked" };
+  }
+  // A command that stops the member explains why it is silent or has no leader.
+  const blame = commandsIn(listed.problem) === null ? {} : { problem: listed.problem };
+  return answer.kind === "away"
+    ? { kind: "silent", problem: answer.problem, ...blame }
+    : { kind: "reported", report: { ...reportOf(answer, listed), ...blame } };
 }
 
-/**
- * Finds the leader from the pods' metrics. If several members believe that they lead, the one with
- * the highest term counts.
- */
-function leaderOf(answers: ReadonlyMap<string, PodAnswer>): Leader | null {
-  const leaders = [...answers].flatMap(([pod, answer]) =>
-    answer.kind === "gauges" && answer.gauges.get("raft_is_leader") === 1
-      ? [
-          {
-            pod,
-            term: answer.gauges.get("raft_term") ?? 0,
-            commit: answer.gauges.get("raft_commit_index") ?? 0,
-          },
-        ]
-      : [],
-  );
-  return leaders.toSorted((left, right) => right.term - left.term)[0] ?? null;
-}
-
-function withGauges(
-  member: MemberView,
+function reportOf(
   { gauges, notReadyReason }: Extract<PodAnswer, { kind: "gauges" }>,
-  leader: Leader | null,
-): MemberView {
+  listed: MemberView,
+): MemberReport {
   const applied = gauges.get("raft_applied_index") ?? null;
   const hasLeader = gauges.get("raft_has_leader") === 1;
   const spaceShortage = shortageOf(gauges);
   const integrity = integrityOfGauges(gauges);
-  const machine = machineOfGauges(gauges);
   const damage = integrity?.damage ? damageSummary(integrity.damage) : null;
   return {
-    ...member,
-    ...(integrity === null ? {} : { integrity }),
-    ...(machine === null ? {} : { machine }),
-    role: leader?.pod === member.pod ? "Leader" : member.role,
+    leads: gauges.get("raft_is_leader") === 1,
     term: gauges.get("raft_term") ?? null,
     commit: gauges.get("raft_commit_index") ?? null,
     applied,
-    lag: leader === null || applied === null ? null : Math.max(0, leader.commit - applied),
-    ready: member.ready && hasLeader && notReadyReason === undefined,
+    has: applied,
+    ready: hasLeader && notReadyReason === undefined,
     problem: hasLeader
-      ? (spaceShortage ?? damage ?? notReadyReason ?? member.problem)
+      ? (spaceShortage ?? damage ?? notReadyReason ?? listed.problem)
       : (damage ?? notReadyReason ?? "it has no leader"),
     spaceShortage,
     volume: volumeUseOf(gauges),
+    integrity,
+    machine: machineOfGauges(gauges),
   };
 }
 

@@ -1,4 +1,5 @@
-import type { ClusterView, MemberView } from "./cluster-view.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { MemberView } from "./member-view.ts";
 import { newestComparison, stillDiffers } from "./differences.ts";
 import { type ComparisonView, countOf, type IntegrityView } from "./integrity-view.ts";
 

@@ -1,6 +1,7 @@
 import { assertNever } from "../../../utils/assert.ts";
 import { behind, isHealthy } from "./cluster-view.ts";
-import type { ClusterView, MemberView } from "./cluster-view.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { MemberView } from "./member-view.ts";
 
 export interface MemberChange {
   readonly pod: string;

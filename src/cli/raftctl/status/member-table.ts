@@ -1,5 +1,5 @@
 import { isHealthy } from "./cluster-view.ts";
-import type { MemberView } from "./cluster-view.ts";
+import type { MemberView } from "./member-view.ts";
 
 export interface TableOptions {
   /** The terminal's width; null for unlimited lines. */

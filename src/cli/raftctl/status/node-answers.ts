@@ -10,7 +10,6 @@ import { CliError } from "../shell/cli-error.ts";
 import type { ClientAccess, NodeAnswer } from "./cluster-view.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { connectionProblem } from "../../../etcd-client/connection-problem.ts";
-import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { adminsOfCluster } from "../clusters/own-cluster.ts";
@@ -23,9 +22,9 @@ import {
   clientUrls,
   endpointsLine,
   findCluster,
-  isUp,
+  unattended,
 } from "../clusters/local-clusters.ts";
-import type { AdminEndpoint, LocalCluster } from "../clusters/local-clusters.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { readCommandNote } from "../../../utils/failed-command.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 
@@ -199,23 +198,6 @@ async function askedInKubernetes(context: CommandContext): Promise<Asked> {
     folder: null,
     advice: "",
   };
-}
-
-/**
- * Returns advice for a local cluster that no `raftctl local up` process supervises, or null if one
- * does.
- */
-export function unattended(
-  context: Pick<CommandContext, "invocation" | "command">,
-  cluster: LocalCluster,
-): string | null {
-  if (cluster.runBy !== null) {
-    return null;
-  }
-  const up = hintLine(context, `local up ${cluster.key.name}`);
-  return isUp(cluster)
-    ? `the members run unsupervised, so none is restarted if it fails: run ${up}`
-    : `the cluster is stopped: start it with ${up}`;
 }
 
 /** @throws CliError if there is no node to ask. */

@@ -1,4 +1,4 @@
-import type { VolumeUse } from "./cluster-view.ts";
+import type { VolumeUse } from "./member-view.ts";
 
 /**
  * The key of the NOSPACE alarm in the map of a node's parsed metrics. Unlike the other keys, it

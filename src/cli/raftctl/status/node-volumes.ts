@@ -1,4 +1,5 @@
-import type { ClusterView, VolumeUse } from "./cluster-view.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { VolumeUse } from "./member-view.ts";
 import { parseGauges, volumeUseOf } from "./node-gauges.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 

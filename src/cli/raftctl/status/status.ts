@@ -8,8 +8,8 @@ import {
   viewOfAnswers,
   viewOfResource,
   viewToJson,
-  type VolumeUse,
 } from "./cluster-view.ts";
+import type { VolumeUse } from "./member-view.ts";
 import { secondsOption, timeoutSeconds, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";

@@ -1,4 +1,5 @@
-import type { ClusterView, MemberView } from "../../../../src/cli/raftctl/status/cluster-view.ts";
+import type { ClusterView } from "../../../../src/cli/raftctl/status/cluster-view.ts";
+import type { MemberView } from "../../../../src/cli/raftctl/status/member-view.ts";
 
 /** A healthy follower, but for what is given. */
 export function member(given: Partial<MemberView> = {}): MemberView {

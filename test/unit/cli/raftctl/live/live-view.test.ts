@@ -4,7 +4,7 @@ import type { Change, WriteState } from "../../../../../src/cli/raftctl/live/liv
 import { parseGauges, volumeUseOf } from "../../../../../src/cli/raftctl/status/node-gauges.ts";
 import { openerOf } from "../../../../../src/cli/raftctl/live/open-browser.ts";
 import { writeStateOf } from "../../../../../src/cli/raftctl/live/write-state.ts";
-import type { MemberView } from "../../../../../src/cli/raftctl/status/cluster-view.ts";
+import type { MemberView } from "../../../../../src/cli/raftctl/status/member-view.ts";
 import { member, silent, view } from "../member-views.ts";
 
 const LEADER = member({ role: "Leader" });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { MemberView } from "../../../../../src/cli/raftctl/status/cluster-view.ts";
+import type { MemberView } from "../../../../../src/cli/raftctl/status/member-view.ts";
 import { MemberChanges } from "../../../../../src/cli/raftctl/status/member-changes.ts";
 import { member, silent, view } from "../member-views.ts";
 
