@@ -52,20 +52,10 @@ export class LocalRotation implements RotationHost {
     }
   }
 
-  forgetRequest(cluster: RaftCluster, signal: AbortSignal): Promise<RaftCluster> {
-    return this.setRequest(cluster, null, signal);
-  }
-
   /** @throws HostError CONFLICT if the resource has changed since it was read. */
-  async setRequest(
-    cluster: RaftCluster,
-    text: string | null,
-    signal: AbortSignal,
-  ): Promise<RaftCluster> {
-    const { [ROTATE]: _before, ...others } = cluster.metadata.annotations ?? {};
-    const resource = nextVersion(cluster, {
-      annotations: text === null ? others : { ...others, [ROTATE]: text },
-    });
+  async forgetRequest(cluster: RaftCluster, signal: AbortSignal): Promise<RaftCluster> {
+    const { [ROTATE]: _request, ...annotations } = cluster.metadata.annotations ?? {};
+    const resource = nextVersion(cluster, { annotations });
     await this.#store.change((state) => {
       if (!isDeepStrictEqual(state.resource?.metadata, cluster.metadata)) {
         throw new HostError(`${cluster.metadata.name} has changed meanwhile`, { code: "CONFLICT" });

@@ -1,10 +1,5 @@
 import { Registry } from "prom-client";
-import {
-  FINALIZER,
-  type RaftCluster,
-  RECOVER_FROM,
-  TRIAL_REQUEST,
-} from "../../../operator/crd/api-types.ts";
+import { FINALIZER, type RaftCluster } from "../../../operator/crd/api-types.ts";
 import { type ClusterKey, podOrdinal, selectorText } from "../../../operator/crd/names.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { ClusterConfigError } from "../../../operator/kube-runtime/cluster-config.ts";
@@ -28,6 +23,7 @@ import type { Clock } from "../../../utils/clock.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
+import type { ChooseRequest } from "./cluster-handle.ts";
 import { kubernetesAccess } from "./kubernetes-access.ts";
 import { loginHint } from "../shell/in-kubernetes.ts";
 
@@ -113,28 +109,20 @@ export class KubernetesClusters {
   ): Promise<readonly string[]> {
     const { name, uid } = metadata;
     const ref = { kind, namespace: this.#namespace, name };
-    for (let attempt = 1; ; attempt += 1) {
+    return await repeatOnConflict(async () => {
       const found = await this.#client.get(ref, signal);
       if (found?.metadata.uid !== uid) {
         return [];
       }
       const { finalizers = [] } = found.metadata;
       const others = finalizers.filter((finalizer) => finalizer !== FINALIZER);
-      if (others.length === finalizers.length) {
-        return others;
-      }
-      try {
+      if (others.length < finalizers.length) {
         const { resourceVersion } = found.metadata;
         const patch = { metadata: { resourceVersion, uid, finalizers: others } };
         await this.#client.mergePatch(ref, patch, signal);
-        return others;
-      } catch (error) {
-        const isOld = error instanceof HostError && error.code === "CONFLICT";
-        if (!isOld || attempt >= WRITE_ATTEMPTS_MAX) {
-          throw error;
-        }
       }
-    }
+      return others;
+    });
   }
 
   /** Returns null if there is no such RaftUser. @throws HostError if it may not be read. */
@@ -223,43 +211,22 @@ export class KubernetesClusters {
   }
 
   /**
-   * Asks the operator to recover from a loss of quorum by starting a new cluster with the data of
-   * the pod `survivor`. @throws HostError
-   */
-  async requestRecovery(
-    { metadata: { name, uid } }: RaftCluster,
-    survivor: string,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
-    const annotations = { [RECOVER_FROM]: survivor };
-    await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
-  }
-
-  /**
    * Sets an annotation to what `choose` returns for the current resource, or removes it for null.
    * Nothing is written if `choose` throws, or returns the present value.
    */
   async changeAnnotation(
     { cluster, key }: { readonly cluster: string; readonly key: string },
-    choose: (current: RaftCluster) => string | null,
+    choose: ChooseRequest,
     signal: AbortSignal,
   ): Promise<void> {
-    for (let attempt = 1; ; attempt += 1) {
+    await repeatOnConflict(async () => {
       const seen = await this.read(cluster, signal);
+      const { name, uid, resourceVersion, annotations } = seen.metadata;
       const text = choose(seen);
-      try {
-        if (text !== (seen.metadata.annotations?.[key] ?? null)) {
-          await this.annotate(seen, { [key]: text }, signal);
-        }
-        return;
-      } catch (error) {
-        const isOld = error instanceof HostError && error.code === "CONFLICT";
-        if (!isOld || attempt >= WRITE_ATTEMPTS_MAX) {
-          throw error;
-        }
+      if (text !== (annotations?.[key] ?? null)) {
+        await this.annotate({ name, uid, resourceVersion }, { [key]: text }, signal);
       }
-    }
+    });
   }
 
   /** Starts or stops the pods of the abandoned volumes. */
@@ -280,25 +247,17 @@ export class KubernetesClusters {
     return items.flatMap(({ metadata }) => podOrdinal(cluster, metadata.name) ?? []);
   }
 
-  /** Asks the operator for a trial restore, even if the status has changed. */
-  async requestTrial(
-    { metadata: { name, uid } }: RaftCluster,
-    id: string,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const annotations = { [TRIAL_REQUEST]: id };
-    const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
-    await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
-  }
-
-  /** Sets annotations, or removes them for null, if the resource is still as it was read. */
+  /**
+   * Sets annotations, or removes them for null. With a `resourceVersion`, this fails if the
+   * resource has changed since then.
+   */
   async annotate(
-    { metadata: { name, uid, resourceVersion } }: RaftCluster,
+    { name, ...preconditions }: { name: string; uid: string; resourceVersion?: string },
     annotations: Readonly<Record<string, string | null>>,
     signal: AbortSignal,
   ): Promise<void> {
     const ref = { kind: RAFT_CLUSTERS, namespace: this.#namespace, name };
-    await this.#client.mergePatch(ref, { metadata: { uid, resourceVersion, annotations } }, signal);
+    await this.#client.mergePatch(ref, { metadata: { ...preconditions, annotations } }, signal);
   }
 
   /**
@@ -318,5 +277,18 @@ export class KubernetesClusters {
       throw usage(`namespace ${namespace} has several RaftClusters (${names}): name one`);
     }
     return toRaftCluster(only);
+  }
+}
+
+async function repeatOnConflict<Result>(update: () => Promise<Result>): Promise<Result> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await update();
+    } catch (error) {
+      const isOld = error instanceof HostError && error.code === "CONFLICT";
+      if (!isOld || attempt >= WRITE_ATTEMPTS_MAX) {
+        throw error;
+      }
+    }
   }
 }

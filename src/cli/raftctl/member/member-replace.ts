@@ -1,24 +1,28 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberStatus, RaftCluster } from "../../../operator/crd/api-types.ts";
-import { replaceRequestOf, replaceRequestText } from "../../../operator/crd/replace-request.ts";
+import {
+  REPLACE_MEMBER,
+  replaceRequestOf,
+  replaceRequestText,
+} from "../../../operator/crd/replace-request.ts";
 import { conditionOf } from "../../../operator/verdicts/verdict.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import type { ClusterHandle } from "../clusters/cluster-handle.ts";
+import { findHandle } from "../clusters/find-handle.ts";
+import { follow, type Verdict } from "../clusters/follow.ts";
 import { findCluster } from "../clusters/local-clusters.ts";
 import { checkLocalRoom, dataBytesOf } from "../clusters/local-room.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { timeoutSeconds, usage, withValue } from "../shell/command-line.ts";
+import { usage, withValue } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { resultLine } from "../shell/result.ts";
 import { askNodes } from "../status/node-answers.ts";
-import { findReplacedCluster, type ReplacedCluster } from "./replaced-cluster.ts";
 import { planReplacement } from "./replacement-plan.ts";
 
 const ASK_DEADLINE_MS = 5000;
-const LOOK_EVERY_MS = 1000;
 
 interface Target {
-  readonly cluster: ReplacedCluster;
+  readonly cluster: ClusterHandle;
   readonly clusterID: string;
   readonly member: MemberStatus;
 }
@@ -34,7 +38,7 @@ export async function memberReplace(given: CommandContext): Promise<ExitCode> {
   if (command.flags.has("cancel") && command.flags.has("dry-run")) {
     throw usage("--cancel and --dry-run cannot be used together");
   }
-  const cluster = await findReplacedCluster(context);
+  const cluster = await findHandle(context);
   const resource = await cluster.read();
   const member = memberOn(resource, podName);
   const target = { cluster, clusterID: resource.status?.clusterID ?? "", member };
@@ -44,7 +48,7 @@ export async function memberReplace(given: CommandContext): Promise<ExitCode> {
   checkNoOtherRequest(context, resource, member);
   const { nodeID } = member;
   const request = { nodeID, acceptsDataLoss: command.flags.has("accept-data-loss") };
-  const answers = await askNodes(await cluster.endpoints(), {
+  const answers = await askNodes(await cluster.admins(), {
     deadlineMs: ASK_DEADLINE_MS,
     signal,
   });
@@ -77,11 +81,11 @@ export async function memberReplace(given: CommandContext): Promise<ExitCode> {
     terminal.out(resultLine(context, "nothing was changed", { ...result, replaced: false }));
     return isDryRun ? EXIT_CODE.ok : EXIT_CODE.failure;
   }
-  await cluster.changeRequest((current) => {
+  await cluster.request(REPLACE_MEMBER, (current) => {
     checkNoOtherRequest(context, current, member);
     return replaceRequestText(target.clusterID, request);
   });
-  const newNodeID = await follow(context, target);
+  const newNodeID = await untilReplaced(context, target);
   const sentence =
     newNodeID === null
       ? `${podName} is removed, and spec.replicas asks for no member in its place`
@@ -140,7 +144,7 @@ function checkNoOtherRequest(
 }
 
 function withdraw({ cluster, member }: Target): Promise<void> {
-  return cluster.changeRequest((current) => {
+  return cluster.request(REPLACE_MEMBER, (current) => {
     if (replaceRequestOf(current)?.nodeID !== member.nodeID) {
       throw new CliError(`no replacement of ${member.podName} is requested`, EXIT_CODE.failure);
     }
@@ -161,14 +165,10 @@ async function cancel(context: CommandContext, target: Target): Promise<ExitCode
  * null if the cluster needs none. A request that the operator refuses or never takes up is
  * withdrawn, so that it cannot take effect days later.
  */
-async function follow(context: CommandContext, target: Target): Promise<string | null> {
-  const { command, terminal, clock, signal } = context;
+async function untilReplaced(context: CommandContext, target: Target): Promise<string | null> {
   const { nodeID, ordinal, podName } = target.member;
-  const untilMs = clock.now() + timeoutSeconds(command) * 1000;
-  let shown = "";
   let hasBegun = false;
-  for (;;) {
-    const resource = await target.cluster.read();
+  const judge = async (resource: RaftCluster): Promise<Verdict<string | null>> => {
     const { clusterID, members = [], operation } = resource.status ?? {};
     const isMember = members.some((member) => member.nodeID === nodeID);
     if (clusterID !== target.clusterID) {
@@ -180,7 +180,7 @@ async function follow(context: CommandContext, target: Target): Promise<string |
     const successor = members.find((member) => member.ordinal === ordinal);
     const isComplete = operation === undefined && members.length >= resource.spec.replicas;
     if (!isMember && isComplete && successor?.ready !== false) {
-      return successor?.nodeID ?? null;
+      return { kind: "done", result: successor?.nodeID ?? null };
     }
     hasBegun ||= !isMember || operation?.nodeID === nodeID;
     const blocked = conditionOf(resource, "ScaleBlocked");
@@ -193,21 +193,18 @@ async function follow(context: CommandContext, target: Target): Promise<string |
     }
     const ready = conditionOf(resource, "Ready");
     const progress = ready?.status === "False" ? ready.message : "waiting for the operator";
-    if (progress !== shown) {
-      terminal.note(progress);
-      shown = progress;
-    }
-    if (clock.now() >= untilMs) {
+    const late = async (): Promise<CliError> => {
       if (!hasBegun) {
         await withdraw(target);
       }
-      throw new CliError(
+      return new CliError(
         hasBegun
           ? `${podName} is not replaced yet, and the operator continues: see status`
           : `the operator has not begun, so the request is withdrawn: ${progress}`,
         EXIT_CODE.unavailable,
       );
-    }
-    await sleep(LOOK_EVERY_MS, undefined, { signal });
-  }
+    };
+    return { kind: "waiting", progress, late };
+  };
+  return await follow(context, { cluster: target.cluster, judge });
 }

@@ -1,12 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { AssignedNodeStatus } from "../../../operator/facts/admin-client.ts";
 import { type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
 import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
-import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { formatRecoverFrom } from "../../../operator/crd/recovery-request.ts";
 import { isAbandoned } from "../../../operator/facts/abandoned-clusters.ts";
-import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
 import { majorityOf } from "../../../operator/members/membership-view.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -14,8 +11,9 @@ import type { NodeAnswer } from "../status/cluster-view.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { adminEndpoints, findCluster } from "../clusters/local-clusters.ts";
+import type { ClusterHandle } from "../clusters/cluster-handle.ts";
+import { findHandle } from "../clusters/find-handle.ts";
+import { follow, type Verdict } from "../clusters/follow.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { askNodes } from "../status/node-answers.ts";
 import { table } from "../shell/terminal.ts";
@@ -30,18 +28,6 @@ import {
 } from "./recovery-notes.ts";
 
 const ASK_DEADLINE_MS = 5000;
-const LOOK_EVERY_MS = 1000;
-
-/**
- * Access to a cluster that has lost its quorum, whether it is local or in Kubernetes: its
- * RaftCluster resource and its nodes.
- */
-interface FailedCluster {
-  readonly endpoints: readonly AdminEndpoint[];
-  read(): Promise<RaftCluster>;
-  backups(): Promise<readonly RaftBackup[]>;
-  request(survivor: string): Promise<void>;
-}
 
 interface Survivor {
   readonly podName: string;
@@ -55,11 +41,11 @@ interface Survivor {
  */
 export async function recover(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock, signal } = context;
-  const untilMs = clock.now() + timeoutSeconds(command) * 1000;
-  const cluster = isInKubernetes(context)
-    ? await inKubernetes(context)
-    : await onThisMachine(context);
-  const answers = await askNodes(cluster.endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
+  timeoutSeconds(command);
+  const sinceMs = clock.now();
+  const cluster = await findHandle(context);
+  const endpoints = await cluster.admins();
+  const answers = await askNodes(endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
   const before = await cluster.read();
   const survivors = survivorsIn(answers, before);
   const isJson = command.flags.has("json");
@@ -95,12 +81,15 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
     return EXIT_CODE.failure;
   }
   const { podName, node } = chosen;
-  await cluster.request(formatRecoverFrom({ podName, storeId: node.storeId, keepsRevision }));
-  const clusterID = await showProgress(context, { cluster, before, untilMs });
+  await cluster.request(
+    RECOVER_FROM,
+    formatRecoverFrom({ podName, storeId: node.storeId, keepsRevision }),
+  );
+  const clusterID = await follow(context, { cluster, sinceMs, judge: (now) => judge(now, before) });
   const revisionRaised =
-    outlook.kind === "raised" && (await confirmRaise(context, cluster, chosen));
+    outlook.kind === "raised" && (await confirmRaise(context, endpoints, chosen));
   if (outlook.kind === "none") {
-    await confirmIndexRaise(context, cluster, chosen);
+    await confirmIndexRaise(context, endpoints, chosen);
   }
   const sentence = `${name} is available again, as cluster ${clusterID}`;
   terminal.out(
@@ -111,7 +100,7 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
 
 async function warnOfNewerBackup(
   { terminal }: CommandContext,
-  cluster: FailedCluster,
+  cluster: ClusterHandle,
   { before, survivor }: { readonly before: RaftCluster; readonly survivor: Survivor | undefined },
 ): Promise<void> {
   if (survivor === undefined) {
@@ -154,7 +143,7 @@ function outlookOf({ podName, node }: Survivor): RevisionOutlook {
  */
 async function confirmRaise(
   { terminal, signal }: CommandContext,
-  { endpoints }: FailedCluster,
+  endpoints: readonly AdminEndpoint[],
   { podName, node }: Survivor,
 ): Promise<boolean> {
   const own = endpoints.filter(({ name }) => name === podName);
@@ -182,7 +171,7 @@ async function confirmRaise(
 /** Warns unless the log of a recovered custom state machine has really skipped ahead. */
 async function confirmIndexRaise(
   { terminal, signal }: CommandContext,
-  { endpoints }: FailedCluster,
+  endpoints: readonly AdminEndpoint[],
   { podName, node }: Survivor,
 ): Promise<void> {
   const own = endpoints.filter(({ name }) => name === podName);
@@ -198,50 +187,6 @@ async function confirmIndexRaise(
 function survivorToJson({ podName, node }: Survivor): object {
   const { revision = 0, lastIndex = 0, lastTerm = 0 } = node;
   return { podName, revision, lastIndex, lastTerm };
-}
-
-async function inKubernetes(context: CommandContext): Promise<FailedCluster> {
-  // The Kubernetes client is imported lazily, because it takes half a second to load.
-  const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
-  const nodes = await KubernetesNodes.find(context);
-  const { clusters, resource } = nodes;
-  return {
-    endpoints: await nodes.admins(),
-    read: () => clusters.read(resource.metadata.name, context.signal),
-    backups: async () => (await clusters.backups(context.signal)).map(toRaftBackup),
-    request: (survivor) => clusters.requestRecovery(resource, survivor, context.signal),
-  };
-}
-
-async function onThisMachine(context: CommandContext): Promise<FailedCluster> {
-  const { signal } = context;
-  const cluster = await findCluster(context);
-  if (cluster.runBy === null) {
-    throw new CliError(
-      `local cluster ${cluster.key.name} is not running: start it first`,
-      EXIT_CODE.unavailable,
-    );
-  }
-  const store = new LocalStore({ folder: cluster.folder });
-  return {
-    endpoints: await adminEndpoints(cluster),
-    read: async () => (await store.read()).resource ?? cluster.resource,
-    backups: () => Promise.resolve([]),
-    request: async (survivor) => {
-      await store.change(
-        (state) => ({
-          ...state,
-          resource: state.resource && withRequest(state.resource, survivor),
-        }),
-        signal,
-      );
-    },
-  };
-}
-
-function withRequest(resource: RaftCluster, survivor: string): RaftCluster {
-  const annotations = { ...resource.metadata.annotations, [RECOVER_FROM]: survivor };
-  return nextVersion(resource, { annotations });
 }
 
 /**
@@ -370,42 +315,28 @@ function whatIsLost(chosen: Survivor, survivors: readonly Survivor[]): string {
     : `${best.podName} has newer entries than ${chosen.podName}, which would be lost: --from ${best.podName} keeps them`;
 }
 
-/** Prints the progress until the new cluster is available, and returns its id. */
-async function showProgress(
-  { terminal, clock, signal }: CommandContext,
-  {
-    cluster,
-    before,
-    untilMs,
-  }: { readonly cluster: FailedCluster; readonly before: RaftCluster; readonly untilMs: number },
-): Promise<string> {
-  let shown = "";
-  for (;;) {
-    const { status, metadata } = await cluster.read();
-    const isNew = status?.clusterID !== before.status?.clusterID;
-    const condition = status?.conditions?.find(({ type }) => type === "Available");
-    const isPending =
-      status?.recovery !== undefined || metadata.annotations?.[RECOVER_FROM] !== undefined;
-    if (isNew && !isPending && condition?.status === "True") {
-      return status?.clusterID ?? "";
-    }
-    if (!isNew && !isPending) {
-      throw new CliError(
-        "the operator refused the request: the events of the RaftCluster say why",
-        EXIT_CODE.failure,
-      );
-    }
-    const progress = isNew ? (condition?.message ?? "") : "waiting for the operator";
-    if (progress !== shown) {
-      terminal.note(progress);
-      shown = progress;
-    }
-    if (clock.now() >= untilMs) {
-      throw new CliError(
+/** The recovery is done when the new cluster is available. Its result is that cluster's id. */
+function judge({ status, metadata }: RaftCluster, before: RaftCluster): Verdict<string> {
+  const isNew = status?.clusterID !== before.status?.clusterID;
+  const condition = status?.conditions?.find(({ type }) => type === "Available");
+  const isPending =
+    status?.recovery !== undefined || metadata.annotations?.[RECOVER_FROM] !== undefined;
+  if (isNew && !isPending && condition?.status === "True") {
+    return { kind: "done", result: status?.clusterID ?? "" };
+  }
+  if (!isNew && !isPending) {
+    throw new CliError(
+      "the operator refused the request: the events of the RaftCluster say why",
+      EXIT_CODE.failure,
+    );
+  }
+  return {
+    kind: "waiting",
+    progress: isNew ? (condition?.message ?? "") : "waiting for the operator",
+    late: () =>
+      new CliError(
         "the cluster is not available yet, and the operator continues: see status",
         EXIT_CODE.unavailable,
-      );
-    }
-    await sleep(LOOK_EVERY_MS, undefined, { signal });
-  }
+      ),
+  };
 }

@@ -1,64 +1,32 @@
 import { raisedRevision } from "../../../model/raised-revision.ts";
-import type { RaftCluster } from "../../../operator/crd/api-types.ts";
-import { RESTORE, restoreRequestOf } from "../../../operator/crd/restore.ts";
+import { restoreRequestOf } from "../../../operator/crd/restore.ts";
 import { recordedRevision } from "../../../operator/facts/passed-revision.ts";
 import { highestNumberOf, presentAccess } from "../../../operator/facts/restore-host.ts";
 import { StagedRestore } from "../../../operator/local-host/local-restores.ts";
-import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
 import { keyPrefixOf, userNameOf } from "../../../operator/users/raft-user.ts";
 import { laterSnapshot } from "../../../snapshot-files/later-snapshot.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { adminEndpoints, findCluster, type LocalCluster } from "../clusters/local-clusters.ts";
+import { adminEndpoints, findCluster } from "../clusters/local-clusters.ts";
 import { checkLocalRoom } from "../clusters/local-room.ts";
-import { CliError } from "../shell/cli-error.ts";
 import { usage, withValue } from "../shell/command-line.ts";
-import { type CommandContext, hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { restoreInPlace } from "../snapshot/in-place-volume.ts";
 import { readState } from "../snapshot/snapshot-source.ts";
 import { askNodes } from "../status/node-answers.ts";
-import type { ChosenBackup, RestoredCluster } from "./restored-cluster.ts";
 
 const ASK_DEADLINE_MS = 5000;
 
-export async function localRestore(context: CommandContext): Promise<RestoredCluster> {
-  const { folder, key } = await findCluster(context);
-  const named = { ...context, command: withValue(context.command, "cluster", key.name) };
-  const running = async (): Promise<LocalCluster> => {
-    const cluster = await findCluster(named);
-    if (cluster.runBy === null) {
-      throw new CliError(
-        `local cluster ${key.name} is not running: start it with ${hintLine(context, `local up ${key.name}`)}, which also continues a confirmed restore`,
-        EXIT_CODE.unavailable,
-      );
-    }
-    return cluster;
-  };
-  return {
-    isLocal: true,
-    read: async () => (await running()).resource,
-    choose: async (_resource, requestId) => await stage(context, await running(), requestId),
-    endpoints: async () => await adminEndpoints(await running()),
-    changeRequest: async (choose, signal) => {
-      const change = (resource: RaftCluster): RaftCluster => {
-        const { [RESTORE]: before = null, ...others } = resource.metadata.annotations ?? {};
-        const text = choose(resource);
-        const annotations = text === null ? others : { ...others, [RESTORE]: text };
-        return text === before ? resource : nextVersion(resource, { annotations });
-      };
-      await new LocalStore({ folder }).change(
-        (state) => ({ ...state, resource: state.resource && change(state.resource) }),
-        signal,
-      );
-    },
-  };
-}
-
-/** Writes the backup to a new volume in the cluster's folder, as a Job does in Kubernetes. */
-async function stage(
+/**
+ * Writes the backup to a new volume in the cluster's folder, as a Job does in Kubernetes. Returns
+ * the function that removes it, for a restore that the operator has not taken over.
+ */
+export async function stageBackup(
   context: CommandContext,
-  cluster: LocalCluster,
-  requestId: string,
-): Promise<ChosenBackup> {
+  { name, requestId }: { readonly name: string; readonly requestId: string },
+): Promise<() => Promise<void>> {
+  const cluster = await findCluster({
+    ...context,
+    command: withValue(context.command, "cluster", name),
+  });
   const { command, terminal, signal } = context;
   const path = command.values.get("from");
   if (path === undefined) {
@@ -102,5 +70,5 @@ async function stage(
     await staged.remove();
     throw error;
   }
-  return { discard: () => staged.remove() };
+  return () => staged.remove();
 }

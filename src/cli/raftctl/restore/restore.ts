@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import {
   isSuspended,
   type RaftCluster,
@@ -9,10 +8,14 @@ import { CLOSED_TEXTS, closedAs } from "../../../operator/crd/closed-cluster.ts"
 import {
   activeRestore,
   isIrreversible,
+  RESTORE,
   type RestoreRequest,
   restoreRequestOf,
 } from "../../../operator/crd/restore.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import type { ClusterHandle } from "../clusters/cluster-handle.ts";
+import { findHandle } from "../clusters/find-handle.ts";
+import { follow, type Verdict } from "../clusters/follow.ts";
 import { clusterIdOf } from "../member/members-cluster.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
@@ -22,6 +25,8 @@ import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { resultLine } from "../shell/result.ts";
 import { askNodes } from "../status/node-answers.ts";
+import { findBackup } from "./kubernetes-restore.ts";
+import { stageBackup } from "./local-restore.ts";
 import {
   checkConfirmable,
   NotBegun,
@@ -32,9 +37,7 @@ import {
   withoutRequest,
 } from "./own-request.ts";
 import { backupText, newPodNames, planLines } from "./restore-plan.ts";
-import type { RestoredCluster } from "./restored-cluster.ts";
 
-const LOOK_EVERY_MS = 500;
 /** How long the operator may take to notice a request, which includes a change of its leader. */
 const NOTICE_MAX_MS = 90_000;
 const WITHDRAW_MAX_MS = 10_000;
@@ -48,9 +51,12 @@ const CHOOSING_OPTIONS = [
   "users-from-backup",
 ] as const;
 
+/** These options say how raftctl reads a backup, which it does not do in Kubernetes. */
+const LOCAL_OPTIONS = ["encryption-key", "s3-endpoint", "s3-virtual-host"] as const;
+
 interface Run {
   readonly context: CommandContext;
-  readonly target: RestoredCluster;
+  readonly target: ClusterHandle;
   readonly request: RestoreRequest;
 }
 
@@ -66,10 +72,7 @@ interface Seen {
 export async function restoreCluster(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   checkOptions(context);
-  // The Kubernetes client is imported lazily, because it takes half a second to load.
-  const target = isInKubernetes(context)
-    ? await (await import("./kubernetes-restore.ts")).kubernetesRestore(context)
-    : await (await import("./local-restore.ts")).localRestore(context);
+  const target = await findHandle(context, { afterStart: "continues a confirmed restore" });
   const cluster = await target.read();
   const active = activeRestore(cluster);
   const last = cluster.status?.restore;
@@ -101,7 +104,9 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
   }
   const clusterID = await checkRestorable(cluster, { target, signal: context.signal });
   const id = randomBytes(8).toString("hex");
-  const { from, discard } = await target.choose(cluster, id);
+  const { name } = cluster.metadata;
+  const from = target.isLocal ? undefined : await findBackup(command, { target, cluster });
+  const discard = target.isLocal ? await stageBackup(context, { name, requestId: id }) : undefined;
   const keepRevision = command.flags.has("keep-revision");
   const request = {
     id,
@@ -114,7 +119,7 @@ export async function restoreCluster(context: CommandContext): Promise<ExitCode>
   const run = { context, target, request };
   terminal.note(`testing ${backupOf(run)} on a new volume; nothing is changed until you confirm`);
   try {
-    await target.changeRequest((current) => withNewRequest(current, request), context.signal);
+    await target.request(RESTORE, (current) => withNewRequest(current, request));
     return await carryOut(run);
   } catch (error) {
     const isUnwanted = error instanceof NotBegun || context.signal.aborted;
@@ -138,11 +143,15 @@ async function withdraw(
 ): Promise<boolean> {
   let isGone = false;
   if (!isOnlyLooking(context)) {
-    await target.changeRequest((current) => {
-      const text = withoutRequest(current, { id, keepsConfirmed });
-      isGone = text === null || restoreRequestOf(current)?.id !== id;
-      return text;
-    }, signal);
+    await target.request(
+      RESTORE,
+      (current) => {
+        const text = withoutRequest(current, { id, keepsConfirmed });
+        isGone = text === null || restoreRequestOf(current)?.id !== id;
+        return text;
+      },
+      signal,
+    );
   }
   return isGone;
 }
@@ -163,12 +172,18 @@ function checkOptions(context: CommandContext): void {
   if (!asksNothing && !terminal.inputIsTerminal) {
     throw usage("this cannot be undone: see the plan with --dry-run, and confirm it with --yes");
   }
+  const local = LOCAL_OPTIONS.find((name) => values.has(name) || flags.has(name));
+  if (local !== undefined && isInKubernetes(context)) {
+    throw usage(
+      `--${local} is for a local cluster: in Kubernetes, a Job reads the backup with the settings and Secrets of its RaftBackup or of spec.backup`,
+    );
+  }
 }
 
 /** Returns the id of the cluster to replace. The operator makes these checks again. */
 async function checkRestorable(
   cluster: RaftCluster,
-  { target, signal }: { readonly target: RestoredCluster; readonly signal: AbortSignal },
+  { target, signal }: { readonly target: ClusterHandle; readonly signal: AbortSignal },
 ): Promise<string> {
   const { metadata, spec, status } = cluster;
   const closed = closedAs(cluster);
@@ -179,7 +194,7 @@ async function checkRestorable(
     closed !== null &&
       `it is ${CLOSED_TEXTS[closed]}, so restore the cluster that serves the clients instead`,
   ].find((reason) => reason !== false);
-  const endpoints = why === undefined && !status?.clusterID ? await target.endpoints() : [];
+  const endpoints = why === undefined && !status?.clusterID ? await target.admins() : [];
   const answers = await askNodes(endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
   const clusterID = clusterIdOf(cluster, answers);
   if (why !== undefined || clusterID === undefined) {
@@ -206,7 +221,7 @@ async function carryOut(run: Run): Promise<ExitCode> {
   const { context, target } = run;
   const { command, terminal } = context;
   try {
-    const seen = await follow(run, isPrepared);
+    const seen = await until(run, isPrepared);
     if (seen.restore.phase !== "Complete") {
       const lines = planLines(seen.cluster, seen.restore, { ...target, backup: backupOf(run) });
       for (const line of lines) {
@@ -216,9 +231,9 @@ async function carryOut(run: Run): Promise<ExitCode> {
       if (confirmed === null) {
         return await decline(run, seen);
       }
-      await target.changeRequest((current) => withConfirmation(current, confirmed), context.signal);
+      await target.request(RESTORE, (current) => withConfirmation(current, confirmed));
     }
-    const end = await follow(run, isServing);
+    const end = await until(run, isServing);
     await withdraw(run, { keepsConfirmed: false });
     for (const note of closingNotes(run, { seen, end })) {
       terminal.note(note);
@@ -301,7 +316,7 @@ async function cancel(run: Run): Promise<ExitCode> {
     );
   const isPast = ({ restore }: Seen): boolean =>
     isIrreversible(restore) || restore.phase === "Complete";
-  const before = await follow(run, () => true);
+  const before = await until(run, () => true);
   if (isPast(before)) {
     throw tooLate(before.cluster);
   }
@@ -312,7 +327,7 @@ async function cancel(run: Run): Promise<ExitCode> {
     context.terminal.out(resultLine(context, sentence, resultOf(run, before)));
     return EXIT_CODE.ok;
   }
-  const end = await follow(run, (seen) => isPast(seen) || activeRestore(seen.cluster) === null);
+  const end = await until(run, (seen) => isPast(seen) || activeRestore(seen.cluster) === null);
   if (isPast(end)) {
     throw tooLate(end.cluster);
   }
@@ -339,50 +354,46 @@ async function interrupted(run: Run): Promise<CliError> {
  *
  * @throws CliError if the restore ends in another way, or takes too long.
  */
-async function follow(run: Run, isThere: (seen: Seen) => boolean): Promise<Seen> {
+async function until(run: Run, isThere: (seen: Seen) => boolean): Promise<Seen> {
   const { context, target, request } = run;
-  const { command, terminal, clock, signal } = context;
-  const startMs = clock.now();
-  let shown: string | null = null;
-  for (; ; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
-    const cluster = await target.read();
+  const sinceMs = context.clock.now();
+  const giveUp = async (message: string, code: ExitCode): Promise<CliError> => {
+    await withdraw(run, { keepsConfirmed: false });
+    return new NotBegun(message, code);
+  };
+  const unnoticed = (): Promise<CliError> =>
+    giveUp(
+      "nothing was changed: the operator has not begun the restore; check that it runs, and that it and its CRDs are as new as this program",
+      EXIT_CODE.unavailable,
+    );
+  const judge = async (cluster: RaftCluster): Promise<Verdict<Seen>> => {
     const { restore } = cluster.status ?? {};
-    const waitedMs = clock.now() - startMs;
-    const isLate = waitedMs >= timeoutSeconds(command) * 1000;
-    const isOwnRequest = restoreRequestOf(cluster)?.id === request.id;
-    const giveUp = async (message: string, code: ExitCode): Promise<CliError> => {
-      await withdraw(run, { keepsConfirmed: false });
-      return new NotBegun(message, code);
-    };
     if (restore?.id !== request.id) {
-      if (!isOwnRequest) {
+      if (restoreRequestOf(cluster)?.id !== request.id) {
         throw new NotBegun(TAKEN_AWAY, EXIT_CODE.failure);
       }
-      if (isLate || waitedMs >= NOTICE_MAX_MS) {
-        throw await giveUp(
-          "nothing was changed: the operator has not begun the restore; check that it runs, and that it and its CRDs are as new as this program",
-          EXIT_CODE.unavailable,
-        );
+      if (context.clock.now() - sinceMs >= NOTICE_MAX_MS) {
+        throw await unnoticed();
       }
-      continue;
+      return { kind: "waiting", progress: null, late: unnoticed };
     }
     if (isThere({ cluster, restore })) {
-      return { cluster, restore };
+      return { kind: "done", result: { cluster, restore } };
     }
     if (restore.phase === "Failed" || restore.phase === "Cancelled") {
       throw await giveUp(restore.message, EXIT_CODE.failure);
     }
-    if (restore.message !== shown && restore.phase !== "Complete") {
-      shown = restore.message;
-      terminal.note(shown);
-    }
-    if (isLate) {
-      throw new CliError(
-        `the restore has not ended yet (${restore.message}): follow it with ${again(context, cluster, "--continue")}`,
-        EXIT_CODE.unavailable,
-      );
-    }
-  }
+    return {
+      kind: "waiting",
+      progress: restore.phase === "Complete" ? null : restore.message,
+      late: () =>
+        new CliError(
+          `the restore has not ended yet (${restore.message}): follow it with ${again(context, cluster, "--continue")}`,
+          EXIT_CODE.unavailable,
+        ),
+    };
+  };
+  return await follow(context, { cluster: target, sinceMs, judge });
 }
 
 function backupOf({ context, request }: Run): string {

@@ -1,25 +1,23 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Credential, RaftCluster, RotationStatus } from "../../../operator/crd/api-types.ts";
-import { HostError } from "../../../operator/crd/host-error.ts";
 import {
   activeRotation,
   CREDENTIALS,
+  ROTATE,
   ROTATION_STEPS,
   waitsForOwner,
   whyNotRotatable,
 } from "../../../operator/crd/rotation.ts";
 import { credentialsRotatedVerdict } from "../../../operator/verdicts/credentials-rotated.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import type { ClusterHandle } from "../clusters/cluster-handle.ts";
+import { findHandle } from "../clusters/find-handle.ts";
+import { follow, type Verdict } from "../clusters/follow.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import { type CommandContext, givenOptions, hintLine } from "../shell/context.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { nextRequest, openRequest, type Wish, wishOf } from "./next-request.ts";
-import { findRotatedCluster, type RotatedCluster } from "./rotated-cluster.ts";
-
-const LOOK_EVERY_MS = 500;
-const WRITE_ATTEMPTS_MAX = 10;
 
 const BEFORE_REVOKING: Readonly<Record<Credential, string>> = {
   "admin-token":
@@ -50,8 +48,9 @@ const AFTER_A_LEAK: Readonly<Record<Credential, string>> = {
 export async function rotate(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const wish = wishOf(command);
-  const untilMs = context.clock.now() + timeoutSeconds(command) * 1000;
-  const cluster = await findRotatedCluster(context);
+  timeoutSeconds(command);
+  const sinceMs = context.clock.now();
+  const cluster = await findHandle(context, { afterStart: "resumes an unfinished rotation" });
   const before = await cluster.read();
   const planned = nextRequest(before, wish);
   if (wish.names.includes("all")) {
@@ -72,7 +71,13 @@ export async function rotate(context: CommandContext): Promise<ExitCode> {
     }
   }
   const id = await submit(cluster, wish);
-  const after = id === null ? before : await follow(context, cluster, { id, untilMs, before });
+  // The status asks for --continue until the operator has seen the answer, which is not progress.
+  const answered = waitsForOwner(before) ? activeRotation(before) : null;
+  const shown = answered === null ? "" : stepLine(answered);
+  const after =
+    id === null
+      ? before
+      : await follow(context, { cluster, sinceMs, shown, judge: (now) => judge(context, now, id) });
   const rotation = after.status?.rotation ?? null;
   const lines = command.flags.has("json")
     ? [JSON.stringify({ cluster: before.metadata.name, rotation })]
@@ -87,66 +92,39 @@ export async function rotate(context: CommandContext): Promise<ExitCode> {
 }
 
 /** Writes the request if there is one. Returns the id of the rotation to follow, or null. */
-async function submit(cluster: RotatedCluster, wish: Wish): Promise<string | null> {
-  for (let attempt = 1; ; attempt += 1) {
-    const seen = await cluster.read();
+async function submit(cluster: ClusterHandle, wish: Wish): Promise<string | null> {
+  let id: string | null = null;
+  await cluster.request(ROTATE, (seen) => {
     const request = nextRequest(seen, wish);
-    if (request === null) {
-      return (openRequest(seen) ?? seen.status?.rotation)?.id ?? null;
-    }
-    try {
-      await cluster.request(seen, request);
-      return request.id;
-    } catch (error) {
-      if (
-        !(error instanceof HostError && error.code === "CONFLICT") ||
-        attempt === WRITE_ATTEMPTS_MAX
-      ) {
-        throw error;
-      }
-    }
-  }
+    id = (request ?? openRequest(seen) ?? seen.status?.rotation)?.id ?? null;
+    return request === null
+      ? (seen.metadata.annotations?.[ROTATE] ?? null)
+      : JSON.stringify(request);
+  });
+  return id;
 }
 
-/** Prints the progress until the rotation has ended or needs its owner. Returns that state. */
-async function follow(
-  context: CommandContext,
-  cluster: RotatedCluster,
-  {
-    id,
-    untilMs,
-    before,
-  }: { readonly id: string; readonly untilMs: number; readonly before: RaftCluster },
-): Promise<RaftCluster> {
-  const { terminal, clock, signal } = context;
-  // The status asks for --continue until the operator has seen the answer, which is not progress.
-  const answered = waitsForOwner(before) ? activeRotation(before) : null;
-  let shown = answered === null ? "" : stepLine(answered);
-  for (;;) {
-    const resource = await cluster.read();
-    const rotation = resource.status?.rotation?.id === id ? resource.status.rotation : null;
-    if (rotation !== null && (activeRotation(resource) === null || waitsForOwner(resource))) {
-      return resource;
-    }
-    if (openRequest(resource)?.id !== id) {
-      throw new CliError(
-        "the request was refused or replaced: the events of the RaftCluster say why",
-        EXIT_CODE.failure,
-      );
-    }
-    const progress = rotation === null ? "waiting for the operator to begin" : stepLine(rotation);
-    if (progress !== shown) {
-      terminal.note(progress);
-      shown = progress;
-    }
-    if (clock.now() >= untilMs) {
-      throw new CliError(
+/** The command is done when the rotation has ended or needs its owner. */
+function judge(context: CommandContext, resource: RaftCluster, id: string): Verdict<RaftCluster> {
+  const rotation = resource.status?.rotation?.id === id ? resource.status.rotation : null;
+  if (rotation !== null && (activeRotation(resource) === null || waitsForOwner(resource))) {
+    return { kind: "done", result: resource };
+  }
+  if (openRequest(resource)?.id !== id) {
+    throw new CliError(
+      "the request was refused or replaced: the events of the RaftCluster say why",
+      EXIT_CODE.failure,
+    );
+  }
+  return {
+    kind: "waiting",
+    progress: rotation === null ? "waiting for the operator to begin" : stepLine(rotation),
+    late: () =>
+      new CliError(
         `the rotation has not finished yet, and continues without this command: follow it with ${againLine(context, resource)}`,
         EXIT_CODE.unavailable,
-      );
-    }
-    await sleep(LOOK_EVERY_MS, undefined, { signal });
-  }
+      ),
+  };
 }
 
 function stepLine({ phase, message }: RotationStatus): string {
