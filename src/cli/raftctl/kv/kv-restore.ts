@@ -9,11 +9,16 @@ import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { resultLine } from "../shell/result.ts";
-import { GROUP_BYTES, RestoreWrites } from "../tenant/restore-writes.ts";
-import { recordPages } from "../tenant/tenant-client.ts";
-import { type PlannedChange, withDifference } from "../tenant/tenant-difference.ts";
+import { GROUP_BYTES, RestoreWrites } from "../../../key-restore/restore-writes.ts";
+import { recordPages } from "../../../key-restore/tenant-client.ts";
+import { type PlannedChange, withDifference } from "../../../key-restore/tenant-difference.ts";
 import { field, kvClient } from "./kv.ts";
-import { type Action, type Omission, PrefixPlan, revisionOf } from "./prefix-plan.ts";
+import {
+  type Action,
+  type Omission,
+  PrefixPlan,
+  revisionOf,
+} from "../../../key-restore/prefix-plan.ts";
 import { type PrefixSource, withPrefixSource } from "./prefix-source.ts";
 
 const REMARKS: Readonly<Partial<Record<Action | Omission, string>>> = {

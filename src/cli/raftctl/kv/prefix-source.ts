@@ -12,7 +12,7 @@ import { integerOption } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { readState } from "../snapshot/snapshot-source.ts";
-import { recordPages } from "../tenant/tenant-client.ts";
+import { recordPages } from "../../../key-restore/tenant-client.ts";
 import { callersKeyspace } from "./callers-keyspace.ts";
 import { kvClient } from "./kv.ts";
 

@@ -12,13 +12,13 @@ import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { readState } from "../snapshot/snapshot-source.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
-import { cancelRestore } from "./cancel-restore.ts";
-import { copyAndOpen } from "./closed-copy.ts";
-import { RestoreWrites } from "./restore-writes.ts";
-import { TenantCapacity } from "./tenant-capacity.ts";
-import { TenantClient } from "./tenant-client.ts";
-import { type Difference, withDifference } from "./tenant-difference.ts";
-import { TenantGate } from "./tenant-gate.ts";
+import { cancelRestore } from "../../../key-restore/cancel-restore.ts";
+import { copyAndOpen } from "../../../key-restore/closed-copy.ts";
+import { RestoreWrites } from "../../../key-restore/restore-writes.ts";
+import { TenantCapacity } from "../../../key-restore/tenant-capacity.ts";
+import { TenantClient } from "../../../key-restore/tenant-client.ts";
+import { type Difference, withDifference } from "../../../key-restore/tenant-difference.ts";
+import { TenantGate } from "../../../key-restore/tenant-gate.ts";
 
 /**
  * Runs `raftctl tenant restore`, which makes one tenant's keys equal to those of a backup by

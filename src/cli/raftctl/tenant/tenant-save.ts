@@ -5,7 +5,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { SnapshotOutput } from "../snapshot/snapshot-output.ts";
 import { asCliError, describeSnapshot } from "../snapshot/snapshot-status.ts";
-import { TenantClient } from "./tenant-client.ts";
+import { TenantClient } from "../../../key-restore/tenant-client.ts";
 
 /**
  * Runs `raftctl tenant save`. The file is an ordinary snapshot, so it can also be restored as a

@@ -1,19 +1,19 @@
-import { SPACES } from "../../../gen/methods.ts";
-import { toKeyspaceFacts } from "../../../api/keyspaces/keyspace-messages.ts";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
+import { SPACES } from "../gen/methods.ts";
+import { toKeyspaceFacts } from "../api/keyspaces/keyspace-messages.ts";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import { isBeingRestored, RESTORE_PLAN } from "../model/restore-gate.ts";
 import {
   type CopyContents,
   NO_CONTENTS,
   type KeyspaceCommand,
   type KeyspaceFacts,
   WHOLE_KEYSPACE,
-} from "../../../model/keyspaces.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { applyToKeyspace } from "../../../etcd-client/keyspace-port.ts";
-import { CliError } from "../shell/cli-error.ts";
+} from "../model/keyspaces.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
+import { applyToKeyspace } from "../etcd-client/keyspace-port.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";
-import { unless } from "../../../etcd-client/call-failure.ts";
+import { unless } from "../etcd-client/call-failure.ts";
 
 /**
  * Closes a tenant for a restore, copies into it, and opens it. Each request names the step that

@@ -1,15 +1,11 @@
 import { Buffer } from "node:buffer";
-import type { mvccpb } from "../../../gen/proto.js";
-import {
-  pagesOf,
-  SortedRows,
-  type SortedRowsOptions,
-} from "../../../snapshot-files/sorted-rows.ts";
-import type { TenantKey, TenantKeys } from "../../../snapshot-files/tenant-keys.ts";
-import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
-import { putStoredBytes } from "../../../snapshot-files/put-sizes.ts";
-import type { Int64 } from "../../../utils/bytes.ts";
-import { LARGE_VALUE_BYTES } from "../../../model/key-value.ts";
+import type { mvccpb } from "../gen/proto.js";
+import { pagesOf, SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
+import type { TenantKey, TenantKeys } from "../snapshot-files/tenant-keys.ts";
+import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
+import { putStoredBytes } from "../snapshot-files/put-sizes.ts";
+import type { Int64 } from "../utils/bytes.ts";
+import { LARGE_VALUE_BYTES } from "../model/key-value.ts";
 
 export type TenantChange =
   | ({ readonly kind: "put" } & TenantKey)

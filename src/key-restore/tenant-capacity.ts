@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
 import { setTimeout as sleep } from "node:timers/promises";
-import { EtcdError, isUnavailable } from "../../../etcd-client/etcd-error.ts";
-import { putBytesThatFit, putCommandBytes } from "../../../snapshot-files/put-sizes.ts";
-import type { TenantKey } from "../../../snapshot-files/tenant-keys.ts";
-import { escapeControls } from "../../../utils/printable.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
-import type { CommandContext } from "../shell/context.ts";
+import { EtcdError, isUnavailable } from "../etcd-client/etcd-error.ts";
+import { putBytesThatFit, putCommandBytes } from "../snapshot-files/put-sizes.ts";
+import type { TenantKey } from "../snapshot-files/tenant-keys.ts";
+import { escapeControls } from "../utils/printable.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import type { CommandContext } from "../cli/raftctl/shell/context.ts";
 import type { MemberCapacity, TenantClient } from "./tenant-client.ts";
 import type { Difference } from "./tenant-difference.ts";
 

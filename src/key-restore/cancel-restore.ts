@@ -1,10 +1,10 @@
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
-import { tenantSnapshot } from "../../../snapshot-files/tenant-snapshot.ts";
-import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
-import type { CommandContext } from "../shell/context.ts";
-import { progressNotes } from "../shell/progress-notes.ts";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import { withTenantKeys } from "../snapshot-files/tenant-keys.ts";
+import { tenantSnapshot } from "../snapshot-files/tenant-snapshot.ts";
+import { EXIT_CODE, type ExitCode } from "../cli/exit-codes.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import type { CommandContext } from "../cli/raftctl/shell/context.ts";
+import { progressNotes } from "../cli/raftctl/shell/progress-notes.ts";
 import { copyAndOpen } from "./closed-copy.ts";
 import { LeaseJournal } from "./lease-journal.ts";
 import { RestoreWrites } from "./restore-writes.ts";
@@ -12,7 +12,7 @@ import { TenantCapacity } from "./tenant-capacity.ts";
 import type { TenantClient } from "./tenant-client.ts";
 import { withDifference } from "./tenant-difference.ts";
 import { TenantGate } from "./tenant-gate.ts";
-import { unless } from "../../../etcd-client/call-failure.ts";
+import { unless } from "../etcd-client/call-failure.ts";
 
 interface Cancellation {
   /** A connection to each member. The first one is for writes. */

@@ -1,6 +1,6 @@
-import { type Int64, toInt64 } from "../../../utils/bytes.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
+import { type Int64, toInt64 } from "../utils/bytes.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
 
 /** The time to live of each lease in seconds. In a list of changes, 0 stands for no lease. */
 export type LeaseTimes = ReadonlyMap<Int64, number>;

@@ -1,13 +1,13 @@
-import { toKeyspaceFacts } from "../../../api/keyspaces/keyspace-messages.ts";
-import { unless } from "../../../etcd-client/call-failure.ts";
-import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
-import { SPACES } from "../../../gen/methods.ts";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { mirrorPlanOf } from "../../../mirror/plans.ts";
-import { INCOMPLETE_COPY, isCompleteCopy, type KeyspaceFacts } from "../../../model/keyspaces.ts";
-import { pause } from "../../../utils/pause.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
+import { toKeyspaceFacts } from "../api/keyspaces/keyspace-messages.ts";
+import { unless } from "../etcd-client/call-failure.ts";
+import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
+import { SPACES } from "../gen/methods.ts";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import { mirrorPlanOf } from "../mirror/plans.ts";
+import { INCOMPLETE_COPY, isCompleteCopy, type KeyspaceFacts } from "../model/keyspaces.ts";
+import { pause } from "../utils/pause.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
 
 /** A mirror that follows its source is only between the entries of one revision for a moment. */
 const PAUSES_MS = [0, 100, 300, 1000, 2000];

@@ -1,5 +1,5 @@
-import { bytesOf, entriesOf, groupsOf } from "../../../mirror/entries.ts";
-import type { CopiedChange } from "../../../model/keyspaces.ts";
+import { bytesOf, entriesOf, groupsOf } from "../mirror/entries.ts";
+import type { CopiedChange } from "../model/keyspaces.ts";
 import { LeaseJournal, type LeaseTimes } from "./lease-journal.ts";
 import type { RestoreWrites } from "./restore-writes.ts";
 import type { TenantCapacity } from "./tenant-capacity.ts";

@@ -1,9 +1,6 @@
 import { describe, expect, it } from "vitest";
-import {
-  LeaseJournal,
-  type LeaseTimes,
-} from "../../../../../src/cli/raftctl/tenant/lease-journal.ts";
-import type { Int64 } from "../../../../../src/utils/bytes.ts";
+import { LeaseJournal, type LeaseTimes } from "../../../src/key-restore/lease-journal.ts";
+import type { Int64 } from "../../../src/utils/bytes.ts";
 
 const LARGE = 2n ** 62n;
 

@@ -1,27 +1,27 @@
-import { TENANT_HEADER } from "../../../api/auth/named-tenant.ts";
+import { TENANT_HEADER } from "../api/auth/named-tenant.ts";
 import {
   parseRestoreFacts,
   RESTORE_FACTS_TRAILER,
   type RestoreFacts,
-} from "../../../api/tenants/restore-facts.ts";
-import { EtcdError } from "../../../etcd-client/etcd-error.ts";
-import { KV, LEASE, MAINTENANCE } from "../../../gen/methods.ts";
-import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import type { ClientMethod } from "../../../grpc/unary-client.ts";
-import { CLOSED_KEYSPACE_HEADER } from "../../../model/keyspaces.ts";
-import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
-import type { Int64 } from "../../../utils/bytes.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { readFromAnyMember } from "../../../etcd-client/any-member.ts";
-import { failedCall, unless } from "../../../etcd-client/call-failure.ts";
-import { notesOf, worded } from "../connect/failure-texts.ts";
-import { CliError } from "../shell/cli-error.ts";
-import { clientTarget } from "../connect/client-target.ts";
-import { usage } from "../shell/command-line.ts";
-import type { CommandContext } from "../shell/context.ts";
-import { KvClient } from "../../../etcd-client/kv-client.ts";
-import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
+} from "../api/tenants/restore-facts.ts";
+import { EtcdError } from "../etcd-client/etcd-error.ts";
+import { KV, LEASE, MAINTENANCE } from "../gen/methods.ts";
+import { type etcdserverpb as pb, mvccpb } from "../gen/proto.js";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import type { ClientMethod } from "../grpc/unary-client.ts";
+import { CLOSED_KEYSPACE_HEADER } from "../model/keyspaces.ts";
+import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
+import type { Int64 } from "../utils/bytes.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
+import { readFromAnyMember } from "../etcd-client/any-member.ts";
+import { failedCall, unless } from "../etcd-client/call-failure.ts";
+import { notesOf, worded } from "../cli/raftctl/connect/failure-texts.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import { clientTarget } from "../cli/raftctl/connect/client-target.ts";
+import { usage } from "../cli/raftctl/shell/command-line.ts";
+import type { CommandContext } from "../cli/raftctl/shell/context.ts";
+import { KvClient } from "../etcd-client/kv-client.ts";
+import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
 import { copiedRevision } from "./standby-tenant.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 

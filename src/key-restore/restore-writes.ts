@@ -1,11 +1,11 @@
-import { MIB } from "../../../utils/byte-units.ts";
-import { errorText } from "../../../utils/thrown.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { worded } from "../connect/failure-texts.ts";
-import { CliError } from "../shell/cli-error.ts";
-import type { CommandContext } from "../shell/context.ts";
-import { progressNotes } from "../shell/progress-notes.ts";
-import { asCliError } from "../snapshot/snapshot-status.ts";
+import { MIB } from "../utils/byte-units.ts";
+import { errorText } from "../utils/thrown.ts";
+import { EXIT_CODE } from "../cli/exit-codes.ts";
+import { worded } from "../cli/raftctl/connect/failure-texts.ts";
+import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import type { CommandContext } from "../cli/raftctl/shell/context.ts";
+import { progressNotes } from "../cli/raftctl/shell/progress-notes.ts";
+import { asCliError } from "../cli/raftctl/snapshot/snapshot-status.ts";
 import type { TenantCapacity } from "./tenant-capacity.ts";
 import {
   type Difference,

@@ -1,12 +1,12 @@
-import { failedCall } from "../../../etcd-client/call-failure.ts";
-import { prefixRange } from "../../../etcd-client/kv-client.ts";
-import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
-import { KV, LEASE } from "../../../gen/methods.ts";
-import { etcdserverpb as pb } from "../../../gen/proto.js";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import type { Int64 } from "../../../utils/bytes.ts";
-import { GROUP_BYTES } from "../tenant/restore-writes.ts";
-import type { PlannedChange, TenantChange } from "../tenant/tenant-difference.ts";
+import { failedCall } from "../etcd-client/call-failure.ts";
+import { prefixRange } from "../etcd-client/kv-client.ts";
+import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
+import { KV, LEASE } from "../gen/methods.ts";
+import { etcdserverpb as pb } from "../gen/proto.js";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
+import type { Int64 } from "../utils/bytes.ts";
+import { GROUP_BYTES } from "./restore-writes.ts";
+import type { PlannedChange, TenantChange } from "./tenant-difference.ts";
 
 /**
  * What `kv restore` does about a key that differs from the backup. It must `skip` a key whose lease
