@@ -1,76 +1,58 @@
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { withTenantKeys } from "../snapshot-files/tenant-keys.ts";
 import { tenantSnapshot } from "../snapshot-files/tenant-snapshot.ts";
-import { EXIT_CODE, type ExitCode } from "../cli/exit-codes.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
-import type { CommandContext } from "../cli/raftctl/shell/context.ts";
-import { progressNotes } from "../cli/raftctl/shell/progress-notes.ts";
 import { copyAndOpen } from "./closed-copy.ts";
 import { LeaseJournal } from "./lease-journal.ts";
-import { RestoreWrites } from "./restore-writes.ts";
+import type { RestoreRun } from "./restore-run.ts";
+import type { RestoreWrites } from "./restore-writes.ts";
 import { TenantCapacity } from "./tenant-capacity.ts";
 import type { TenantClient } from "./tenant-client.ts";
 import { withDifference } from "./tenant-difference.ts";
 import { TenantGate } from "./tenant-gate.ts";
 import { unless } from "../etcd-client/call-failure.ts";
+import { KeyRestoreError } from "./restore-error.ts";
 
-interface Cancellation {
-  /** A connection to each member. The first one is for writes. */
-  readonly members: readonly [TenantClient, ...TenantClient[]];
-  /** The folder for temporary files. */
-  readonly parent: string;
+/**
+ * Returns the gate of a tenant that an interrupted restore has left closed.
+ *
+ * @throws KeyRestoreError if there is no such restore.
+ */
+export async function findInterrupted(tenant: TenantClient): Promise<TenantGate> {
+  const gate = await TenantGate.find(tenant);
+  if (gate?.mayBeClosed !== true) {
+    throw new KeyRestoreError(
+      `no restore has ${tenant.name} closed, so there is nothing to cancel`,
+      "inapplicable",
+    );
+  }
+  return gate;
 }
 
 /**
- * Runs `raftctl tenant restore --cancel`, which gives a tenant the keys and leases that it had when
- * an interrupted restore closed it, and opens it.
+ * Gives a tenant the keys and leases that it had when an interrupted restore closed it, and opens
+ * it. Returns the revision at which it is open again.
  *
- * @throws CliError
+ * @throws KeyRestoreError, EtcdError
  */
 export async function cancelRestore(
-  context: CommandContext,
-  parts: Cancellation,
-): Promise<ExitCode> {
-  const [tenant] = parts.members;
-  const gate = await TenantGate.find(tenant);
-  if (gate?.mayBeClosed !== true) {
-    throw new CliError(
-      `no restore has ${tenant.name} closed, so there is nothing to cancel`,
-      EXIT_CODE.failure,
-    );
-  }
-  const writes = new RestoreWrites(context, tenant.prefix);
-  const fromRevision = gate.found.gate.closedAt;
-  const revision = await writes.explaining(() => putBack(context, { ...parts, gate, writes }), {
-    parent: parts.parent,
-    state: () =>
-      writes.hasBegun
-        ? `${tenant.name} may still be closed: ${writes.summary}. Run this command again`
-        : "no key was changed",
-  });
-  context.terminal.out(
-    context.command.flags.has("json")
-      ? JSON.stringify({ cancelled: true, fromRevision, revision, ...writes.done })
-      : `the restore is cancelled: ${tenant.name} is open, with its keys of revision ${fromRevision}`,
-  );
-  return EXIT_CODE.ok;
-}
-
-async function putBack(
-  context: CommandContext,
-  parts: Cancellation & { readonly gate: TenantGate; readonly writes: RestoreWrites },
+  run: RestoreRun,
+  parts: {
+    /** A connection to each member. The first one is for writes. */
+    readonly members: readonly [TenantClient, ...TenantClient[]];
+    readonly gate: TenantGate;
+    readonly writes: RestoreWrites;
+  },
 ): Promise<number> {
-  const { members, parent, gate, writes } = parts;
+  const { members, gate, writes } = parts;
   const [tenant] = members;
-  const { signal } = context;
+  const { parent, signal } = run;
   const revision = gate.found.gate.closedAt;
-  const impossible = (why: string): CliError =>
-    new CliError(
+  const impossible = (why: string): KeyRestoreError =>
+    new KeyRestoreError(
       `the restore cannot be cancelled, because ${why}. ${tenant.name} stays closed until you restore this or another backup`,
-      EXIT_CODE.configuration,
+      "refused",
     );
-  const note = progressNotes(context);
-  const progress = (keys: number): void => note(`read ${keys} keys`);
+  const progress = (keys: number): void => run.progress({ kind: "read", keys });
   const present = await tenant.state(progress);
   const leases = LeaseJournal.of(gate.found.progress.note, present.leases).original(present.leases);
   if (leases === null) {
@@ -87,7 +69,7 @@ async function putBack(
   // All earlier keys are saved to disk first, so that a compaction cannot stop the writes halfway.
   const request = { snapshot: { ...earlier, stageTo }, parent, signal };
   return await withTenantKeys({ ...request, names: [], isRequired: false }, async (saved) => {
-    const capacity = await TenantCapacity.ask(context, members);
+    const capacity = await TenantCapacity.ask(signal, members);
     // The tenant's limit is not checked, because it gets back only what it had.
     return await withDifference(
       {

@@ -21,7 +21,7 @@ interface ClosedCopy {
  * Writes the difference into a closed tenant and opens it. `LeaseJournal` explains the order of the
  * steps. Returns the revision at which the tenant is open again.
  *
- * @throws CliError
+ * @throws KeyRestoreError
  */
 export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
   const { gate, difference, capacity, writes, revision } = copy;
@@ -41,7 +41,8 @@ export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
   await copyLeases(new Map(missing.map((id) => [id, provisionalTtl])), journal);
   await writes.send(difference, { capacity, bytesMax }, async (changes) => {
     const copied = changes.map(toCopiedChange);
-    // A change that leaves no room for the note is not refused, but sent in two entries.
+    // Each entry carries the journal's note too. A change that is so large that the note would not
+    // fit beside it must still be restored, so the room is never smaller than the largest change.
     const room = Math.max(bytesMax - note.length, ...copied.map(bytesOf));
     for (const contents of entriesOf(copied, room)) {
       await gate.copy(contents, note);

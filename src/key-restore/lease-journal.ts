@@ -1,6 +1,5 @@
 import { type Int64, toInt64 } from "../utils/bytes.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import { KeyRestoreError } from "./restore-error.ts";
 
 /** The time to live of each lease in seconds. In a list of changes, 0 stands for no lease. */
 export type LeaseTimes = ReadonlyMap<Int64, number>;
@@ -27,7 +26,9 @@ export class LeaseJournal {
     this.#earlier = earlier;
   }
 
-  /** Continues the journal in `note`, or begins one if the note is empty. @throws CliError */
+  /**
+   * Continues the journal in `note`, or begins one if the note is empty. @throws KeyRestoreError
+   */
   static of(note: string, present: LeaseTimes): LeaseJournal {
     if (note === "") {
       const used = new Set(present.values());
@@ -39,9 +40,9 @@ export class LeaseJournal {
     }
     const [, provisional, list] = NOTE.exec(note) ?? [];
     if (provisional === undefined) {
-      throw new CliError(
+      throw new KeyRestoreError(
         "this restore was begun by another release: continue with the program that began it",
-        EXIT_CODE.configuration,
+        "refused",
       );
     }
     const earlier = Array.from(

@@ -1,11 +1,5 @@
 import { MIB } from "../utils/byte-units.ts";
-import { errorText } from "../utils/thrown.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
-import { worded } from "../cli/raftctl/connect/failure-texts.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
-import type { CommandContext } from "../cli/raftctl/shell/context.ts";
-import { progressNotes } from "../cli/raftctl/shell/progress-notes.ts";
-import { asCliError } from "../cli/raftctl/snapshot/snapshot-status.ts";
+import type { RestoreRun } from "./restore-run.ts";
 import type { TenantCapacity } from "./tenant-capacity.ts";
 import {
   type Difference,
@@ -35,12 +29,12 @@ export class RestoreWrites {
    * may be too low, because the last, unconfirmed request may have taken effect too.
    */
   readonly done: { written: number; deleted: number } = { written: 0, deleted: 0 };
-  readonly #context: CommandContext;
+  readonly #progress: RestoreRun["progress"];
   readonly #prefix: string;
   #planned = 0;
 
-  constructor(context: CommandContext, prefix: string) {
-    this.#context = context;
+  constructor({ progress }: Pick<RestoreRun, "progress">, prefix: string) {
+    this.#progress = progress;
     this.#prefix = prefix;
   }
 
@@ -63,7 +57,6 @@ export class RestoreWrites {
     write: (changes: readonly TenantChange[]) => Promise<void>,
   ): Promise<void> {
     const { done } = this;
-    const progress = progressNotes(this.#context);
     const sizeOf = (change: TenantChange): number => storedBytesOf(this.#prefix, change);
     const bytesMax = Math.min(GROUP_BYTES, options.bytesMax);
     this.#planned += difference.puts + difference.deletions;
@@ -74,28 +67,11 @@ export class RestoreWrites {
       for (const { kind } of changes) {
         done[kind === "put" ? "written" : "deleted"] += 1;
       }
-      progress(`made ${done.written + done.deleted} of ${this.#planned} changes`);
-    }
-  }
-
-  /** Runs `work`. @throws CliError that ends with the `state` in which the tenant is left. */
-  async explaining<Result>(
-    work: () => Promise<Result>,
-    { parent, state }: { readonly parent: string; readonly state: () => string },
-  ): Promise<Result> {
-    try {
-      return await work();
-    } catch (error) {
-      const isStopped = this.#context.signal.aborted;
-      const failure = isStopped ? worded(error) : asCliError(error, parent);
-      if (!(failure instanceof CliError || isStopped)) {
-        throw error;
-      }
-      throw new CliError(
-        `${failure instanceof CliError ? errorText(failure) : "stopped"}\n${state()}`,
-        failure instanceof CliError ? failure.exitCode : EXIT_CODE.interrupted,
-        { cause: error },
-      );
+      this.#progress({
+        kind: "written",
+        done: done.written + done.deleted,
+        planned: this.#planned,
+      });
     }
   }
 }

@@ -6,8 +6,7 @@ import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { mirrorPlanOf } from "../mirror/plans.ts";
 import { INCOMPLETE_COPY, isCompleteCopy, type KeyspaceFacts } from "../model/keyspaces.ts";
 import { pause } from "../utils/pause.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
+import { KeyRestoreError } from "./restore-error.ts";
 
 /** A mirror that follows its source is only between the entries of one revision for a moment. */
 const PAUSES_MS = [0, 100, 300, 1000, 2000];
@@ -16,7 +15,7 @@ const PAUSES_MS = [0, 100, 300, 1000, 2000];
  * Returns a revision at which a mirror's copy of a tenant is complete. Returns null if the tenant
  * is closed for another reason, or if the caller is not root.
  *
- * @throws CliError while the mirror is copying all keys; EtcdError.
+ * @throws KeyRestoreError while the mirror is copying all keys; EtcdError.
  */
 export async function copiedRevision(
   member: PinnedConnection,
@@ -44,5 +43,5 @@ export async function copiedRevision(
       return copy.revision;
     }
   }
-  throw new CliError(INCOMPLETE_COPY, EXIT_CODE.temporary);
+  throw new KeyRestoreError(INCOMPLETE_COPY, "busy");
 }

@@ -4,11 +4,9 @@ import { EtcdError, isUnavailable } from "../etcd-client/etcd-error.ts";
 import { putBytesThatFit, putCommandBytes } from "../snapshot-files/put-sizes.ts";
 import type { TenantKey } from "../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../utils/printable.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
-import type { CommandContext } from "../cli/raftctl/shell/context.ts";
 import type { MemberCapacity, TenantClient } from "./tenant-client.ts";
 import type { Difference } from "./tenant-difference.ts";
+import { KeyRestoreError } from "./restore-error.ts";
 
 /**
  * How many seconds a tenant's restore waits for a nearly full volume to free the space of old logs
@@ -30,7 +28,7 @@ const SPACE_ADVICE =
  * Checks that the members have room for a tenant's restore, both before and while it is written.
  */
 export class TenantCapacity {
-  readonly #context: CommandContext;
+  readonly #signal: AbortSignal;
   readonly #members: readonly TenantClient[];
   readonly #tenant: TenantClient;
   readonly #facts: readonly MemberCapacity[];
@@ -39,11 +37,11 @@ export class TenantCapacity {
   #uncheckedBytes = 0;
 
   private constructor(
-    context: CommandContext,
+    signal: AbortSignal,
     members: readonly [TenantClient, ...TenantClient[]],
     facts: readonly [MemberCapacity, ...MemberCapacity[]],
   ) {
-    this.#context = context;
+    this.#signal = signal;
     this.#members = members;
     this.#facts = facts;
     [this.#tenant] = members;
@@ -52,15 +50,15 @@ export class TenantCapacity {
 
   /**
    * Asks all members for their limits and free space. The first member is the one that receives the
-   * writes. @throws CliError
+   * writes. @throws KeyRestoreError
    */
   static async ask(
-    context: CommandContext,
+    signal: AbortSignal,
     members: readonly [TenantClient, ...TenantClient[]],
   ): Promise<TenantCapacity> {
     const [first, ...others] = members;
     const facts = await Promise.all([first.capacity(), ...others.map((one) => one.capacity())]);
-    return new TenantCapacity(context, members, facts);
+    return new TenantCapacity(signal, members, facts);
   }
 
   get watches(): number {
@@ -76,7 +74,7 @@ export class TenantCapacity {
     return this.#facts.every(({ isOlderRelease, isOwnLogin }) => !isOlderRelease && !isOwnLogin);
   }
 
-  /** @throws CliError if the members would refuse a put of this key for its size. */
+  /** @throws KeyRestoreError if the members would refuse a put of this key for its size. */
   checkPut({ key, value, lease }: TenantKey): void {
     const { prefix } = this.#tenant;
     const { commandBytesMax } = this.own;
@@ -97,8 +95,8 @@ export class TenantCapacity {
   }
 
   /**
-   * @throws CliError if the restore's writes would exceed the tenant's storage limit, or fill a
-   * member's volume.
+   * @throws KeyRestoreError if the restore's writes would exceed the tenant's storage limit, or
+   * fill a member's volume.
    */
   check({ savedBytes, addedBytes, volumeBytes }: Difference): void {
     const { name } = this.#tenant;
@@ -128,7 +126,7 @@ export class TenantCapacity {
    * tenants write too, so the restore must stop before a volume is so full that their writes are
    * refused.
    *
-   * @throws CliError
+   * @throws KeyRestoreError
    */
   async reserve(bytes: number): Promise<void> {
     for (let waited = 0; this.#uncheckedBytes < bytes; waited += 1) {
@@ -143,7 +141,7 @@ export class TenantCapacity {
             `the restore stopped, because the volume of ${tightest.endpoint} is nearly full. ${SPACE_ADVICE}`,
           );
         }
-        await sleep(1000, undefined, { signal: this.#context.signal });
+        await sleep(1000, undefined, { signal: this.#signal });
       }
     }
     this.#uncheckedBytes -= bytes;
@@ -179,8 +177,8 @@ function tightestOf(facts: readonly (MemberCapacity | null)[]): {
   return tightest;
 }
 
-function refusal(message: string): CliError {
-  return new CliError(message, EXIT_CODE.configuration);
+function refusal(message: string): KeyRestoreError {
+  return new KeyRestoreError(message, "refused");
 }
 
 function size(bytes: number): string {

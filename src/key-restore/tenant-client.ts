@@ -12,18 +12,13 @@ import type { ClientMethod } from "../grpc/unary-client.ts";
 import { CLOSED_KEYSPACE_HEADER } from "../model/keyspaces.ts";
 import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../utils/bytes.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
 import { readFromAnyMember } from "../etcd-client/any-member.ts";
 import { failedCall, unless } from "../etcd-client/call-failure.ts";
-import { notesOf, worded } from "../cli/raftctl/connect/failure-texts.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
-import { clientTarget } from "../cli/raftctl/connect/client-target.ts";
-import { usage } from "../cli/raftctl/shell/command-line.ts";
-import type { CommandContext } from "../cli/raftctl/shell/context.ts";
-import { KvClient } from "../etcd-client/kv-client.ts";
+import { KvClient, type KvClientOptions } from "../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
 import { copiedRevision } from "./standby-tenant.ts";
 import type { TenantChange } from "./tenant-difference.ts";
+import { KeyRestoreError } from "./restore-error.ts";
 
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /**
@@ -75,25 +70,29 @@ export class TenantClient implements Disposable {
 
   /**
    * Connects to a member and acts as a tenant. `name` is the tenant's user name or its key prefix.
-   * @throws CliError, EtcdError
+   * @throws KeyRestoreError, EtcdError
    */
-  static async open(context: CommandContext, name: string): Promise<TenantClient> {
-    requireTenantName(name);
-    return await TenantClient.#connect(new KvClient((await clientTarget(context)).options), name);
+  static async open(options: KvClientOptions, name: string): Promise<TenantClient> {
+    return await TenantClient.#connect(new KvClient(options), name);
   }
 
   /**
    * Runs `use` with a connection to each member that answers. The first one is for writes.
    *
-   * @throws CliError, EtcdError, and the errors of `use`.
+   * @throws KeyRestoreError, EtcdError, and the errors of `use`.
    */
   static async withAllMembers<Result>(
-    context: CommandContext,
+    {
+      options,
+      leftOut,
+    }: {
+      readonly options: KvClientOptions;
+      /** Is told of each further member that cannot be asked. */
+      readonly leftOut: (endpoint: string, error: EtcdError | KeyRestoreError) => void;
+    },
     name: string,
     use: (members: readonly [TenantClient, ...TenantClient[]]) => Promise<Result>,
   ): Promise<Result> {
-    requireTenantName(name);
-    const { options } = await clientTarget(context);
     using first = await TenantClient.#connect(new KvClient(options), name);
     const others: TenantClient[] = [];
     try {
@@ -105,14 +104,11 @@ export class TenantClient implements Disposable {
         });
         try {
           others.push(await TenantClient.#connect(client, name));
-        } catch (thrown) {
-          const error = worded(thrown);
-          if (!(error instanceof CliError)) {
+        } catch (error) {
+          if (!(error instanceof EtcdError || error instanceof KeyRestoreError)) {
             throw error;
           }
-          context.terminal.note(
-            `the free space and the clients of ${endpoint} are not checked: ${error.message}`,
-          );
+          leftOut(endpoint, error);
         }
       }
       return await use([first, ...others]);
@@ -142,17 +138,15 @@ export class TenantClient implements Disposable {
   /**
    * Runs `read` as the tenant on one member. If that member fails, `read` starts over on another.
    *
-   * @throws CliError, EtcdError, and the errors of `read`.
+   * @throws KeyRestoreError, EtcdError, and the errors of `read`.
    */
   static async readAnywhere<Result>(
-    context: CommandContext,
+    from: Pick<Parameters<typeof readFromAnyMember>[0], "options" | "startingOver">,
     name: string,
     read: (tenant: TenantClient) => Promise<Result>,
   ): Promise<Result> {
-    requireTenantName(name);
     return await readFromAnyMember({
-      options: (await clientTarget(context)).options,
-      startingOver: notesOf(context).startingOver,
+      ...from,
       prepare: async (member, limit) => {
         try {
           return await TenantClient.#on(member, name, limit);
@@ -161,7 +155,7 @@ export class TenantClient implements Disposable {
             throw error;
           }
           member.metadata.remove(TENANT_HEADER);
-          const revision = await copiedRevision(member, name, context.signal);
+          const revision = await copiedRevision(member, name, from.options.signal);
           if (revision === null) {
             throw error;
           }
@@ -191,9 +185,9 @@ export class TenantClient implements Disposable {
     if (typeof prefix !== "string") {
       // The server has ignored the gRPC header that confines calls to one tenant, so it would
       // return everybody's keys.
-      throw new CliError(
+      throw new KeyRestoreError(
         `${member.endpoint} has no tenants: it is an etcd, or runs an older release`,
-        EXIT_CODE.failure,
+        "inapplicable",
       );
     }
     return new TenantClient(member, { name, prefix });
@@ -388,14 +382,6 @@ export async function* recordPages(
 
 export function closedTenant(tenant: string, options?: ErrorOptions): EtcdError {
   return new EtcdError({ kind: "closedTenant", tenant }, options);
-}
-
-function requireTenantName(name: string): void {
-  if (!/^[!-~]{1,512}$/.test(name)) {
-    throw usage(
-      `TENANT must be the status.userName or status.keyPrefix of a RaftUser, found ${JSON.stringify(name)}`,
-    );
-  }
 }
 
 async function inGroups<Item>(

@@ -9,11 +9,10 @@ import {
   type KeyspaceFacts,
   WHOLE_KEYSPACE,
 } from "../model/keyspaces.ts";
-import { EXIT_CODE } from "../cli/exit-codes.ts";
 import { applyToKeyspace } from "../etcd-client/keyspace-port.ts";
-import { CliError } from "../cli/raftctl/shell/cli-error.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";
 import { unless } from "../etcd-client/call-failure.ts";
+import { KeyRestoreError } from "./restore-error.ts";
 
 /**
  * Closes a tenant for a restore, copies into it, and opens it. Each request names the step that
@@ -37,7 +36,7 @@ export class TenantGate {
    * Returns null if the tenant cannot be closed, because a member runs an older release or the
    * caller is not the cluster's owner.
    *
-   * @throws CliError or EtcdError if a mirror has closed the tenant or its cluster.
+   * @throws KeyRestoreError or EtcdError if a mirror has closed the tenant or its cluster.
    */
   static async find(tenant: TenantClient): Promise<TenantGate | null> {
     const describe = async (keyspace: string): Promise<KeyspaceFacts> =>
@@ -59,7 +58,7 @@ export class TenantGate {
         state === "fenced"
           ? "restore it in the cluster to which it has moved"
           : "restore it at the mirror's source, or promote the mirror first";
-      throw new CliError(`a mirror has closed ${tenant.name}: ${advice}`, EXIT_CODE.configuration);
+      throw new KeyRestoreError(`a mirror has closed ${tenant.name}: ${advice}`, "refused");
     }
     return new TenantGate(tenant, found);
   }
@@ -100,9 +99,9 @@ export class TenantGate {
     const call = this.#tenant.callAsOwner.bind(this.#tenant);
     const revision = await applyToKeyspace({ call }, command);
     if (revision === null) {
-      throw new CliError(
+      throw new KeyRestoreError(
         `another command has changed ${this.#tenant.name} meanwhile: wait until it has ended`,
-        EXIT_CODE.temporary,
+        "busy",
       );
     }
     return revision;

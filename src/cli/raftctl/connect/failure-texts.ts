@@ -7,6 +7,7 @@ import {
   type FailedCall,
   isUnavailable,
 } from "../../../etcd-client/etcd-error.ts";
+import { KeyRestoreError, type RestoreFailure } from "../../../key-restore/restore-error.ts";
 import { closedText } from "../../../model/keyspaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -28,8 +29,17 @@ const OWN_OPTIONS: CredentialAdvice = {
   login: "with --login",
 };
 
-/** Gives an EtcdError its sentence and its exit code. Returns other errors unchanged. */
+const RESTORE_CODES: Readonly<Record<RestoreFailure, ExitCode>> = {
+  refused: EXIT_CODE.configuration,
+  busy: EXIT_CODE.temporary,
+  inapplicable: EXIT_CODE.failure,
+};
+
+/** Turns an EtcdError or a KeyRestoreError into a CliError. Returns other errors unchanged. */
 export function worded(error: unknown): unknown {
+  if (error instanceof KeyRestoreError) {
+    return new CliError(error.message, RESTORE_CODES[error.kind], { cause: error });
+  }
   return error instanceof EtcdError
     ? new CliError(failureText(error.failure), exitCodeOf(error.failure), { cause: error })
     : error;

@@ -1,24 +1,17 @@
-import { tmpdir } from "node:os";
-import { prefixRange } from "../../../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
+import { type Action, type Omission, revisionOf } from "../../../key-restore/prefix-plan.ts";
+import { type PrefixRestore, withPrefixRestore } from "../../../key-restore/prefix-restore.ts";
+import type { RestoreRun } from "../../../key-restore/restore-run.ts";
+import { RestoreWrites } from "../../../key-restore/restore-writes.ts";
 import { bytesOnOneLine, quotedBytes } from "../../../utils/printable-bytes.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { progressNotes } from "../shell/progress-notes.ts";
 import { resultLine } from "../shell/result.ts";
-import { GROUP_BYTES, RestoreWrites } from "../../../key-restore/restore-writes.ts";
-import { recordPages } from "../../../key-restore/tenant-client.ts";
-import { type PlannedChange, withDifference } from "../../../key-restore/tenant-difference.ts";
+import { explaining, restoreRunOf } from "../tenant/restore-reports.ts";
 import { field, kvClient } from "./kv.ts";
-import {
-  type Action,
-  type Omission,
-  PrefixPlan,
-  revisionOf,
-} from "../../../key-restore/prefix-plan.ts";
 import { type PrefixSource, withPrefixSource } from "./prefix-source.ts";
 
 const REMARKS: Readonly<Partial<Record<Action | Omission, string>>> = {
@@ -26,8 +19,6 @@ const REMARKS: Readonly<Partial<Record<Action | Omission, string>>> = {
   skip: "its lease has ended",
   conflict: "a client has written it during the restore",
 };
-
-type Counts = Record<Action | Omission, number>;
 
 /**
  * Runs `raftctl kv restore`, which brings back the keys under one prefix from a backup or from the
@@ -46,23 +37,21 @@ export async function kvRestore(context: CommandContext): Promise<ExitCode> {
     throw usage("kv restore needs the FILE of a backup, or only --to-revision to use the history");
   }
   const prefix = Buffer.from(text);
-  const parent = command.values.get("data-dir") ?? tmpdir();
-  const writes = new RestoreWrites(context, "");
+  const run = restoreRunOf(context);
+  const writes = new RestoreWrites(run, "");
   const state = (): string =>
     writes.hasBegun
       ? `${writes.summary}. Run this command again, which writes only what is still missing`
       : "no key was changed";
   // A wrong address or login is reported before the backup is read, which can take long.
   await withMember(context, (member) => revisionOf(member, prefix));
-  return await writes.explaining(
-    () =>
-      withPrefixSource(context, { prefix, path, parent }, (source) =>
-        withMember(context, (member) =>
-          new PrefixRestore(context, { prefix, parent, source, member, writes }).run(),
-        ),
+  const work = (): Promise<ExitCode> =>
+    withPrefixSource(context, { prefix, path, run }, (source) =>
+      withMember(context, (member) =>
+        new RestoreDialogue(context, { prefix, run, source, member, writes }).run(),
       ),
-    { parent, state },
-  );
+    );
+  return await explaining(run, { work, state });
 }
 
 async function withMember<T>(
@@ -75,22 +64,16 @@ async function withMember<T>(
 
 interface RestoreParts {
   readonly prefix: Uint8Array;
-  readonly parent: string;
+  readonly run: RestoreRun;
   readonly source: PrefixSource;
   readonly member: PinnedConnection;
   readonly writes: RestoreWrites;
 }
 
-interface Comparison {
-  readonly plan: PrefixPlan;
-  readonly revision: number;
-  readonly changes: () => AsyncIterable<PlannedChange>;
-}
-
-class PrefixRestore {
+/** What the user is told and asked during a restore. */
+class RestoreDialogue {
   readonly #context: CommandContext;
   readonly #parts: RestoreParts;
-  readonly #counts: Counts = { add: 0, change: 0, delete: 0, keep: 0, skip: 0, conflict: 0 };
 
   constructor(context: CommandContext, parts: RestoreParts) {
     this.#context = context;
@@ -98,8 +81,8 @@ class PrefixRestore {
   }
 
   async run(): Promise<ExitCode> {
-    const { command, terminal, signal } = this.#context;
-    const { prefix, parent, source, member } = this.#parts;
+    const { command, terminal } = this.#context;
+    const { prefix, run, source, member } = this.#parts;
     const { saved, origin } = source;
     // A prefix that was empty in the history is what undoing an earlier restore asks for.
     const isUndo = command.flags.has("prune") && command.arguments.length === 1;
@@ -112,46 +95,34 @@ class PrefixRestore {
     if (saved.isMirrorTarget) {
       terminal.note("warning: a mirror was copying into this backup, so it may be incomplete");
     }
-    const revision = await revisionOf(member, prefix);
-    const progress = progressNotes(this.#context);
-    const pages = (): ReturnType<typeof recordPages> =>
-      recordPages(member, { ...prefixRange(prefix), revision }, (keys) =>
-        progress(`compared ${keys} keys`),
-      );
-    const plan = new PrefixPlan(member, { prunes: command.flags.has("prune"), revision });
-    const present = { name: "", revision, leases: new Map(), pages };
-    return await withDifference(
-      { present, saved, parent, signal, prefix: "", comparesTtl: false },
-      ({ changes }) => this.#restore({ plan, revision, changes }),
-    );
+    const planned = (action: Action, key: Uint8Array): void => {
+      if (command.flags.has("dry-run") || action === "skip") {
+        this.#list(action, key);
+      }
+    };
+    const request = { member, prefix, saved, prunes: command.flags.has("prune"), planned };
+    return await withPrefixRestore(run, request, (restore) => this.#restore(restore));
   }
 
-  async #restore(comparison: Comparison): Promise<ExitCode> {
+  async #restore(comparison: PrefixRestore): Promise<ExitCode> {
     const { command, terminal } = this.#context;
-    const { prefix, source } = this.#parts;
-    const counts = this.#counts;
+    const { prefix, source, writes } = this.#parts;
+    const { counts } = comparison;
     const isDryRun = command.flags.has("dry-run");
-    for await (const change of comparison.changes()) {
-      const action = await comparison.plan.actionOf(change);
-      counts[action] += 1;
-      if (isDryRun || action === "skip") {
-        this.#list(action, change.key);
-      }
-    }
     const planned = counts.add + counts.change + counts.delete;
     const what = `${quotedBytes(prefix)} from ${source.origin} at revision ${source.revision}`;
     if (isDryRun || planned === 0) {
-      this.#report(`${what}: ${this.#summary()}; nothing was changed`, comparison, false);
+      this.#report(`${what}: ${summaryOf(comparison)}; nothing was changed`, comparison, false);
       return EXIT_CODE.ok;
     }
-    terminal.note(`restoring ${what}: ${this.#summary()}`);
+    terminal.note(`restoring ${what}: ${summaryOf(comparison)}`);
     if (!(await confirm(this.#context, `Make these ${planned} changes? --dry-run lists them.`))) {
       this.#report("nothing was changed", comparison, false);
       return EXIT_CODE.failure;
     }
     terminal.note(`the history has the present values at revision ${comparison.revision}`);
-    await this.#write(comparison);
-    const { written, deleted } = this.#parts.writes.done;
+    await comparison.write(writes, (why, key) => this.#list(why, key));
+    const { written, deleted } = writes.done;
     const left =
       counts.conflict === 0
         ? ""
@@ -161,41 +132,6 @@ class PrefixRestore {
     return counts.conflict === 0 ? EXIT_CODE.ok : EXIT_CODE.failure;
   }
 
-  async #write({ plan, changes }: Comparison): Promise<void> {
-    const { writes } = this.#parts;
-    const counts = this.#counts;
-    async function* chosen(): AsyncGenerator<PlannedChange, void, void> {
-      for await (const change of changes()) {
-        const action = await plan.actionOf(change);
-        if (action !== "skip" && action !== "keep") {
-          yield change;
-        }
-      }
-    }
-    const difference = {
-      puts: counts.add + counts.change,
-      deletions: counts.delete,
-      changes: chosen,
-    };
-    await writes.send(difference, { bytesMax: GROUP_BYTES }, (group) =>
-      plan.write(group, ({ kind, key }, why) => {
-        // `send` counts the whole group as done.
-        writes.done[kind === "put" ? "written" : "deleted"] -= 1;
-        counts[why] += 1;
-        this.#list(why, key);
-      }),
-    );
-  }
-
-  #summary(): string {
-    const { add, change, delete: deletions, keep, skip } = this.#counts;
-    return [
-      `${add} to add, ${change} to change, ${deletions} to delete`,
-      ...(skip === 0 ? [] : [`${skip} to skip because their leases have ended`]),
-      ...(keep === 0 ? [] : [`${keep} newer to keep unless you add --prune`]),
-    ].join(", ");
-  }
-
   #list(action: Action | Omission, key: Uint8Array): void {
     const remark = REMARKS[action];
     const line = [action, bytesOnOneLine(key), ...(remark === undefined ? [] : [remark])];
@@ -203,9 +139,9 @@ class PrefixRestore {
     this.#context.terminal.out(resultLine(this.#context, line.join("\t"), json));
   }
 
-  #report(sentence: string, { revision }: Comparison, restored: boolean): void {
+  #report(sentence: string, { revision, counts }: PrefixRestore, restored: boolean): void {
     const { source, writes } = this.#parts;
-    const { add, change, delete: deletions, keep, skip, conflict } = this.#counts;
+    const { add, change, delete: deletions, keep, skip, conflict } = counts;
     this.#context.terminal.out(
       resultLine(this.#context, sentence, {
         restored,
@@ -219,4 +155,13 @@ class PrefixRestore {
       }),
     );
   }
+}
+
+function summaryOf({ counts }: PrefixRestore): string {
+  const { add, change, delete: deletions, keep, skip } = counts;
+  return [
+    `${add} to add, ${change} to change, ${deletions} to delete`,
+    ...(skip === 0 ? [] : [`${skip} to skip because their leases have ended`]),
+    ...(keep === 0 ? [] : [`${keep} newer to keep unless you add --prune`]),
+  ].join(", ");
 }

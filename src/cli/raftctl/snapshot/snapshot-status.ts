@@ -1,6 +1,5 @@
 import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
-import { EtcdError } from "../../../etcd-client/etcd-error.ts";
 import { machineText } from "../../../model/saved-machine.ts";
 import { failureReason } from "../../../process/process-outcome.ts";
 import type { SavedFacts, Snapshot } from "../../../snapshot-files/snapshot.ts";
@@ -133,8 +132,9 @@ const TARGET_PROBLEMS: ReadonlySet<unknown> = new Set(["ENOENT", "EISDIR"]);
  * others unchanged.
  */
 export function asCliError(error: unknown, target: string): unknown {
-  if (!(error instanceof Error) || error instanceof CliError || error instanceof EtcdError) {
-    return worded(error);
+  const known = worded(error);
+  if (!(error instanceof Error) || known instanceof CliError) {
+    return known;
   }
   const exhaustion = describeExhaustion(error);
   if (exhaustion !== null) {

@@ -1,43 +1,36 @@
-import { tmpdir } from "node:os";
-import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
+import { cancelRestore, findInterrupted } from "../../../key-restore/cancel-restore.ts";
+import type { RestoreRun } from "../../../key-restore/restore-run.ts";
+import { RestoreWrites } from "../../../key-restore/restore-writes.ts";
+import type { TenantCapacity } from "../../../key-restore/tenant-capacity.ts";
+import { TenantClient } from "../../../key-restore/tenant-client.ts";
+import type { Difference } from "../../../key-restore/tenant-difference.ts";
+import { TenantGate } from "../../../key-restore/tenant-gate.ts";
+import { type RestoreParts, TenantRestore } from "../../../key-restore/tenant-restore.ts";
 import { fitOf } from "../../../snapshot-files/file-fit.ts";
-import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
-import { type TenantKeys, withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
+import { withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
+import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
+import { worded } from "../connect/failure-texts.ts";
 import { usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { progressNotes } from "../shell/progress-notes.ts";
 import { readState } from "../snapshot/snapshot-source.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
-import { cancelRestore } from "../../../key-restore/cancel-restore.ts";
-import { copyAndOpen } from "../../../key-restore/closed-copy.ts";
-import { RestoreWrites } from "../../../key-restore/restore-writes.ts";
-import { TenantCapacity } from "../../../key-restore/tenant-capacity.ts";
-import { TenantClient } from "../../../key-restore/tenant-client.ts";
-import { type Difference, withDifference } from "../../../key-restore/tenant-difference.ts";
-import { TenantGate } from "../../../key-restore/tenant-gate.ts";
+import { explaining, restoreRunOf } from "./restore-reports.ts";
+import { tenantTarget } from "./tenant-target.ts";
 
-/**
- * Runs `raftctl tenant restore`, which makes one tenant's keys equal to those of a backup by
- * writing only what differs. Nothing is changed before the whole backup has been read and the
- * members are known to have room for it. If the cluster and the login allow it, the tenant is
- * closed meanwhile, so that its clients never see half a restore.
- */
+/** Runs `raftctl tenant restore`. Nothing is changed before the whole backup has been read. */
 export async function tenantRestore(context: CommandContext): Promise<ExitCode> {
   const { command, signal } = context;
   const [name = "", path] = command.arguments;
   const from = command.values.get("from-tenant");
-  const parent = command.values.get("data-dir") ?? tmpdir();
+  const { parent } = restoreRunOf(context);
   if (command.flags.has("cancel") !== (path === undefined)) {
     throw usage("tenant restore takes either TENANT FILE, or TENANT --cancel");
   }
   if (path === undefined) {
-    return await TenantClient.withAllMembers(context, name, (members) =>
-      cancelRestore(context, { members, parent }),
-    );
+    return await withAllMembers(context, name, (members) => cancel(context, members));
   }
   const prefix = await prefixOf(context, name);
   const snapshot = await readState(context, path);
@@ -50,13 +43,12 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
     return await withTenantKeys({ snapshot, parent, signal, ...choice }, (saved) =>
       // Open new connections to the members for writing the tenant's keys. Reading the backup may
       // have taken so long that the login from the start of the command has expired.
-      TenantClient.withAllMembers(context, name, async (members) =>
-        new TenantRestore(context, {
+      withAllMembers(context, name, async (members) =>
+        new RestoreDialogue(context, {
           gate: await TenantGate.find(members[0]),
           members,
           snapshot,
           saved,
-          parent,
         }).run(),
       ),
     );
@@ -70,50 +62,76 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
  * that a mirror has closed, is reported before the backup is read.
  */
 async function prefixOf(context: CommandContext, name: string): Promise<string> {
-  using tenant = await TenantClient.open(context, name);
+  using tenant = await TenantClient.open(await tenantTarget(context, name), name);
   await TenantGate.find(tenant);
   return tenant.prefix;
 }
 
-interface RestoreParts {
-  /**
-   * A connection to each member of the cluster. The restore sends its writes over the first
-   * connection.
-   */
-  readonly members: readonly [TenantClient, ...TenantClient[]];
-  /** The gate is null if the tenant cannot be closed, and is restored by ordinary writes. */
-  readonly gate: TenantGate | null;
-  readonly snapshot: Snapshot;
-  readonly saved: TenantKeys;
-  readonly parent: string;
+async function withAllMembers(
+  context: CommandContext,
+  name: string,
+  use: (members: RestoreParts["members"]) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const leftOut = (endpoint: string, error: unknown): void =>
+    context.terminal.note(
+      `the free space and the clients of ${endpoint} are not checked: ${errorText(worded(error))}`,
+    );
+  return await TenantClient.withAllMembers(
+    { options: await tenantTarget(context, name), leftOut },
+    name,
+    use,
+  );
 }
 
-class TenantRestore {
+/** Runs `raftctl tenant restore --cancel`. */
+async function cancel(
+  context: CommandContext,
+  members: RestoreParts["members"],
+): Promise<ExitCode> {
+  const [tenant] = members;
+  const gate = await findInterrupted(tenant);
+  const run = restoreRunOf(context);
+  const writes = new RestoreWrites(run, tenant.prefix);
+  const fromRevision = gate.found.gate.closedAt;
+  const revision = await explaining(run, {
+    work: () => cancelRestore(run, { members, gate, writes }),
+    state: () =>
+      writes.hasBegun
+        ? `${tenant.name} may still be closed: ${writes.summary}. Run this command again`
+        : "no key was changed",
+  });
+  context.terminal.out(
+    context.command.flags.has("json")
+      ? JSON.stringify({ cancelled: true, fromRevision, revision, ...writes.done })
+      : `the restore is cancelled: ${tenant.name} is open, with its keys of revision ${fromRevision}`,
+  );
+  return EXIT_CODE.ok;
+}
+
+/** What the user is told and asked during a restore. */
+class RestoreDialogue {
   readonly #context: CommandContext;
+  readonly #run: RestoreRun;
   readonly #parts: RestoreParts;
   readonly #tenant: TenantClient;
-  readonly #writes: RestoreWrites;
-  #hasBegun = false;
+  readonly #engine: TenantRestore;
 
   constructor(context: CommandContext, parts: RestoreParts) {
     this.#context = context;
+    this.#run = restoreRunOf(context);
     this.#parts = parts;
     [this.#tenant] = parts.members;
-    this.#writes = new RestoreWrites(context, this.#tenant.prefix);
+    this.#engine = new TenantRestore(this.#run, parts);
   }
 
   /** @throws CliError that says in which state the tenant is left. */
   async run(): Promise<ExitCode> {
-    const { parent } = this.#parts;
-    return await this.#writes.explaining(() => this.#restore(), {
-      parent,
-      state: () => this.#state(),
-    });
+    return await explaining(this.#run, { work: () => this.#restore(), state: () => this.#state() });
   }
 
   #state(): string {
     const { name } = this.#tenant;
-    const { hasBegun, summary } = this.#writes;
+    const { hasBegun, summary } = this.#engine.writes;
     if (this.#parts.gate?.mayBeClosed === true) {
       return `${name} may still be closed to its clients: ${hasBegun ? summary : "this command has changed no key"}. Run this command again, which writes only what is still missing, or go back with tenant restore ${name} --cancel`;
     }
@@ -123,83 +141,24 @@ class TenantRestore {
   }
 
   async #restore(): Promise<ExitCode> {
-    const { gate, snapshot } = this.#parts;
-    if (gate !== null && snapshot.revision > COPIED_REVISION_MAX) {
-      throw new CliError(
-        `the backup has revision ${snapshot.revision}, but a restore can raise the cluster's revision only to ${COPIED_REVISION_MAX}. Restore it with the tenant's own login, which raises nothing`,
-        EXIT_CODE.configuration,
-      );
-    }
-    const isConfirmed = await this.#compare(async (difference, capacity) => {
-      this.#warn(capacity);
-      if (difference.presentKeys > 0 && !(await this.#confirm(difference))) {
-        return false;
-      }
-      await (gate === null ? this.#write(difference, capacity) : gate.close());
-      return true;
-    });
-    if (!isConfirmed) {
-      this.#context.terminal.note("nothing was changed");
-      return EXIT_CODE.failure;
-    }
-    this.#report(await (gate === null ? this.#finishOpen() : this.#finishClosed(gate)));
-    return EXIT_CODE.ok;
-  }
-
-  /** Compares again, because clients could write until the tenant was closed, and then copies. */
-  async #finishClosed(gate: TenantGate): Promise<number> {
-    const { revision } = this.#parts.snapshot;
-    return await this.#compare((difference, capacity) =>
-      copyAndOpen({ gate, difference, capacity, writes: this.#writes, revision }),
-    );
-  }
-
-  async #finishOpen(): Promise<number> {
     const { terminal } = this.#context;
     const { name } = this.#tenant;
-    // Compare the tenant with the backup and write the difference a second time, because keys that
-    // matched the backup may have changed since the first comparison.
-    await this.#compare(async (difference, capacity) => {
-      const changed = difference.puts + difference.deletions;
-      if (changed > 0) {
+    const revision = await this.#engine.run({
+      confirm: async (difference, capacity) => {
+        this.#warn(capacity);
+        return difference.presentKeys === 0 || (await this.#confirm(difference));
+      },
+      changedMeanwhile: (changed) =>
         terminal.note(
           `warning: ${changed} keys of ${name} changed during the restore, and are restored once more. Unless their leases expired, ${name} still has clients: stop them, and run this command again`,
-        );
-      }
-      await this.#write(difference, capacity);
-      if (capacity.own.limitBytes > 0 && capacity.releasesHistory) {
-        await this.#tenant.releaseHistory();
-      }
+        ),
     });
-    return await this.#tenant.revision();
-  }
-
-  /**
-   * Compares the tenant's current keys with the backup, checks that the members have room for the
-   * writes that would make them equal, and then calls `use` with that difference.
-   */
-  async #compare<T>(
-    use: (difference: Difference, capacity: TenantCapacity) => Promise<T>,
-  ): Promise<T> {
-    const { members, gate, saved, parent } = this.#parts;
-    const progress = progressNotes(this.#context);
-    const capacity = await TenantCapacity.ask(this.#context, members);
-    return await withDifference(
-      {
-        present: await this.#tenant.state((keys) => progress(`compared ${keys} keys`)),
-        saved,
-        parent,
-        prefix: this.#tenant.prefix,
-        signal: this.#context.signal,
-        comparesTtl: gate === null && !this.#hasBegun,
-        comparesRevisions: gate !== null,
-        checkPut: (key) => capacity.checkPut(key),
-      },
-      async (difference) => {
-        capacity.check(difference);
-        return await use(difference, capacity);
-      },
-    );
+    if (revision === null) {
+      terminal.note("nothing was changed");
+      return EXIT_CODE.failure;
+    }
+    this.#report(revision);
+    return EXIT_CODE.ok;
   }
 
   #warn({ watches, own }: TenantCapacity): void {
@@ -257,21 +216,6 @@ class TenantRestore {
     );
   }
 
-  async #write(difference: Difference, capacity: TenantCapacity): Promise<void> {
-    const tenant = this.#tenant;
-    const bytesMax = capacity.own.commandBytesMax;
-    const prepare = async (): Promise<void> => {
-      await tenant.renew(difference.leases.kept);
-      await tenant.revoke(difference.leases.replaced);
-    };
-    this.#hasBegun = true;
-    await this.#writes.send(difference, { capacity, bytesMax, prepare }, (changes) =>
-      tenant.write(changes),
-    );
-    await tenant.revoke(difference.leases.ended);
-    await tenant.grant(difference.emptyLeases);
-  }
-
   #report(revision: number): void {
     const { command, terminal } = this.#context;
     const { snapshot, saved } = this.#parts;
@@ -282,7 +226,7 @@ class TenantRestore {
             keys: saved.count,
             fromRevision: snapshot.revision,
             revision,
-            ...this.#writes.done,
+            ...this.#engine.writes.done,
             ...(other === null ? {} : { otherTenant: other }),
           })
         : `${this.#tenant.name} has the ${saved.count} keys of revision ${snapshot.revision}${other === null ? "" : ` of the tenant ${other}`}: start its clients`,

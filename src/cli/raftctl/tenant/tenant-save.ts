@@ -1,11 +1,13 @@
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { saveTenantFile, tenantSnapshot } from "../../../snapshot-files/tenant-snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { notesOf } from "../connect/failure-texts.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { SnapshotOutput } from "../snapshot/snapshot-output.ts";
 import { asCliError, describeSnapshot } from "../snapshot/snapshot-status.ts";
 import { TenantClient } from "../../../key-restore/tenant-client.ts";
+import { tenantTarget } from "./tenant-target.ts";
 
 /**
  * Runs `raftctl tenant save`. The file is an ordinary snapshot, so it can also be restored as a
@@ -39,7 +41,9 @@ export async function withSnapshotOf<Result>(
   save: (snapshot: Snapshot) => Promise<Result>,
 ): Promise<Result> {
   const progress = progressNotes(context);
-  return await TenantClient.readAnywhere(context, name, async (tenant) =>
+  const options = await tenantTarget(context, name);
+  const { startingOver } = notesOf(context);
+  return await TenantClient.readAnywhere({ options, startingOver }, name, async (tenant) =>
     save(tenantSnapshot(await tenant.state((keys) => progress(`read ${keys} keys`)))),
   );
 }
