@@ -1,4 +1,3 @@
-import { listAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import {
   ARCHIVE_LABEL,
@@ -25,6 +24,7 @@ import {
 } from "./destination-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
+import type { Deployment, PodSpec, ServiceSpec } from "../kube-runtime/kube-types.ts";
 
 const START_SETTINGS_ANNOTATION = "raft.crabmq.io/start-settings";
 const BUFFER_PATH = "/buffer";
@@ -68,12 +68,12 @@ export function buildArchiveDeployment(
     /** A hash of the settings that a pod only reads at its start, from `startSettingsHash`. */
     readonly startSettings: string;
     /** The existing Deployment that the new manifest replaces, or null if there is none. */
-    readonly found: unknown;
+    readonly found: Deployment | null;
   },
 ): DeploymentManifest {
   const { name, namespace } = cluster.metadata;
   const { endpoint, env, mounts, volumes } = clusterAccess(cluster);
-  const podWith = (defaults: readonly Resources[]): Readonly<Record<string, unknown>> =>
+  const podWith = (defaults: readonly Resources[]): PodSpec =>
     buildDestinationPod(facts.destination, cluster, {
       image: facts.image,
       args: [
@@ -131,9 +131,9 @@ export function buildArchiveDeployment(
   };
 }
 
-function writesPlaintext(deployment: unknown): boolean {
-  return listAt(deployment, "spec", "template", "spec", "containers").some(
-    (container) => !listAt(container, "args").includes(ENCRYPTION_OPTION),
+function writesPlaintext(deployment: Deployment | null): boolean {
+  return (deployment?.spec?.template?.spec?.containers ?? []).some(
+    (container) => !(container.args ?? []).includes(ENCRYPTION_OPTION),
   );
 }
 
@@ -141,7 +141,9 @@ function writesPlaintext(deployment: unknown): boolean {
  * Builds the headless Service by which a new continuous backup pod finds the old one, to take over
  * the changes that it has not uploaded yet.
  */
-export function buildArchiveService(cluster: RaftCluster): Manifest & { readonly spec: unknown } {
+export function buildArchiveService(
+  cluster: RaftCluster,
+): Manifest & { readonly spec: ServiceSpec } {
   const { name } = cluster.metadata;
   return {
     apiVersion: "v1",

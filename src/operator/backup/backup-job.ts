@@ -12,6 +12,7 @@ import {
   serverSideEncryptionOptions,
 } from "./destination-pod.ts";
 import { folderOf, type RaftBackup } from "./raft-backup.ts";
+import type { JobSpec, PodSpec } from "../kube-runtime/kube-types.ts";
 
 /** A finished backup Job is kept for a day, so that its logs can be read. */
 const JOB_KEPT_SECONDS = 86_400;
@@ -21,7 +22,7 @@ const JOB_KEPT_SECONDS = 86_400;
  */
 const ANSWER_MAX_SECONDS = 40;
 
-type Job = WritableObject & { readonly spec: unknown };
+type JobManifest = WritableObject & { readonly spec: JobSpec };
 
 interface JobFacts {
   readonly image: string;
@@ -31,7 +32,11 @@ interface JobFacts {
 }
 
 /** The Job that saves a cluster's snapshot to the backup's destination. */
-export function buildBackupJob(backup: RaftBackup, cluster: RaftCluster, facts: JobFacts): Job {
+export function buildBackupJob(
+  backup: RaftBackup,
+  cluster: RaftCluster,
+  facts: JobFacts,
+): JobManifest {
   const jobName = backupJobName(backup.metadata.name);
   return buildOwnedJob(backup, cluster, { jobName, pod: podSpec(backup, cluster, facts) });
 }
@@ -40,8 +45,8 @@ export function buildBackupJob(backup: RaftBackup, cluster: RaftCluster, facts: 
 export function buildOwnedJob(
   { metadata, spec }: RaftBackup,
   cluster: RaftCluster,
-  { jobName, pod }: { readonly jobName: string; readonly pod: unknown },
-): Job {
+  { jobName, pod }: { readonly jobName: string; readonly pod: PodSpec },
+): JobManifest {
   const { name, namespace } = cluster.metadata;
   const labels = {
     ...jobLabels(name, "backup"),
@@ -80,7 +85,7 @@ function podSpec(
   { spec }: RaftBackup,
   cluster: RaftCluster,
   { image, clusterID, prunes = true }: JobFacts,
-): Readonly<Record<string, unknown>> {
+): PodSpec {
   const { name, namespace } = cluster.metadata;
   const { destination, encryption, keepForever = false } = spec;
   // A backup is kept by naming the subfolder, and not by an option, so that an older image can make

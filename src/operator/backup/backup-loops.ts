@@ -1,14 +1,13 @@
 import { BACKUP_LABEL } from "../crd/names.ts";
 import { TRIAL_REQUEST } from "../crd/api-types.ts";
-import { textAt, valueAt } from "../../utils/json.ts";
+import { textAt } from "../../utils/json.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import {
   MainLoop,
   type MainLoopDependencies,
   type MainLoopOptions,
 } from "../kube-runtime/main-loop.ts";
-import { keyOf, optionalWatch, watchByLabel } from "../kube-runtime/optional-watches.ts";
+import { keeping, keyOf, optionalWatch, watchByLabel } from "../kube-runtime/optional-watches.ts";
 import { closureVersion } from "../crd/closed-cluster.ts";
 import { restoreVersion } from "../crd/restore.ts";
 import { ArchiveReconciler } from "./archive-reconciler.ts";
@@ -16,16 +15,13 @@ import { askArchive } from "./archive-report.ts";
 import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-reconciler.ts";
 import { OwnSchedules } from "./copied-backups.ts";
 import { ScheduleReconciler } from "./schedule-reconciler.ts";
+import type { StoredCluster } from "../kube-runtime/kube-types.ts";
 
 /**
  * Whether the cluster has backups in its spec, or still has a backup status that must be cleared.
  */
-function hasBackups(cluster: KubeObject): boolean {
-  return [
-    valueAt(cluster, "spec", "backup"),
-    valueAt(cluster, "status", "backup"),
-    valueAt(cluster, "status", "archive"),
-  ].some((field) => (field ?? null) !== null);
+function hasBackups({ spec, status }: StoredCluster): boolean {
+  return Boolean(spec?.backup ?? status?.backup ?? status?.archive);
 }
 
 /**
@@ -35,7 +31,7 @@ function hasBackups(cluster: KubeObject): boolean {
  */
 const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
   primary: true,
-  keeps: (cluster) => ({ hasBackups: hasBackups(cluster) }),
+  keeps: keeping(RAFT_CLUSTERS, (cluster) => ({ hasBackups: hasBackups(cluster) })),
   toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
   versionOf: (cluster) =>
     `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)} ${cluster.metadata.annotations?.[TRIAL_REQUEST]}`,
@@ -44,7 +40,7 @@ const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
 /** Triggers a cluster's schedule when any of its backups changes, even one made by hand. */
 const BACKUPS_OF_CLUSTERS = optionalWatch(RAFT_BACKUPS, {
   primary: false,
-  keeps: (backup) => ({ clusterName: textAt(backup, "spec", "clusterName") }),
+  keeps: keeping(RAFT_BACKUPS, ({ spec }) => ({ clusterName: spec?.clusterName ?? null })),
   toKey: (kept) => {
     const name = textAt(kept, "clusterName");
     return name === null ? null : { ...keyOf(kept), name };

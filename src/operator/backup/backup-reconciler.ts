@@ -12,7 +12,7 @@ import { isKeptPath } from "../../utils/kept-backups.ts";
 import { keepRecord } from "../kube-runtime/keep-record.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
-import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
+import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { BACKUPS_WAIT, closedAs } from "../crd/closed-cluster.ts";
 import { buildBackupJob } from "./backup-job.ts";
@@ -36,6 +36,7 @@ import {
   type RaftBackupStatus,
   toRaftBackup,
 } from "./raft-backup.ts";
+import type { Job } from "../kube-runtime/kube-types.ts";
 
 /**
  * How often an unfinished backup is polled. A watch reports when its Job ends, but only polling
@@ -234,7 +235,7 @@ export class BackupReconciler implements Reconciler {
 
   async #follow(
     backup: RaftBackup,
-    { ref, job }: { readonly ref: ObjectRef; readonly job: KubeObject },
+    { ref, job }: { readonly ref: ObjectRef; readonly job: Job },
     signal: AbortSignal,
   ): Promise<RaftBackupStatus> {
     const startedAt = backup.status?.startedAt ?? job.metadata.creationTimestamp ?? this.#now();

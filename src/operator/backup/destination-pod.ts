@@ -4,6 +4,7 @@ import { CONTAINER_NAME } from "../crd/names.ts";
 import { buildRaftctlPod, type Program } from "../raftctl-pods/raftctl-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
+import type { EnvVar, JobSpec, PodSpec, SecretVolumeSource } from "../kube-runtime/kube-types.ts";
 
 /**
  * The exit codes of raftctl for a wrong argument or setting (cli/exit-codes.ts). They are not
@@ -15,7 +16,7 @@ const FINAL_EXIT_CODES = [64, 78];
  * The retry settings of a Job that runs raftctl: three attempts, or only one if an argument or
  * setting is wrong. A pod that is drained or preempted does not count as an attempt.
  */
-export const ATTEMPTS: Readonly<Record<string, unknown>> = {
+export const ATTEMPTS: Partial<JobSpec> = {
   backoffLimit: 2,
   podFailurePolicy: {
     rules: [
@@ -75,7 +76,7 @@ export function buildDestinationPod(
   { s3, volume }: Destination,
   cluster: RaftCluster,
   { encryption, ...program }: Program & { readonly encryption?: Encryption },
-): Readonly<Record<string, unknown>> {
+): PodSpec {
   const { args, env = [], mounts, volumes } = program;
   const secrets = mountedSecrets(s3, encryption);
   return buildRaftctlPod(cluster, {
@@ -109,7 +110,11 @@ export function buildDestinationPod(
 function mountedSecrets(
   s3: Destination["s3"],
   encryption: Encryption,
-): readonly { readonly name: string; readonly mountPath: string; readonly secret: object }[] {
+): readonly {
+  readonly name: string;
+  readonly mountPath: string;
+  readonly secret: SecretVolumeSource;
+}[] {
   return [
     {
       name: "authority",
@@ -134,17 +139,19 @@ function mountedSecrets(
       mountPath: ENCRYPTION_PATH,
       secret: { secretName: encryption?.secretName, defaultMode: 0o400 },
     },
-  ].filter(({ secret }) => secret.secretName !== undefined);
+  ].flatMap(({ secret: { secretName, ...rest }, ...mount }) =>
+    secretName === undefined ? [] : [{ ...mount, secret: { secretName, ...rest } }],
+  );
 }
 
-function s3Environment(s3: Destination["s3"]): readonly unknown[] {
+function s3Environment(s3: Destination["s3"]): readonly EnvVar[] {
   if (s3 === undefined) {
     return [];
   }
   const { credentialsSecretName: name, region, authoritySecretName } = s3;
-  const fromSecret = (key: string, optional: boolean): unknown => ({
+  const fromSecret = (secretName: string, key: string, optional: boolean): EnvVar => ({
     name: key,
-    valueFrom: { secretKeyRef: { name, key, optional } },
+    valueFrom: { secretKeyRef: { name: secretName, key, optional } },
   });
   return [
     ...(name === undefined
@@ -153,9 +160,9 @@ function s3Environment(s3: Destination["s3"]): readonly unknown[] {
           // The S3 credentials are passed both as a mounted folder and as environment variables,
           // because raftctl in images up to release 0.3.0 does not read them from the folder.
           { name: "RAFT_S3_CREDENTIALS_DIR", value: CREDENTIALS_PATH },
-          fromSecret("AWS_ACCESS_KEY_ID", false),
-          fromSecret("AWS_SECRET_ACCESS_KEY", false),
-          fromSecret("AWS_SESSION_TOKEN", true),
+          fromSecret(name, "AWS_ACCESS_KEY_ID", false),
+          fromSecret(name, "AWS_SECRET_ACCESS_KEY", false),
+          fromSecret(name, "AWS_SESSION_TOKEN", true),
         ]),
     ...(region === undefined ? [] : [{ name: "AWS_REGION", value: literalText(region) }]),
     ...(authoritySecretName === undefined

@@ -1,4 +1,3 @@
-import { textAt, valueAt, isRecord } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { RaftBackupSpec } from "./raft-backup.ts";
@@ -37,10 +36,10 @@ export async function whyNotUsableKeySecret(
   if (secret === null) {
     return `${subject} does not exist in the namespace ${namespace}: create it with an age identity in the entry "key"`;
   }
-  const data = valueAt(secret, "data");
-  const entries = use === "read" && isRecord(data) ? Object.keys(data) : ["key"];
+  const { data = {} } = secret;
+  const entries = use === "read" ? Object.keys(data) : ["key"];
   const hasIdentity = entries.some((entry) =>
-    IDENTITY.test(Buffer.from(textAt(data, entry) ?? "", "base64").toString()),
+    IDENTITY.test(Buffer.from(data[entry] ?? "", "base64").toString()),
   );
   return hasIdentity
     ? null

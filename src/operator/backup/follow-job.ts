@@ -1,11 +1,10 @@
 import { HostError } from "../crd/host-error.ts";
 import { nodeContainer } from "../kubernetes-host/pod-problem.ts";
 import { whyJobHasNoPod } from "../kubernetes-host/refused-pods.ts";
-import { integerAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, PODS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isHeld, isOver, type JobOutcome, outcomeOf, podsOf } from "./job-outcome.ts";
+import type { Job, Pod } from "../kube-runtime/kube-types.ts";
 
 /**
  * The operator stops a Job's pod without deleting its logs by setting the pod's
@@ -20,7 +19,7 @@ const ENDS_AFTER_SECONDS = 1;
  */
 export async function followJob(
   client: KubeClient,
-  { job, labelSelector }: { readonly job: KubeObject; readonly labelSelector: string },
+  { job, labelSelector }: { readonly job: Job; readonly labelSelector: string },
   signal: AbortSignal,
 ): Promise<JobOutcome> {
   const { namespace = "default" } = job.metadata;
@@ -52,11 +51,7 @@ export async function followJob(
  * Deletes a Job that has done its work, but that a sidecar container keeps running. The caller must
  * record the Job's result first.
  */
-export async function endJob(
-  client: KubeClient,
-  job: KubeObject,
-  signal: AbortSignal,
-): Promise<void> {
+export async function endJob(client: KubeClient, job: Job, signal: AbortSignal): Promise<void> {
   if (!isOver(job)) {
     const { namespace = "default", name, uid } = job.metadata;
     await client.delete(
@@ -67,10 +62,10 @@ export async function endJob(
   }
 }
 
-function isEnding(pod: KubeObject): boolean {
+function isEnding(pod: Pod): boolean {
   return (
     pod.metadata.deletionTimestamp !== undefined ||
-    integerAt(pod, "spec", "activeDeadlineSeconds") === ENDS_AFTER_SECONDS ||
-    integerAt(nodeContainer(pod), "state", "terminated", "exitCode") === 0
+    pod.spec?.activeDeadlineSeconds === ENDS_AFTER_SECONDS ||
+    nodeContainer(pod)?.state?.terminated?.exitCode === 0
   );
 }

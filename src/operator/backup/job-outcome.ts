@@ -1,10 +1,16 @@
 import { nodeContainer, podProblem } from "../kubernetes-host/pod-problem.ts";
 import { CONTAINER_NAME } from "../crd/names.ts";
-import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
+import { integerAt, listAt, textAt } from "../../utils/json.ts";
 import { type KubeObject, trueConditionOf } from "../kube-runtime/kube-object.ts";
 import { type BackupReason, copied, type CopiedReason } from "../crd/reasons.ts";
 import { VOLUME_PATH, withImageAdvice } from "./destination-pod.ts";
 import type { RaftBackupStatus } from "./raft-backup.ts";
+import type {
+  ContainerStateTerminated,
+  Job,
+  JobCondition,
+  Pod,
+} from "../kube-runtime/kube-types.ts";
 
 /** What `raftctl snapshot save --json` reports. */
 export interface SavedFile {
@@ -56,43 +62,40 @@ export type JobOutcome =
  * Derives the outcome of a Job from its conditions and the termination messages of its pods. Has no
  * side effects.
  */
-export function outcomeOf(job: KubeObject, pods: readonly KubeObject[]): JobOutcome {
+export function outcomeOf(job: Job, pods: readonly Pod[]): JobOutcome {
   const own = podsOf(job, pods);
   const ends = own.map(endOf).filter((end) => end !== undefined);
-  const isDone = own.some((pod) => isHeld(pod) && integerAt(endOf(pod), "exitCode") === 0);
+  const isDone = own.some((pod) => isHeld(pod) && endOf(pod)?.exitCode === 0);
   if (isDone || trueConditionOf(job, "Complete") !== undefined) {
-    const result = ends.find((end) => integerAt(end, "exitCode") === 0);
-    const output = textAt(result, "message") ?? "";
+    const result = ends.find((end) => end.exitCode === 0);
+    const output = result?.message ?? "";
     return { kind: "complete", saved: savedFile(output), folder: folderIn(job), output };
   }
-  const failures = ends.filter((end) => integerAt(end, "exitCode") !== 0);
+  const failures = ends.filter((end) => end.exitCode !== 0);
   const why = own.map(whyFailed).find((words) => words !== "");
   const failure = failureOf(job);
   if (failure !== undefined) {
-    const reason = textAt(failure, "reason");
+    const reason = failure.reason ?? null;
     return {
       kind: "failed",
       reason: reason === null ? "JobFailed" : copied(reason),
-      message: why ?? textAt(failure, "message") ?? "the Job failed",
+      message: why ?? failure.message ?? "the Job failed",
     };
   }
   const [newest] = own;
   // A Job whose pod has exited successfully is still reported as "working", until the Job's own
   // status says that it is complete.
-  const isWorking =
-    valueAt(nodeContainer(newest), "state", "running") !== undefined || ends.length > 0;
+  const isWorking = nodeContainer(newest)?.state?.running !== undefined || ends.length > 0;
   const state = failures.length > 0 ? "retrying" : isWorking ? "working" : "starting";
   const problem = newest === undefined || ends.length > 0 ? null : podProblem(newest);
   return { kind: "running", state, problem: why ?? problem };
 }
 
 /** Returns the pods that belong to the Job, newest first. */
-export function podsOf(job: KubeObject, pods: readonly KubeObject[]): readonly KubeObject[] {
+export function podsOf(job: Job, pods: readonly Pod[]): readonly Pod[] {
   return pods
     .filter((pod) =>
-      listAt(pod, "metadata", "ownerReferences").some(
-        (owner) => textAt(owner, "uid") === job.metadata.uid,
-      ),
+      (pod.metadata.ownerReferences ?? []).some((owner) => owner.uid === job.metadata.uid),
     )
     .sort((left, right) => createdAt(right).localeCompare(createdAt(left)));
 }
@@ -101,18 +104,16 @@ export function podsOf(job: KubeObject, pods: readonly KubeObject[]): readonly K
  * Whether raftctl has exited, but the pod cannot finish because an injected sidecar container, such
  * as a service mesh's proxy, is still running.
  */
-export function isHeld(pod: KubeObject): boolean {
+export function isHeld(pod: Pod): boolean {
   return (
     endOf(pod) !== undefined &&
-    listAt(pod, "status", "containerStatuses").some(
-      (container) =>
-        textAt(container, "name") !== CONTAINER_NAME &&
-        valueAt(container, "state", "running") !== undefined,
+    (pod.status?.containerStatuses ?? []).some(
+      (container) => container.name !== CONTAINER_NAME && container.state?.running !== undefined,
     )
   );
 }
 
-export function isOver(job: KubeObject): boolean {
+export function isOver(job: Job): boolean {
   return trueConditionOf(job, "Complete") !== undefined || failureOf(job) !== undefined;
 }
 
@@ -120,24 +121,24 @@ export function isOver(job: KubeObject): boolean {
  * Returns the condition that says that the Job has failed, or undefined. A Job that is out of time
  * or attempts gets `FailureTarget` at once, and `Failed` only when its pods are gone.
  */
-function failureOf(job: KubeObject): unknown {
+function failureOf(job: Job): JobCondition | undefined {
   return trueConditionOf(job, "FailureTarget") ?? trueConditionOf(job, "Failed");
 }
 
 /**
  * Returns the `terminated` state of the pod's main container, or undefined if it has not exited.
  */
-function endOf(pod: KubeObject): unknown {
-  return valueAt(nodeContainer(pod), "state", "terminated");
+function endOf(pod: Pod): ContainerStateTerminated | undefined {
+  return nodeContainer(pod)?.state?.terminated;
 }
 
 /** Returns the destination folder of a backup Job, which is the argument after `snapshot save`. */
-function folderIn(job: KubeObject): string {
-  const container = listAt(job, "spec", "template", "spec", "containers").find(
-    (one) => textAt(one, "name") === CONTAINER_NAME,
+function folderIn(job: Job): string {
+  const container = (job.spec?.template?.spec?.containers ?? []).find(
+    (one) => one.name === CONTAINER_NAME,
   );
-  const folder = listAt(container, "args")[2];
-  return typeof folder === "string" ? withoutMount(folder) : "";
+  const folder = container?.args?.[2];
+  return withoutMount(folder ?? "");
 }
 
 export function withoutMount(path: string): string {
@@ -149,23 +150,23 @@ function createdAt(object: KubeObject): string {
 }
 
 /** Returns why a pod has failed, or an empty string if it has not failed or gave no reason. */
-function whyFailed(pod: KubeObject): string {
+function whyFailed(pod: Pod): string {
   // If the kubelet evicts a pod, as for exceeding its ephemeral storage, only the pod says why.
-  if (textAt(pod, "status", "reason") === "Evicted") {
+  if (pod.status?.reason === "Evicted") {
     return podProblem(pod) ?? "";
   }
   const end = endOf(pod);
-  return end === undefined || integerAt(end, "exitCode") === 0 ? "" : lastWords(end);
+  return end === undefined || end.exitCode === 0 ? "" : lastWords(end);
 }
 
 /**
  * Returns why a container failed: the last line that raftctl logged, without the prefix `raftctl:`.
  */
-function lastWords(terminated: unknown): string {
-  if (textAt(terminated, "reason") === "OOMKilled") {
+function lastWords(terminated: ContainerStateTerminated): string {
+  if (terminated.reason === "OOMKilled") {
     return "the Job needed more memory than its limit, which spec.auxiliaryPods.resources can raise";
   }
-  const lines = (textAt(terminated, "message") ?? "").trim().split("\n");
+  const lines = (terminated.message ?? "").trim().split("\n");
   return withImageAdvice((lines.at(-1) ?? "").replace(/^raftctl: /, ""));
 }
 

@@ -17,6 +17,7 @@ import { forgetDeletedBackups } from "./deleted-backups.ts";
 import { withImageAdvice } from "./destination-pod.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { startSettingsHash } from "./start-settings.ts";
+import type { Deployment, Pod } from "../kube-runtime/kube-types.ts";
 
 /**
  * The values of `status.archive.reason` (the state of the continuous backup) that need no human
@@ -53,7 +54,7 @@ export async function keepArchive(
   signal: AbortSignal,
 ): Promise<ArchiveReport> {
   const { client } = dependencies;
-  let deployment: KubeObject | null;
+  let deployment: Deployment | null;
   try {
     deployment = await writeDeployment(cluster, wanted, dependencies, signal);
   } catch (error) {
@@ -96,7 +97,7 @@ async function askPods(
   facts: {
     readonly wanted: Wanted;
     readonly before: ArchiveReport;
-    readonly deployment: KubeObject | null;
+    readonly deployment: Deployment | null;
   },
   dependencies: ArchiveDependencies,
   signal: AbortSignal,
@@ -173,7 +174,7 @@ export async function deleteArchive(
  * problem appended.
  */
 function whyNotReplaced(
-  newest: KubeObject | undefined,
+  newest: Pod | undefined,
   { message = "" }: ArchiveReport,
 ): Pick<ArchiveReport, "message"> {
   const problem = newest === undefined ? null : podProblem(newest);

@@ -1,4 +1,3 @@
-import { integerAt, textAt, valueAt } from "../../utils/json.ts";
 import type { RaftCluster, RestoreStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { claimName, RESTORED_FOR_ANNOTATION } from "../crd/names.ts";
@@ -23,6 +22,7 @@ import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 import { podsOf } from "./job-outcome.ts";
 import { buildRestoreJob } from "./restore-job.ts";
+import type { Job } from "../kube-runtime/kube-types.ts";
 
 /** Linux refuses to start a program with an argument of 128 KiB or more. */
 const ARGUMENT_BYTES_MAX = 120_000;
@@ -108,7 +108,7 @@ export class KubernetesRestores implements RestoreHost {
     return Promise.reject(invalid("Kubernetes cannot rename a volume claim"));
   }
 
-  async #follow(job: KubeObject, signal: AbortSignal): Promise<Filling> {
+  async #follow(job: Job, signal: AbortSignal): Promise<Filling> {
     const { namespace = "default", name } = job.metadata;
     const labelSelector = `batch.kubernetes.io/job-name=${name}`;
     const outcome = await followJob(this.#client, { job, labelSelector }, signal);
@@ -116,15 +116,14 @@ export class KubernetesRestores implements RestoreHost {
       return { kind: "failed", message: outcome.message };
     }
     const { items } = await this.#client.list(PODS, { namespace, labelSelector }, signal);
-    const states = podsOf(job, items).map((pod) => valueAt(nodeContainer(pod), "state"));
+    const states = podsOf(job, items).map((pod) => nodeContainer(pod)?.state);
     if (outcome.kind === "running") {
       const [newest] = states;
-      const hasStarted =
-        (valueAt(newest, "running") ?? valueAt(newest, "terminated")) !== undefined;
+      const hasStarted = (newest?.running ?? newest?.terminated) !== undefined;
       return { kind: "running", hasStarted, problem: outcome.problem };
     }
-    const success = states.find((state) => integerAt(state, "terminated", "exitCode") === 0);
-    const message = textAt(success, "terminated", "message");
+    const success = states.find((state) => state?.terminated?.exitCode === 0);
+    const message = success?.terminated?.message ?? null;
     if (message === null) {
       return { kind: "complete", report: null };
     }

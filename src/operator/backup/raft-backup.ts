@@ -1,6 +1,7 @@
 import type { RaftBackupSpec, RaftBackupStatus } from "../../gen/raftbackup.d.ts";
-import { isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
+import { isRecord, textAt, valueAt } from "../../utils/json.ts";
 import { type KubeObject, toResource } from "../kube-runtime/kube-object.ts";
+import type { Job } from "../kube-runtime/kube-types.ts";
 
 export type { RaftBackupSpec, RaftBackupStatus };
 export type Destination = RaftBackupSpec["destination"];
@@ -31,10 +32,8 @@ export function hasEnded({ status }: Pick<RaftBackup, "status">): boolean {
   return status?.phase === "Complete" || status?.phase === "Failed";
 }
 
-export function isOwnJob({ metadata }: RaftBackup, job: KubeObject): boolean {
-  return listAt(job, "metadata", "ownerReferences").some(
-    (owner) => textAt(owner, "uid") === metadata.uid,
-  );
+export function isOwnJob({ metadata }: RaftBackup, job: Job): boolean {
+  return (job.metadata.ownerReferences ?? []).some((owner) => owner.uid === metadata.uid);
 }
 
 /**

@@ -9,6 +9,7 @@ import { JOB_RESOURCES, jobLabels, podMetadata } from "../raftctl-pods/raftctl-p
 import { ATTEMPTS, buildDestinationPod, locationIn } from "./destination-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
+import type { JobSpec, PodSpec } from "../kube-runtime/kube-types.ts";
 
 /** What an image that cannot follow `raiseRevisionAbove` adds to the revision instead. */
 const OLDER_IMAGE_BUMP = 1_000_000_000;
@@ -70,7 +71,7 @@ export function buildRestoreJob(
     image,
     inPlace,
   }: { readonly source: RestoreSource; readonly image: string; readonly inPlace?: InPlaceJob },
-): Manifest & { readonly spec: unknown } {
+): Manifest & { readonly spec: JobSpec } {
   const { name } = cluster.metadata;
   const {
     destination,
@@ -143,7 +144,7 @@ export function buildRestoreJob(
  * A volume may be bound to the Kubernetes node or zone of the first pod that uses it. The Job must
  * therefore run where the new member may run beside the old ones.
  */
-function placementOfMembers(cluster: RaftCluster, image: string): Record<string, unknown> {
+function placementOfMembers(cluster: RaftCluster, image: string): Partial<PodSpec> {
   const { spec } = buildPodTemplate(cluster, image);
   const fields = ["affinity", "topologySpreadConstraints"];
   return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.includes(field)));

@@ -22,6 +22,7 @@ import { JOBS, RAFT_BACKUPS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { listClaims } from "../kubernetes-host/claims.ts";
 import { isOwned, type OwnedObjects } from "../kubernetes-host/owned-objects.ts";
+import type { Claim } from "../kube-runtime/kube-types.ts";
 
 const LOOK_EVERY_MS = 2000;
 /**
@@ -96,7 +97,7 @@ export async function restoreSnapshot(
 
 /** Whether a claim records that an earlier resource has finished this very restore on it. */
 async function isDoneOn(
-  claims: readonly KubeObject[],
+  claims: readonly Claim[],
   { cluster, client }: { readonly cluster: RaftCluster; readonly client: KubeClient },
   signal: AbortSignal,
 ): Promise<boolean> {

@@ -1,4 +1,3 @@
-import { textAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { serviceAccountName } from "../crd/names.ts";
 import { hashOf } from "../crd/template-hash.ts";
@@ -28,5 +27,5 @@ export async function startSettingsHash(
     .filter(([key]) => !key.startsWith("kubectl.kubernetes.io/"))
     .map(([key, value]) => `${key}=${value}`)
     .sort();
-  return hashOf({ annotations, authorities: textAt(authority, "data", "ca.crt") });
+  return hashOf({ annotations, authorities: authority?.data?.["ca.crt"] ?? null });
 }

@@ -14,6 +14,7 @@ import { ATTEMPTS, buildDestinationPod } from "./destination-pod.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 import { resultIn, withoutMount } from "./job-outcome.ts";
+import type { JobSpec } from "../kube-runtime/kube-types.ts";
 
 const REQUEST_LENGTH_MAX = 64;
 const SCRATCH_PATH = "/scratch";
@@ -188,7 +189,7 @@ async function endOf(
 function buildTrialJob(
   { cluster, schedule, folder, image }: TrialFacts,
   suffix: string,
-): Manifest & { readonly spec: unknown } {
+): Manifest & { readonly spec: JobSpec } {
   const { name } = cluster.metadata;
   const volumeClaimTemplate = { spec: dataClaim(cluster).spec };
   return {

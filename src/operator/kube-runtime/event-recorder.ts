@@ -9,6 +9,7 @@ import type { KubeClient } from "./kube-client.ts";
 import { EVENTS } from "./kube-kinds.ts";
 import { microTime } from "./micro-time.ts";
 import type { RuntimeMetrics } from "./runtime-metrics.ts";
+import type { EventFields } from "./kube-types.ts";
 
 export interface EventRecorderOptions {
   /** The reporting controller, a qualified name: `raft.crabmq.io/raft-operator`. */
@@ -354,11 +355,10 @@ export class EventRecorder {
   }
 }
 
-interface EventManifest {
+interface EventManifest extends EventFields {
   readonly apiVersion: "events.k8s.io/v1";
   readonly kind: "Event";
   readonly metadata: { readonly name: string; readonly namespace: string };
-  readonly [field: string]: unknown;
 }
 
 /** Truncates a text to at most `bytesMax` bytes of UTF-8, without splitting a character. */

@@ -1,7 +1,7 @@
 import { HostError } from "../crd/host-error.ts";
 import { parseJson, textAt, valueAt } from "../../utils/json.ts";
 import { errorOfAnswer } from "./kube-error.ts";
-import { isKubeObject, type KubeObject } from "./kube-object.ts";
+import { isOfKind, type KubeObject, type ResourceKind } from "./kube-object.ts";
 import type { KubeResponse } from "./kube-transport.ts";
 
 export type WatchEvent =
@@ -54,8 +54,12 @@ export function isObjectNotFound(body: unknown): boolean {
 }
 
 /** Returns `value` as a Kubernetes object. @throws HostError if it is not one. */
-export function toObject(value: unknown, call: string): KubeObject {
-  if (!isKubeObject(value)) {
+export function toObject<Stored extends KubeObject>(
+  value: unknown,
+  kind: ResourceKind<Stored>,
+  call: string,
+): Stored {
+  if (!isOfKind(value, kind)) {
     throw new HostError(
       `${call}: the API server's answer is not an object with apiVersion, kind, name, uid and resourceVersion`,
       { code: "UNAVAILABLE", retryAfterMs: null },
@@ -71,7 +75,7 @@ export function toObject(value: unknown, call: string): KubeObject {
  */
 export function toWatchEvent(
   line: string,
-  context: { readonly call: string; readonly what: string },
+  context: { readonly kind: ResourceKind; readonly call: string; readonly what: string },
 ): WatchEvent | "expired" {
   const value = parseJson(line);
   const type = textAt(value, "type");
@@ -80,7 +84,7 @@ export function toWatchEvent(
     case "ADDED":
     case "MODIFIED":
     case "DELETED":
-      return { type, object: toObject(object, context.call) };
+      return { type, object: toObject(object, context.kind, context.call) };
     case "BOOKMARK":
       return {
         type,

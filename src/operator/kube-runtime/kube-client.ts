@@ -69,8 +69,8 @@ export interface ListScope {
   readonly resourceVersion?: string;
 }
 
-export interface ObjectList {
-  readonly items: readonly KubeObject[];
+export interface ObjectList<Stored extends KubeObject = KubeObject> {
+  readonly items: readonly Stored[];
   /** The resourceVersion from which a watch can continue after this list. */
   readonly resourceVersion: string;
 }
@@ -133,13 +133,16 @@ export class KubeClient {
    *
    * @throws HostError NOT_FOUND if the API server does not know the kind.
    */
-  async get(ref: ObjectRef, signal: AbortSignal): Promise<KubeObject | null> {
+  async get<Stored extends KubeObject>(
+    ref: ObjectRef<Stored>,
+    signal: AbortSignal,
+  ): Promise<Stored | null> {
     const call = `GET ${describeRef(ref)}`;
     const answer = await this.#call({ method: "GET", url: objectPath(ref) }, call, signal);
     if (answer.status === 404 && isObjectNotFound(answer.body)) {
       return null;
     }
-    return toObject(succeed(answer, call, describeRef(ref)), call);
+    return toObject(succeed(answer, call, describeRef(ref)), ref.kind, call);
   }
 
   /**
@@ -147,7 +150,11 @@ export class KubeClient {
    * the API server does not have the requested version, because it is behind or was restored from a
    * backup, the latest state is listed instead.
    */
-  async list(kind: ResourceKind, scope: ListScope, signal: AbortSignal): Promise<ObjectList> {
+  async list<Stored extends KubeObject>(
+    kind: ResourceKind<Stored>,
+    scope: ListScope,
+    signal: AbortSignal,
+  ): Promise<ObjectList<Stored>> {
     const call = `LIST ${qualifiedName(kind)}`;
     const { resourceVersion: _any, ...latest } = scope;
     for (let attempt = 1; ; attempt++) {
@@ -165,11 +172,11 @@ export class KubeClient {
   }
 
   /** @throws HostError CONFLICT if an object with this name exists. */
-  async create(
-    kind: ResourceKind,
+  async create<Stored extends KubeObject>(
+    kind: ResourceKind<Stored>,
     object: WritableObject,
     signal: AbortSignal,
-  ): Promise<KubeObject> {
+  ): Promise<Stored> {
     const ref = refOf(kind, object);
     const call = `CREATE ${describeRef(ref)}`;
     const url = `${collectionPath(kind, ref.namespace)}?${this.#owned()}`;
@@ -178,7 +185,7 @@ export class KubeClient {
       call,
       signal,
     );
-    return toObject(succeed(answer, call, describeRef(ref)), call);
+    return toObject(succeed(answer, call, describeRef(ref)), ref.kind, call);
   }
 
   /**
@@ -188,11 +195,11 @@ export class KubeClient {
    * @throws HostError INVALID if the API server refuses a value, e.g. a change of an immutable
    * field.
    */
-  async apply(
-    kind: ResourceKind,
+  async apply<Stored extends KubeObject>(
+    kind: ResourceKind<Stored>,
     object: WritableObject,
     signal: AbortSignal,
-  ): Promise<KubeObject> {
+  ): Promise<Stored> {
     const ref = refOf(kind, object);
     const call = `APPLY ${describeRef(ref)}`;
     const answer = await this.#call(
@@ -205,7 +212,7 @@ export class KubeClient {
       call,
       signal,
     );
-    return toObject(succeed(answer, call, describeRef(ref)), call);
+    return toObject(succeed(answer, call, describeRef(ref)), ref.kind, call);
   }
 
   /**
@@ -214,12 +221,12 @@ export class KubeClient {
    *
    * @throws HostError CONFLICT if the object has another version, NOT_FOUND if it is gone.
    */
-  async mergePatch(
-    ref: ObjectRef,
+  async mergePatch<Stored extends KubeObject>(
+    ref: ObjectRef<Stored>,
     patch: Readonly<Record<string, unknown>>,
     signal: AbortSignal,
     { isDryRun = false }: { readonly isDryRun?: boolean } = {},
-  ): Promise<KubeObject> {
+  ): Promise<Stored> {
     const call = `PATCH ${describeRef(ref)}`;
     const answer = await this.#call(
       {
@@ -231,7 +238,7 @@ export class KubeClient {
       call,
       signal,
     );
-    return toObject(succeed(answer, call, describeRef(ref)), call);
+    return toObject(succeed(answer, call, describeRef(ref)), ref.kind, call);
   }
 
   /**
@@ -241,14 +248,14 @@ export class KubeClient {
    *
    * @throws HostError CONFLICT if the object has another version, NOT_FOUND if it is gone.
    */
-  async replaceStatus(
-    ref: ObjectRef,
+  async replaceStatus<Stored extends KubeObject>(
+    ref: ObjectRef<Stored>,
     object: {
       readonly metadata: { readonly resourceVersion: string; readonly uid: string };
       readonly status: unknown;
     },
     signal: AbortSignal,
-  ): Promise<KubeObject> {
+  ): Promise<Stored> {
     const call = `PUT ${describeRef(ref)} status`;
     const answer = await this.#call(
       {
@@ -264,7 +271,7 @@ export class KubeClient {
       call,
       signal,
     );
-    return toObject(succeed(answer, call, describeRef(ref)), call);
+    return toObject(succeed(answer, call, describeRef(ref)), ref.kind, call);
   }
 
   /**
@@ -395,7 +402,7 @@ export class KubeClient {
         lineBytesMax: WATCH_LINE_BYTES_MAX,
         onBytes: () => deadline.extend(scope.silenceMsMax),
       })) {
-        const event = toWatchEvent(line, { call, what: qualifiedName(kind) });
+        const event = toWatchEvent(line, { kind, call, what: qualifiedName(kind) });
         if (event === "expired") {
           return "expired";
         }
@@ -409,13 +416,13 @@ export class KubeClient {
     }
   }
 
-  async #listPages(
-    kind: ResourceKind,
+  async #listPages<Stored extends KubeObject>(
+    kind: ResourceKind<Stored>,
     scope: ListScope,
     signal: AbortSignal,
-  ): Promise<ObjectList | null> {
+  ): Promise<ObjectList<Stored> | null> {
     const call = `LIST ${qualifiedName(kind)}`;
-    const items: KubeObject[] = [];
+    const items: Stored[] = [];
     let token: string | undefined;
     for (;;) {
       const resourceVersion = token === undefined ? scope.resourceVersion : undefined;
@@ -439,7 +446,11 @@ export class KubeClient {
       const page = succeed(answer, call, qualifiedName(kind));
       for (const item of listAt(page, "items")) {
         items.push(
-          toObject({ apiVersion: apiVersionOf(kind), kind: kind.kind, ...recordOf(item) }, call),
+          toObject(
+            { apiVersion: apiVersionOf(kind), kind: kind.kind, ...recordOf(item) },
+            kind,
+            call,
+          ),
         );
       }
       token = textAt(page, "metadata", "continue") ?? "";
@@ -513,7 +524,10 @@ function recordOf(value: unknown): Readonly<Record<string, unknown>> {
   return isRecord(value) ? value : {};
 }
 
-function refOf(kind: ResourceKind, object: WritableObject): ObjectRef {
+function refOf<Stored extends KubeObject>(
+  kind: ResourceKind<Stored>,
+  object: WritableObject,
+): ObjectRef<Stored> {
   return { kind, namespace: object.metadata.namespace ?? "default", name: object.metadata.name };
 }
 

@@ -1,10 +1,31 @@
-import { isRecord, isTextMap, listAt, textAt } from "../../utils/json.ts";
+import type { V1ObjectMeta } from "@kubernetes/client-node";
+import { isRecord, isTextMap } from "../../utils/json.ts";
 import { HostError } from "../crd/host-error.ts";
+
+/**
+ * The JSON form of a model of the client library: dates are strings, and the field that it calls
+ * `_from` has its real name.
+ */
+export type Json<Model> = unknown extends Model
+  ? unknown
+  : Model extends Date
+    ? string
+    : Model extends readonly (infer Item)[]
+      ? readonly Json<Item>[]
+      : Model extends object
+        ? {
+            readonly [Field in keyof Model as Field extends "_from" ? "from" : Field]: Json<
+              Model[Field]
+            >;
+          }
+        : Model;
 
 /**
  * Identifies a kind of Kubernetes object, with everything that is needed to build its REST path.
  */
-export interface ResourceKind {
+export interface ResourceKind<Stored extends KubeObject = KubeObject> {
+  /** It is never set, and only gives the objects of this kind their type. */
+  readonly stored?: Stored;
   /** The API group, which is empty for the core group. */
   readonly group: string;
   readonly version: string;
@@ -12,24 +33,17 @@ export interface ResourceKind {
   readonly kind: string;
 }
 
-export interface ObjectRef {
-  readonly kind: ResourceKind;
+export interface ObjectRef<Stored extends KubeObject = KubeObject> {
+  readonly kind: ResourceKind<Stored>;
   /** Null for a cluster-scoped object, which has no namespace. */
   readonly namespace: string | null;
   readonly name: string;
 }
 
-export interface KubeMetadata {
+export interface KubeMetadata extends Json<V1ObjectMeta> {
   readonly name: string;
-  readonly namespace?: string;
   readonly uid: string;
   readonly resourceVersion: string;
-  readonly generation?: number;
-  readonly creationTimestamp?: string;
-  readonly deletionTimestamp?: string;
-  readonly finalizers?: readonly string[];
-  readonly labels?: Readonly<Record<string, string>>;
-  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -82,17 +96,38 @@ export function isKubeObject(value: unknown): value is KubeObject {
   );
 }
 
+/** Only the head is checked, because the API server has validated the rest. */
+export function isOfKind<Stored extends KubeObject>(
+  value: unknown,
+  _kind: ResourceKind<Stored>,
+): value is Stored {
+  return isKubeObject(value);
+}
+
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+}
+
+interface WithConditions<Own extends Condition> {
+  readonly status?: { readonly conditions?: readonly Own[] };
+}
+
 /** The condition of this type in the object's status; undefined if it has none. */
-export function conditionOf(object: KubeObject, type: string): unknown {
-  return listAt(object, "status", "conditions").find(
-    (condition) => textAt(condition, "type") === type,
-  );
+export function conditionOf<Own extends Condition>(
+  { status }: WithConditions<Own>,
+  type: string,
+): Own | undefined {
+  return status?.conditions?.find((condition) => condition.type === type);
 }
 
 /** Returns the object's condition of this type if its status is True, and undefined otherwise. */
-export function trueConditionOf(object: KubeObject, type: string): unknown {
+export function trueConditionOf<Own extends Condition>(
+  object: WithConditions<Own>,
+  type: string,
+): Own | undefined {
   const condition = conditionOf(object, type);
-  return textAt(condition, "status") === "True" ? condition : undefined;
+  return condition?.status === "True" ? condition : undefined;
 }
 
 /** Returns the `apiVersion` of a kind, such as `apps/v1`, or `v1` in the core group. */

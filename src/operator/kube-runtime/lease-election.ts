@@ -4,12 +4,12 @@ import { errorText } from "../../utils/thrown.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { HostError } from "../crd/host-error.ts";
 import { CallDeadline, pause } from "../../utils/call-deadline.ts";
-import { integerAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "./kube-client.ts";
 import { LEASES } from "./kube-kinds.ts";
-import { describeRef, type KubeObject, type ObjectRef } from "./kube-object.ts";
+import { describeRef, type ObjectRef } from "./kube-object.ts";
 import { microTime } from "./micro-time.ts";
 import type { RuntimeMetrics } from "./runtime-metrics.ts";
+import type { Lease, LeaseSpec } from "./kube-types.ts";
 
 export interface LeaseElectionOptions {
   readonly namespace: string;
@@ -320,19 +320,19 @@ export class LeaseElection {
    * Records the state of the Lease. Whenever the Lease has changed, its expiry is counted anew from
    * now, by this process's own clock.
    */
-  #observe(lease: KubeObject): Sighting {
+  #observe(lease: Lease): Sighting {
     const { resourceVersion } = lease.metadata;
     if (this.#seen?.resourceVersion !== resourceVersion) {
       this.#seen = {
         resourceVersion,
-        holder: textAt(lease, "spec", "holderIdentity") ?? "",
+        holder: lease.spec?.holderIdentity ?? "",
         // How long the Lease must stay unchanged before this process may take it over: the duration
         // that its holder has written into it, or this process's own setting if that is longer.
         durationMs: Math.max(
           this.#options.leaseDurationMs,
-          (integerAt(lease, "spec", "leaseDurationSeconds") ?? 0) * 1000,
+          (lease.spec?.leaseDurationSeconds ?? 0) * 1000,
         ),
-        transitions: integerAt(lease, "spec", "leaseTransitions") ?? 0,
+        transitions: lease.spec?.leaseTransitions ?? 0,
         sinceMs: this.#clock.now(),
       };
     }
@@ -404,7 +404,7 @@ interface LeaseManifest {
   readonly apiVersion: "coordination.k8s.io/v1";
   readonly kind: "Lease";
   readonly metadata: { readonly name: string; readonly namespace: string };
-  readonly spec: Readonly<Record<string, unknown>>;
+  readonly spec: LeaseSpec;
 }
 
 function untilAborted(...signals: readonly AbortSignal[]): Promise<void> {

@@ -1,5 +1,4 @@
 import { HostError } from "../crd/host-error.ts";
-import { integerAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "./kube-client.ts";
 import { LEASES } from "./kube-kinds.ts";
 
@@ -21,9 +20,9 @@ export async function isLeaseHeld(
   const [namespace = "", name = ""] = lease.path.split("/");
   try {
     const found = await client.get({ kind: LEASES, namespace, name }, signal);
-    const holder = textAt(found, "spec", "holderIdentity") ?? "";
-    const renewedMs = Date.parse(textAt(found, "spec", "renewTime") ?? "") || 0;
-    const durationMs = 1000 * (integerAt(found, "spec", "leaseDurationSeconds") ?? 0);
+    const holder = found?.spec?.holderIdentity ?? "";
+    const renewedMs = Date.parse(found?.spec?.renewTime ?? "") || 0;
+    const durationMs = 1000 * (found?.spec?.leaseDurationSeconds ?? 0);
     return holder !== "" && lease.nowMs < renewedMs + durationMs + PATIENCE_MS;
   } catch (error) {
     if (error instanceof HostError) {

@@ -1,5 +1,6 @@
+import type { JsonRecord } from "../../utils/json.ts";
 import type { ClusterKey } from "../crd/names.ts";
-import type { KubeObject, ResourceKind } from "./kube-object.ts";
+import { isOfKind, type KubeObject, type ResourceKind } from "./kube-object.ts";
 import type { WatchedKind } from "./main-loop.ts";
 
 /**
@@ -11,6 +12,14 @@ export function optionalWatch(
   rest: Pick<WatchedKind, "primary"> & Partial<WatchedKind>,
 ): WatchedKind {
   return { kind, optional: true, toKey: keyOf, ...rest };
+}
+
+/** Returns a `keeps` that reads the objects with the type of their kind. */
+export function keeping<Stored extends KubeObject>(
+  kind: ResourceKind<Stored>,
+  select: (object: Stored) => JsonRecord,
+): (object: KubeObject) => JsonRecord {
+  return (object) => (isOfKind(object, kind) ? select(object) : {});
 }
 
 export function keyOf({ metadata }: KubeObject): ClusterKey {

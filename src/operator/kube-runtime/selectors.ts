@@ -1,22 +1,21 @@
-import { listAt, textAt } from "../../utils/json.ts";
-import type { KubeObject } from "./kube-object.ts";
+import type { KubeNode, NodeSelector, NodeSelectorRequirement } from "./kube-types.ts";
 
 /**
  * Whether a Kubernetes node matches a `NodeSelector`, as pods and volumes have it: any of its
  * terms, and all expressions of that term. An absent one matches every Kubernetes node.
  */
-export function matchesTerms(node: KubeObject, selector: unknown): boolean {
-  if (selector === undefined || selector === null) {
+export function matchesTerms(node: KubeNode, selector: NodeSelector | undefined): boolean {
+  if (selector === undefined) {
     return true;
   }
   const { labels = {}, name } = node.metadata;
-  return listAt(selector, "nodeSelectorTerms").some((term) => {
-    const expressions = listAt(term, "matchExpressions");
-    const fields = listAt(term, "matchFields");
+  return selector.nodeSelectorTerms.some((term) => {
+    const expressions = term.matchExpressions ?? [];
+    const fields = term.matchFields ?? [];
     return (
       expressions.length + fields.length > 0 &&
-      expressions.every((one) => matches(one, labels[textAt(one, "key") ?? ""])) &&
-      fields.every((one) => matches(one, textAt(one, "key") === "metadata.name" ? name : undefined))
+      expressions.every((one) => matches(one, labels[one.key])) &&
+      fields.every((one) => matches(one, one.key === "metadata.name" ? name : undefined))
     );
   });
 }
@@ -26,7 +25,7 @@ export function matchesLabels(
   labels: Readonly<Record<string, string>>,
   selector: {
     readonly matchLabels?: Readonly<Record<string, string>>;
-    readonly matchExpressions?: readonly { readonly key: string }[];
+    readonly matchExpressions?: readonly NodeSelectorRequirement[];
   },
 ): boolean {
   const { matchLabels = {}, matchExpressions = [] } = selector;
@@ -38,9 +37,10 @@ export function matchesLabels(
   );
 }
 
-function matches(expression: unknown, value: string | undefined): boolean {
-  const values = listAt(expression, "values");
-  const operator = textAt(expression, "operator");
+function matches(
+  { operator, values = [] }: NodeSelectorRequirement,
+  value: string | undefined,
+): boolean {
   switch (operator) {
     case "In":
       return value !== undefined && values.includes(value);

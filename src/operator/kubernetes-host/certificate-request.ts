@@ -3,12 +3,12 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { buildCertificate } from "./manifests/cert-manager.ts";
 import type { CertificateRequest } from "../cluster-certificates/certificate-store.ts";
 import { HostError } from "../crd/host-error.ts";
-import { textAt, valueAt } from "../../utils/json.ts";
 import { issuedSecretName } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { CERTIFICATES } from "../kube-runtime/kube-kinds.ts";
-import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
+import { conditionOf } from "../kube-runtime/kube-object.ts";
 import { isOurs, type OwnedObjects } from "./owned-objects.ts";
+import type { IssuedCertificate } from "../kube-runtime/kube-types.ts";
 
 /**
  * Creates or updates the Certificate that cert-manager acts on. Returns a sentence that says why no
@@ -26,7 +26,7 @@ export async function requestCertificate(
     const found = await client.get({ kind: CERTIFICATES, namespace, name }, signal);
     const hasCommonName = found === null || !isIssuedWithoutCommonName(found, request);
     const manifest = buildCertificate(cluster, { ...request, hasCommonName });
-    if (found !== null && isDeepStrictEqual(valueAt(found, "spec"), manifest.spec)) {
+    if (found !== null && isDeepStrictEqual(found.spec, manifest.spec)) {
       if (isOurs(cluster, found)) {
         await objects.adopt(cluster, { kind: CERTIFICATES, found }, signal);
       }
@@ -48,19 +48,19 @@ export async function requestCertificate(
  * because the issuer's policy may forbid one.
  */
 function isIssuedWithoutCommonName(
-  certificate: KubeObject,
+  certificate: IssuedCertificate,
   { issuer }: CertificateRequest,
 ): boolean {
   return (
-    valueAt(certificate, "status", "revision") !== undefined &&
-    valueAt(certificate, "spec", "commonName") === undefined &&
-    isDeepStrictEqual(valueAt(certificate, "spec", "issuerRef"), { ...issuer })
+    certificate.status?.revision !== undefined &&
+    certificate.spec?.commonName === undefined &&
+    isDeepStrictEqual(certificate.spec?.issuerRef, { ...issuer })
   );
 }
 
-function whyNotIssued(certificate: KubeObject): string | null {
+function whyNotIssued(certificate: IssuedCertificate): string | null {
   const ready = conditionOf(certificate, "Ready");
-  return ready === undefined || textAt(ready, "status") === "True"
+  return ready === undefined || ready.status === "True"
     ? null
-    : `cert-manager has not issued the Certificate ${certificate.metadata.name} yet: ${textAt(ready, "message") ?? "it gives no reason"}`;
+    : `cert-manager has not issued the Certificate ${certificate.metadata.name} yet: ${ready.message ?? "it gives no reason"}`;
 }

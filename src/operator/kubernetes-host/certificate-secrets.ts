@@ -24,6 +24,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { requestCertificate } from "./certificate-request.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
+import type { Secret } from "../kube-runtime/kube-types.ts";
 
 /** Stores a cluster's certificates in Secrets in the RaftCluster's namespace. */
 export class CertificateSecrets implements CertificateStore {
@@ -130,15 +131,14 @@ export class CertificateSecrets implements CertificateStore {
   }
 }
 
-function decoded(secret: object | null): Readonly<Record<string, string>> | null {
+function decoded(secret: Secret | null): Readonly<Record<string, string>> | null {
   if (secret === null) {
     return null;
   }
-  const data: unknown = "data" in secret ? secret.data : null;
   return Object.fromEntries(
-    Object.entries(data ?? {}).map(([key, value]) => [
+    Object.entries(secret.data ?? {}).map(([key, value]) => [
       key,
-      pemText(Buffer.from(String(value), "base64")),
+      pemText(Buffer.from(value, "base64")),
     ]),
   );
 }

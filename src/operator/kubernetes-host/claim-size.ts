@@ -1,16 +1,11 @@
 import type { GrowthProblem } from "../facts/host.ts";
 import { HostError } from "../crd/host-error.ts";
 import { claimOrdinal, podName } from "../crd/names.ts";
-import { textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
-import {
-  describeRef,
-  type KubeObject,
-  type ObjectRef,
-  trueConditionOf,
-} from "../kube-runtime/kube-object.ts";
+import { describeRef, type ObjectRef, trueConditionOf } from "../kube-runtime/kube-object.ts";
 import { quantityValue } from "../crd/schema.ts";
 import { eventsOf } from "./object-events.ts";
+import type { Claim, Pod } from "../kube-runtime/kube-types.ts";
 
 /**
  * After a volume has been expanded, how long the operator waits for the kubelet to grow the mounted
@@ -51,8 +46,8 @@ export async function resizeClaim(
 export function podsToRemount(
   clusterName: string,
   facts: {
-    readonly pods: readonly KubeObject[];
-    readonly claims: readonly KubeObject[];
+    readonly pods: readonly Pod[];
+    readonly claims: readonly Claim[];
     readonly nowMs: number;
   },
 ): ReadonlySet<string> {
@@ -61,7 +56,7 @@ export function podsToRemount(
     claims.flatMap((claim) => {
       const ordinal = claimOrdinal(clusterName, claim.metadata.name);
       const waits = trueConditionOf(claim, "FileSystemResizePending");
-      const sinceMs = Date.parse(textAt(waits, "lastTransitionTime") ?? "");
+      const sinceMs = Date.parse(waits?.lastTransitionTime ?? "");
       const name = ordinal === null ? "" : podName(clusterName, ordinal);
       const pod = pods.find(({ metadata }) => metadata.name === name);
       const createdMs = Date.parse(pod?.metadata.creationTimestamp ?? "");
@@ -94,21 +89,21 @@ const GROWTH_EVENTS: ReadonlySet<string> = new Set([
  */
 export async function whyNotGrowing(
   client: KubeClient,
-  claim: KubeObject,
+  claim: Claim,
   signal: AbortSignal,
 ): Promise<GrowthProblem | null> {
-  const sizeAt = (...path: readonly string[]): number =>
-    quantityValue(textAt(claim, ...path, "storage") ?? undefined) ?? 0;
+  const { spec, status } = claim;
+  const sizeOf = (resources: Readonly<Record<string, string>> | undefined): number =>
+    quantityValue(resources?.["storage"]) ?? 0;
   const isGrowing =
-    textAt(claim, "status", "phase") === "Bound" &&
-    sizeAt("status", "capacity") < sizeAt("spec", "resources", "requests");
+    status?.phase === "Bound" && sizeOf(status.capacity) < sizeOf(spec?.resources?.requests);
   if (!isGrowing) {
     return null;
   }
   const message = isFileSystemPending(claim)
     ? messageOf(claim, "NodeResizeError")
     : (messageOf(claim, "ControllerResizeError") ?? (await lastFailure(client, claim, signal)));
-  const state = textAt(claim, "status", "allocatedResourceStatuses", "storage") ?? "";
+  const state = claim.status?.allocatedResourceStatuses?.["storage"] ?? "";
   return message === null
     ? null
     : {
@@ -117,13 +112,13 @@ export async function whyNotGrowing(
       };
 }
 
-function messageOf(claim: KubeObject, type: string): string | null {
-  return textAt(trueConditionOf(claim, type), "message");
+function messageOf(claim: Claim, type: string): string | null {
+  return trueConditionOf(claim, type)?.message ?? null;
 }
 
 async function lastFailure(
   client: KubeClient,
-  claim: KubeObject,
+  claim: Claim,
   signal: AbortSignal,
 ): Promise<string | null> {
   const events = await eventsOf(client, claim, signal);
@@ -135,6 +130,6 @@ async function lastFailure(
  * Whether the volume itself has grown, and its file system still has to be resized on the
  * Kubernetes node that mounts it.
  */
-export function isFileSystemPending(claim: KubeObject): boolean {
+export function isFileSystemPending(claim: Claim): boolean {
   return trueConditionOf(claim, "FileSystemResizePending") !== undefined;
 }

@@ -1,4 +1,3 @@
-import { isRecord, listAt, textAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import { claimName, selectorText } from "../crd/names.ts";
@@ -6,7 +5,7 @@ import { quantityValue } from "../crd/schema.ts";
 import type { ClaimTemplateFacts } from "../crd/claim-template.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import type { Claim, StatefulSet } from "../kube-runtime/kube-types.ts";
 
 /**
  * Lists the volume claims of a cluster. Claims without the cluster's label count too, because a
@@ -16,7 +15,7 @@ export async function listClaims(
   client: KubeClient,
   cluster: RaftCluster,
   signal: AbortSignal,
-): Promise<readonly KubeObject[]> {
+): Promise<readonly Claim[]> {
   const { namespace, name } = cluster.metadata;
   const labelled = await client.list(
     VOLUME_CLAIMS,
@@ -38,11 +37,11 @@ export async function listClaims(
 }
 
 /** Describes the claims that a StatefulSet creates for new pods. */
-export function claimTemplateOf(statefulSet: KubeObject): ClaimTemplateFacts {
-  const [claim] = listAt(statefulSet, "spec", "volumeClaimTemplates");
+export function claimTemplateOf(statefulSet: StatefulSet): ClaimTemplateFacts {
+  const [claim] = statefulSet.spec?.volumeClaimTemplates ?? [];
   return {
-    storageClassName: textAt(claim, "spec", "storageClassName"),
-    bytes: quantityValue(textAt(claim, "spec", "resources", "requests", "storage") ?? undefined),
+    storageClassName: claim?.spec?.storageClassName ?? null,
+    bytes: quantityValue(claim?.spec?.resources?.requests?.["storage"]),
   };
 }
 
@@ -50,13 +49,10 @@ export function claimTemplateOf(statefulSet: KubeObject): ClaimTemplateFacts {
  * Whether the claim is still waiting for a new, empty volume. A claim with a data source does not
  * count, because a user has created it.
  */
-export function isUnused(claim: KubeObject): boolean {
-  const { spec } = claim;
+export function isUnused(claim: Claim): boolean {
+  const { volumeName, dataSource, dataSourceRef, selector } = claim.spec ?? {};
   return (
-    textAt(claim, "status", "phase") === "Pending" &&
-    ["volumeName", "dataSource", "dataSourceRef", "selector"].every(
-      (field) => !isRecord(spec) || spec[field] === undefined || spec[field] === "",
-    )
+    claim.status?.phase === "Pending" && !(volumeName || dataSource || dataSourceRef || selector)
   );
 }
 

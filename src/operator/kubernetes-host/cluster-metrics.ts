@@ -1,9 +1,11 @@
 import type { Registry } from "prom-client";
 import { MetricSet } from "../../utils/metric-set.ts";
-import { listAt, textAt, valueAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import type { RaftClusterStatus } from "../crd/api-types.ts";
+import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
+import { isOfKind, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { isArchiveStopped } from "../crd/archive-suspension.ts";
 import { closedAs, isGapOfMirror } from "../crd/closed-cluster.ts";
+import type { StoredCluster } from "../kube-runtime/kube-types.ts";
 
 const CLUSTER_LABELS = ["namespace", "raftcluster"] as const;
 /**
@@ -13,68 +15,66 @@ const CLUSTER_LABELS = ["namespace", "raftcluster"] as const;
 const GAUGES: readonly {
   readonly name: string;
   readonly help: string;
-  readonly read: (status: unknown) => number | null;
+  readonly read: (status: RaftClusterStatus) => number | null;
 }[] = [
   {
     name: "raft_operator_backup_last_success_timestamp_seconds",
     help: "When a cluster's last backup to the destination of its schedule succeeded, in seconds since 1970; missing if none has",
-    read: (status) => secondsAt(status, "backup", "lastSuccessTime"),
+    read: (status) => secondsOf(status.backup?.lastSuccessTime),
   },
   {
     name: "raft_operator_backup_last_failure_timestamp_seconds",
     help: "When a cluster's last scheduled backup failed, in seconds since 1970; missing if none has",
-    read: (status) => secondsAt(status, "backup", "lastFailureTime"),
+    read: (status) => secondsOf(status.backup?.lastFailureTime),
   },
   {
     name: "raft_operator_backup_next_timestamp_seconds",
     help: "When a cluster's next scheduled backup is due, in seconds since 1970; missing while a mirror fills the cluster",
     read: (status) =>
-      closedAs({ status }) === "target" ? null : secondsAt(status, "backup", "nextTime"),
+      closedAs({ status }) === "target" ? null : secondsOf(status.backup?.nextTime),
   },
   {
     name: "raft_operator_archive_recoverable_until_timestamp_seconds",
     help: "The latest time that a continuous backup can restore, in seconds since 1970; 0 if none, missing while it is suspended or a mirror fills the cluster",
     read: (status) =>
-      isArchiveStopped(textAt(status, "archive", "reason") ?? "Suspended")
+      isArchiveStopped(status.archive?.reason ?? "Suspended")
         ? null
-        : (secondsAt(status, "archive", "recoverableUntil") ?? 0),
+        : (secondsOf(status.archive?.recoverableUntil) ?? 0),
   },
   {
     name: "raft_operator_archive_last_gap_timestamp_seconds",
     help: "When the last gap of a continuous backup ended, in seconds since 1970; the current time while the gap is open, and missing if there is no gap",
     read: (status) => {
-      const gap = listAt(status, "archive", "gaps").at(-1);
+      const gap = (status.archive?.gaps ?? []).at(-1);
       return gap === undefined || isGapOfMirror({ status }, gap)
         ? null
-        : (secondsAt(gap, "until") ?? Date.now() / 1000);
+        : (secondsOf(gap.until) ?? Date.now() / 1000);
     },
   },
   {
     name: "raft_operator_trial_restore_succeeded",
     help: "1 if a cluster's last trial restore succeeded, 0 if it failed",
     read: (status) => {
-      const succeeded = valueAt(status, "archive", "lastTrialRestore", "succeeded");
+      const succeeded = status.archive?.lastTrialRestore?.succeeded;
       return typeof succeeded === "boolean" ? Number(succeeded) : null;
     },
   },
 ];
 
-function secondsAt(value: unknown, ...path: readonly string[]): number | null {
-  const ms = Date.parse(textAt(value, ...path) ?? "");
+function secondsOf(time: string | undefined): number | null {
+  const ms = Date.parse(time ?? "");
   return Number.isNaN(ms) ? null : ms / 1000;
 }
 
 /** Returns the parts of a RaftCluster's status that the operator exports as metrics. */
-export function shownStatus(object: KubeObject): Readonly<Record<string, unknown>> {
-  const conditions = listAt(object, "status", "conditions").map((condition) => ({
-    type: textAt(condition, "type"),
-    status: textAt(condition, "status"),
-    reason: textAt(condition, "reason"),
-    lastTransitionTime: textAt(condition, "lastTransitionTime"),
+export function shownStatus({ status }: StoredCluster): Readonly<Record<string, unknown>> {
+  const { conditions: all = [], backup, archive, rotation } = status ?? {};
+  const conditions = all.map(({ type, status, reason, lastTransitionTime }) => ({
+    type,
+    status,
+    reason,
+    lastTransitionTime,
   }));
-  const [backup, archive, rotation] = ["backup", "archive", "rotation"].map((part) =>
-    valueAt(object, "status", part),
-  );
   return { status: { conditions, backup, archive, rotation } };
 }
 
@@ -86,7 +86,8 @@ export function registerClusterMetrics(dependencies: {
   readonly registry: Registry;
   readonly clusters: () => readonly KubeObject[];
 }): void {
-  const { clusters } = dependencies;
+  const clusters = (): readonly StoredCluster[] =>
+    dependencies.clusters().filter((cluster) => isOfKind(cluster, RAFT_CLUSTERS));
   const metrics = new MetricSet(dependencies.registry);
   metrics.readGauge(
     "raft_operator_cluster_condition",
@@ -95,12 +96,12 @@ export function registerClusterMetrics(dependencies: {
       labels: [...CLUSTER_LABELS, "condition", "status", "reason"],
       read: () =>
         clusters().flatMap((cluster) =>
-          listAt(cluster, "status", "conditions").map((condition) => {
+          (cluster.status?.conditions ?? []).map((condition) => {
             const labels = {
               ...labelsOf(cluster),
-              condition: textAt(condition, "type") ?? "",
-              status: textAt(condition, "status") ?? "",
-              reason: textAt(condition, "reason") ?? "",
+              condition: condition.type,
+              status: condition.status,
+              reason: condition.reason ?? "",
             };
             return [labels, 1] as const;
           }),
@@ -110,7 +111,7 @@ export function registerClusterMetrics(dependencies: {
   for (const { name, help, read } of GAUGES) {
     metrics.readGauge(name, help, {
       labels: CLUSTER_LABELS,
-      read: () => clusters().map((cluster) => [labelsOf(cluster), read(cluster["status"])]),
+      read: () => clusters().map((cluster) => [labelsOf(cluster), read(cluster.status ?? {})]),
     });
   }
 }

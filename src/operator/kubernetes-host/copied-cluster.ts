@@ -9,6 +9,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_CLUSTERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
+import type { Claim } from "../kube-runtime/kube-types.ts";
 
 /**
  * Says which objects a copy of a RaftCluster waits for, or returns null. A tool that restores a
@@ -22,7 +23,7 @@ export async function whyCopyWaits(
     nowMs,
   }: {
     readonly cluster: RaftCluster;
-    readonly claims: readonly KubeObject[];
+    readonly claims: readonly Claim[];
     readonly nowMs: number;
   },
   signal: AbortSignal,

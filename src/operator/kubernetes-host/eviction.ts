@@ -1,6 +1,6 @@
 import type { ClusterEvent } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import { integerAt, listAt, textAt } from "../../utils/json.ts";
+import { listAt, textAt } from "../../utils/json.ts";
 import { type Answer, isObjectNotFound, succeed } from "../kube-runtime/kube-answer.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { POD_DISRUPTION_BUDGETS } from "../kube-runtime/kube-kinds.ts";
@@ -101,8 +101,8 @@ async function isForNone(
     name === undefined
       ? null
       : await client.get({ kind: POD_DISRUPTION_BUDGETS, namespace, name }, signal);
-  const needed = integerAt(budget, "status", "desiredHealthy");
-  const all = integerAt(budget, "status", "expectedPods");
+  const needed = budget?.status?.desiredHealthy ?? null;
+  const all = budget?.status?.expectedPods ?? null;
   return needed !== null && all !== null && needed >= Math.max(1, all, membersMin);
 }
 

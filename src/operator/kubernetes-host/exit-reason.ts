@@ -1,15 +1,14 @@
 import { commandsIn } from "../../utils/failed-command.ts";
-import { integerAt, textAt } from "../../utils/json.ts";
 import { loggedReason } from "../facts/logged-reason.ts";
+import type { ContainerStateTerminated } from "../kube-runtime/kube-types.ts";
 
 /** How a container ended and why, in one line; null if it has not ended. */
-export function exitReason(terminated: unknown): string | null {
-  const exitCode = integerAt(terminated, "exitCode");
-  if (exitCode === null) {
+export function exitReason(terminated: ContainerStateTerminated | undefined): string | null {
+  if (terminated === undefined) {
     return null;
   }
-  const reason = textAt(terminated, "reason");
-  const logged = loggedReason(textAt(terminated, "message") ?? "");
+  const { exitCode, reason = null, message = "" } = terminated;
+  const logged = loggedReason(message);
   // A process that is killed logs no reason, but it may have noted which command it was applying.
   const why =
     reason === "OOMKilled" && commandsIn(logged ?? "") === null

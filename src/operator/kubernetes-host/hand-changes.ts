@@ -1,11 +1,11 @@
 import { CLAIM_RETENTION, UPDATE_STRATEGY } from "./manifests/stateful-set.ts";
-import { integerAt, isRecord, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
+import { isRecord, parseJson, valueAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { KUBE_CLIENT_DEFAULTS } from "../kube-runtime/kube-client.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { RESTARTED_AT } from "./observation.ts";
 import { isOwned } from "./owned-objects.ts";
 import { requestedFirstOrdinal } from "./pod-range.ts";
+import type { ManagedFieldsEntry, StatefulSet } from "../kube-runtime/kube-types.ts";
 
 /**
  * The most fields that are named when the operator reports manual changes to the StatefulSet's pod
@@ -18,13 +18,11 @@ const FIELDS_MAX = 5;
  * does not manage. Server-side apply leaves them in place, so every new pod gets them. `owner` is
  * the operator's field manager name.
  */
-export function fieldsSetByHand(statefulSet: KubeObject, owner: string): readonly string[] {
+export function fieldsSetByHand(statefulSet: StatefulSet, owner: string): readonly string[] {
   const owned = (isOurs: boolean): readonly string[] =>
-    listAt(statefulSet, "metadata", "managedFields")
-      .filter((entry) => (textAt(entry, "manager") === owner) === isOurs)
-      .flatMap((entry) =>
-        leaves(valueAt(entry, "fieldsV1", "f:spec", "f:template"), "spec.template"),
-      );
+    (statefulSet.metadata.managedFields ?? [])
+      .filter((entry) => (entry.manager === owner) === isOurs)
+      .flatMap((entry) => leaves(valueAt(entry.fieldsV1, "f:spec", "f:template"), "spec.template"));
   const ours = new Set(owned(true));
   const theirs = owned(false).filter(
     (field) => !ours.has(field) && !field.endsWith(`.${RESTARTED_AT}`),
@@ -39,23 +37,23 @@ export function fieldsSetByHand(statefulSet: KubeObject, owner: string): readonl
  */
 export function takenOverFields(
   cluster: RaftCluster,
-  statefulSet: KubeObject,
-): readonly unknown[] | null {
+  statefulSet: StatefulSet,
+): readonly ManagedFieldsEntry[] | null {
   const { fieldOwner: manager } = KUBE_CLIENT_DEFAULTS;
-  const entries = listAt(statefulSet, "metadata", "managedFields");
-  const isOurs = (entry: unknown): boolean => textAt(entry, "manager") === manager;
+  const entries = statefulSet.metadata.managedFields ?? [];
+  const isOurs = (entry: ManagedFieldsEntry): boolean => entry.manager === manager;
   const creator = entries.find(
     (entry) =>
       !isOurs(entry) &&
-      valueAt(entry, "fieldsV1", "f:spec", "f:selector") !== undefined &&
-      (textAt(entry, "operation") === "Update" || !isOwned(cluster, statefulSet)),
+      valueAt(entry.fieldsV1, "f:spec", "f:selector") !== undefined &&
+      (entry.operation === "Update" || !isOwned(cluster, statefulSet)),
   );
-  if (!isRecord(creator)) {
+  if (creator === undefined) {
     return null;
   }
   // The creator's labels stay, and so does the time of a restart, whose loss would restart the
   // pods.
-  const spec = JSON.stringify(valueAt(creator, "fieldsV1", "f:spec"), (key, value: unknown) =>
+  const spec = JSON.stringify(valueAt(creator.fieldsV1, "f:spec"), (key, value: unknown) =>
     key === `f:${RESTARTED_AT}` ? undefined : value,
   );
   const own = { ...creator, manager, operation: "Apply", fieldsV1: { "f:spec": parseJson(spec) } };
@@ -70,21 +68,19 @@ export function takenOverFields(
  * Server-side apply is not enough: it keeps fields that the operator's manifest lacks, and it is
  * refused while `rollingUpdate` is set.
  */
-export function undoingPatch(statefulSet: KubeObject): Readonly<Record<string, unknown>> | null {
+export function undoingPatch(statefulSet: StatefulSet): Readonly<Record<string, unknown>> | null {
   const { spec } = statefulSet;
   const start = requestedFirstOrdinal(statefulSet);
-  const startsElsewhere = (integerAt(spec, "ordinals", "start") ?? 0) !== (start ?? 0);
+  const startsElsewhere = (spec?.ordinals?.start ?? 0) !== (start ?? 0);
   const isRolling =
-    textAt(spec, "updateStrategy", "type") === "RollingUpdate" ||
-    isRecord(valueAt(spec, "updateStrategy", "rollingUpdate"));
-  const deletesVolumes = Object.keys(CLAIM_RETENTION).some(
-    (when) => textAt(spec, "persistentVolumeClaimRetentionPolicy", when) === "Delete",
-  );
+    spec?.updateStrategy?.type === "RollingUpdate" || isRecord(spec?.updateStrategy?.rollingUpdate);
+  const retention = spec?.persistentVolumeClaimRetentionPolicy;
+  const deletesVolumes = [retention?.whenDeleted, retention?.whenScaled].includes("Delete");
   const patch = {
     ...(isRolling ? { updateStrategy: { ...UPDATE_STRATEGY, rollingUpdate: null } } : {}),
     ...(deletesVolumes ? { persistentVolumeClaimRetentionPolicy: CLAIM_RETENTION } : {}),
     ...(startsElsewhere ? { ordinals: start === null ? null : { start } } : {}),
-    ...((integerAt(spec, "minReadySeconds") ?? 0) === 0 ? {} : { minReadySeconds: null }),
+    ...((spec?.minReadySeconds ?? 0) === 0 ? {} : { minReadySeconds: null }),
   };
   return Object.keys(patch).length === 0 ? null : patch;
 }

@@ -29,7 +29,6 @@ import type { PodDisruptionBudgetManifest } from "./manifests/pod-disruption-bud
 import { buildTokenSecret } from "./manifests/token-secret.ts";
 import type { EventRecorder } from "../kube-runtime/event-recorder.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { integerAt, textAt } from "../../utils/json.ts";
 import { KUBE_CLIENT_DEFAULTS, type KubeClient } from "../kube-runtime/kube-client.ts";
 import {
   NETWORK_POLICIES,
@@ -42,12 +41,7 @@ import {
   STATEFUL_SETS,
   VOLUME_CLAIMS,
 } from "../kube-runtime/kube-kinds.ts";
-import {
-  describeRef,
-  type KubeObject,
-  type ObjectRef,
-  type ResourceKind,
-} from "../kube-runtime/kube-object.ts";
+import { describeRef, type ObjectRef, type ResourceKind } from "../kube-runtime/kube-object.ts";
 import { CertificateSecrets } from "./certificate-secrets.ts";
 import { whyNotGrowing, podsToRemount, resizeClaim } from "./claim-size.ts";
 import { listClaims } from "./claims.ts";
@@ -71,6 +65,7 @@ import { writeAll } from "./refused-writes.ts";
 import { RetainedSecrets } from "./retained-secrets.ts";
 import { SharedSecret, tokenRef } from "./shared-secret.ts";
 import { StatefulSetWriter } from "./stateful-set-writer.ts";
+import type { Claim, DisruptionBudget, Pod, StatefulSet } from "../kube-runtime/kube-types.ts";
 
 /** The finalizer that Kubernetes adds to an object that is deleted with `--cascade=orphan`. */
 const ORPHAN_FINALIZER = "orphan";
@@ -227,7 +222,7 @@ export class KubernetesHost implements Host {
 
   async #volumesOf(
     clusterName: string,
-    claims: readonly KubeObject[],
+    claims: readonly Claim[],
     signal: AbortSignal,
   ): Promise<readonly VolumeObservation[]> {
     const volumes = await Promise.all(
@@ -246,8 +241,8 @@ export class KubernetesHost implements Host {
    */
   async #findBetterNodes(
     { metadata, spec, status }: RaftCluster,
-    pods: readonly KubeObject[],
-    claims: readonly KubeObject[],
+    pods: readonly Pod[],
+    claims: readonly Claim[],
     signal: AbortSignal,
   ): Promise<BetterNodes | null> {
     const isAsked = spec.podTemplate?.spec?.affinity !== undefined || spec.paused;
@@ -258,8 +253,8 @@ export class KubernetesHost implements Host {
 
   async #workloadOf(
     cluster: RaftCluster,
-    statefulSet: KubeObject,
-    pods: readonly KubeObject[],
+    statefulSet: StatefulSet,
+    pods: readonly Pod[],
     signal: AbortSignal,
   ): Promise<WorkloadObservation> {
     const facts = { clusterName: cluster.metadata.name, statefulSet, pods };
@@ -550,11 +545,10 @@ export class KubernetesHost implements Host {
   ): Promise<void> {
     const { minAvailable, unhealthyPodEvictionPolicy } = manifest.spec;
     let isTight = false;
-    const check = (found: KubeObject | null): void => {
+    const check = (found: DisruptionBudget | null): void => {
       isTight =
-        found !== null &&
-        (integerAt(found, "spec", "minAvailable") ?? 0) >= minAvailable &&
-        textAt(found, "spec", "unhealthyPodEvictionPolicy") === unhealthyPodEvictionPolicy;
+        Number(found?.spec?.minAvailable ?? 0) >= minAvailable &&
+        found?.spec?.unhealthyPodEvictionPolicy === unhealthyPodEvictionPolicy;
     };
     try {
       await this.#objects.apply(cluster, { kind: POD_DISRUPTION_BUDGETS, manifest, check }, signal);

@@ -2,7 +2,6 @@ import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import type { Zones } from "../facts/host.ts";
 import { countByMachine, machineFaultTolerance } from "../facts/placement.ts";
-import { isRecord, isTextMap, listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { NODES, PERSISTENT_VOLUMES } from "../kube-runtime/kube-kinds.ts";
 import {
@@ -13,6 +12,14 @@ import {
 import { matchesTerms } from "../kube-runtime/selectors.ts";
 import { isReady, isRunning } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";
+import type {
+  Claim,
+  KubeNode,
+  NodeSelector,
+  Pod,
+  Taint,
+  Toleration,
+} from "../kube-runtime/kube-types.ts";
 
 /** How long the list of Kubernetes nodes is cached. All clusters share the cache. */
 const NODES_MS = 60_000;
@@ -40,7 +47,7 @@ const ZONES_MS = 600_000;
 
 interface KubernetesNodeList {
   readonly readMs: number;
-  readonly items: readonly KubeObject[];
+  readonly items: readonly KubeNode[];
   /**
    * The names, labels and taints of the Kubernetes nodes, which decide where a pod may run, as a
    * string for comparison.
@@ -75,7 +82,7 @@ export class KubernetesNodes {
    * Caches the node affinity of each PersistentVolume, which says where it can be attached and
    * never changes.
    */
-  readonly #volumeTerms = new Map<string, unknown>();
+  readonly #volumeTerms = new Map<string, NodeSelector | undefined>();
   /** The zone of each Kubernetes node that was read since `sinceMs`, or null if it is unknown. */
   #zones = { sinceMs: -Infinity, byName: new Map<string, string | null>() };
 
@@ -101,8 +108,8 @@ export class KubernetesNodes {
    */
   async podsWithBetterNode(
     facts: {
-      readonly pods: readonly KubeObject[];
-      readonly claims: readonly KubeObject[];
+      readonly pods: readonly Pod[];
+      readonly claims: readonly Claim[];
       readonly status: Pick<RaftClusterStatus, "members" | "move" | "abandoned"> | undefined;
     },
     signal: AbortSignal,
@@ -111,7 +118,7 @@ export class KubernetesNodes {
     const pods = facts.pods.filter(
       ({ metadata }) => members?.some(({ podName }) => podName === metadata.name) ?? true,
     );
-    const places = pods.map((pod) => textAt(pod, "spec", "nodeName") ?? undefined);
+    const places = pods.map((pod) => pod.spec?.nodeName);
     const isCalm = pods.every(
       (pod) =>
         pod.metadata.deletionTimestamp === undefined &&
@@ -130,7 +137,7 @@ export class KubernetesNodes {
     const ageMsMax = isSteady ? NODES_MS : NODES_OF_MOVE_MS;
     const { items, text } = await this.#list(ageMsMax, signal);
     for (const pod of pods) {
-      const here = counts.get(textAt(pod, "spec", "nodeName") ?? undefined) ?? 0;
+      const here = counts.get(pod.spec?.nodeName) ?? 0;
       const nodes = items.filter(
         (node) => (counts.get(node.metadata.name) ?? 0) + 1 < here && accepts(node, pod),
       );
@@ -153,12 +160,12 @@ export class KubernetesNodes {
    * silent node as not ready, and leaves the rest of their status as it was.
    */
   async statesOfTroubledPods(
-    pods: readonly KubeObject[],
+    pods: readonly Pod[],
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, KubernetesNodeState>> {
     const states = new Map<string, KubernetesNodeState>();
     for (const pod of pods) {
-      const name = textAt(pod, "spec", "nodeName");
+      const name = pod.spec?.nodeName ?? null;
       const dueMs = Date.parse(pod.metadata.deletionTimestamp ?? "");
       // The pods of a silent node are deleted after five minutes, and are unready by then.
       const isDown = !isReady(pod) && (isRunning(pod) || !Number.isNaN(dueMs));
@@ -171,8 +178,8 @@ export class KubernetesNodes {
   }
 
   /** Returns undefined for fewer than three scheduled pods, or if the zone of one is unknown. */
-  async zonesOf(pods: readonly KubeObject[], signal: AbortSignal): Promise<Zones | undefined> {
-    const machines = pods.flatMap((pod) => textAt(pod, "spec", "nodeName") ?? []);
+  async zonesOf(pods: readonly Pod[], signal: AbortSignal): Promise<Zones | undefined> {
+    const machines = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
     if (machines.length < 3) {
       return undefined;
     }
@@ -206,9 +213,9 @@ export class KubernetesNodes {
     return byName.get(name) ?? null;
   }
 
-  #isJustPlaced(pod: KubeObject): boolean {
+  #isJustPlaced(pod: Pod): boolean {
     const placed = trueConditionOf(pod, "PodScheduled");
-    const placedMs = Date.parse(textAt(placed, "lastTransitionTime") ?? "");
+    const placedMs = Date.parse(placed?.lastTransitionTime ?? "");
     return this.#unixMs() - placedMs < JUST_PLACED_MS;
   }
 
@@ -220,11 +227,7 @@ export class KubernetesNodes {
       const all = (await this.#read(NODES, { itemsMax: NODES_MAX }, signal)) ?? [];
       const items = all.filter(isUsable);
       const text = JSON.stringify(
-        items.map((node) => [
-          node.metadata.name,
-          node.metadata.labels,
-          listAt(node, "spec", "taints"),
-        ]),
+        items.map((node) => [node.metadata.name, node.metadata.labels, node.spec?.taints ?? []]),
       );
       this.#kubernetesNodes = { readMs: this.#nowMs(), items, text };
     }
@@ -236,25 +239,28 @@ export class KubernetesNodes {
    * match all of them to run the pod.
    */
   async #termsOfVolumes(
-    pod: KubeObject,
-    claims: readonly KubeObject[],
+    pod: Pod,
+    claims: readonly Claim[],
     signal: AbortSignal,
-  ): Promise<readonly unknown[]> {
-    const names = listAt(pod, "spec", "volumes").flatMap((volume) => {
-      const claim = textAt(volume, "persistentVolumeClaim", "claimName");
+  ): Promise<readonly (NodeSelector | undefined)[]> {
+    const names = (pod.spec?.volumes ?? []).flatMap((volume) => {
+      const claim = volume.persistentVolumeClaim?.claimName ?? null;
       return claim === null ? [] : [claim];
     });
-    const terms: unknown[] = [];
+    const terms: (NodeSelector | undefined)[] = [];
     for (const name of names) {
       const claim = claims.find(({ metadata }) => metadata.name === name);
-      terms.push(await this.#termsOfVolume(textAt(claim, "spec", "volumeName"), signal));
+      terms.push(await this.#termsOfVolume(claim?.spec?.volumeName ?? null, signal));
     }
     // A pod without a persistent volume would lose its data if it were moved, so it matches no
     // other Kubernetes node.
     return terms.length === 0 ? [NOWHERE] : terms;
   }
 
-  async #termsOfVolume(name: string | null, signal: AbortSignal): Promise<unknown> {
+  async #termsOfVolume(
+    name: string | null,
+    signal: AbortSignal,
+  ): Promise<NodeSelector | undefined> {
     if (name === null) {
       return NOWHERE;
     }
@@ -267,7 +273,7 @@ export class KubernetesNodes {
       if (this.#volumeTerms.size >= VOLUMES_MAX) {
         this.#volumeTerms.clear();
       }
-      const required = valueAt(volume, "spec", "nodeAffinity", "required");
+      const required = volume.spec?.nodeAffinity?.required;
       this.#volumeTerms.set(name, required);
     }
     return this.#volumeTerms.get(name);
@@ -277,11 +283,11 @@ export class KubernetesNodes {
    * Lists cluster-scoped objects. Returns null if that fails, for example because the operator only
    * has roles in some namespaces.
    */
-  async #read(
-    kind: ResourceKind,
+  async #read<Stored extends KubeObject>(
+    kind: ResourceKind<Stored>,
     scope: { readonly fieldSelector?: string; readonly itemsMax?: number },
     signal: AbortSignal,
-  ): Promise<readonly KubeObject[] | null> {
+  ): Promise<readonly Stored[] | null> {
     try {
       return (await this.#client.list(kind, { namespace: null, ...scope }, signal)).items;
     } catch (error) {
@@ -299,14 +305,14 @@ export class KubernetesNodes {
 /** A node selector that matches no Kubernetes node. */
 const NOWHERE = { nodeSelectorTerms: [] };
 
-function stateOf(node: KubeObject | undefined): KubernetesNodeState {
+function stateOf(node: KubeNode | undefined): KubernetesNodeState {
   return node === undefined ? "gone" : isReady(node) ? "working" : "silent";
 }
 
-function isUsable(node: KubeObject): boolean {
+function isUsable(node: KubeNode): boolean {
   return (
     node.metadata.deletionTimestamp === undefined &&
-    valueAt(node, "spec", "unschedulable") !== true &&
+    node.spec?.unschedulable !== true &&
     isReady(node)
   );
 }
@@ -315,38 +321,30 @@ function isUsable(node: KubeObject): boolean {
  * Whether the pod's node selector, node affinity and tolerations allow it to be scheduled on this
  * Kubernetes node.
  */
-function accepts(node: KubeObject, pod: KubeObject): boolean {
+function accepts(node: KubeNode, pod: Pod): boolean {
   const { labels = {} } = node.metadata;
-  const selector = valueAt(pod, "spec", "nodeSelector");
-  const required = valueAt(
-    pod,
-    "spec",
-    "affinity",
-    "nodeAffinity",
-    "requiredDuringSchedulingIgnoredDuringExecution",
-  );
-  const tolerations = listAt(pod, "spec", "tolerations");
+  const selector = pod.spec?.nodeSelector ?? {};
+  const required = pod.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const tolerations = pod.spec?.tolerations ?? [];
   return (
-    (!isTextMap(selector) ||
-      Object.entries(selector).every(([label, value]) => labels[label] === value)) &&
+    Object.entries(selector).every(([label, value]) => labels[label] === value) &&
     matchesTerms(node, required) &&
-    listAt(node, "spec", "taints").every(
+    (node.spec?.taints ?? []).every(
       (taint) =>
-        textAt(taint, "effect") === "PreferNoSchedule" ||
+        taint.effect === "PreferNoSchedule" ||
         tolerations.some((toleration) => tolerates(toleration, taint)),
     )
   );
 }
 
-function tolerates(toleration: unknown, taint: unknown): boolean {
-  if (!isRecord(toleration)) {
-    return false;
-  }
-  const [key, effect] = [textAt(toleration, "key") ?? "", textAt(toleration, "effect") ?? ""];
-  const isAnyValue = textAt(toleration, "operator") === "Exists";
+function tolerates(
+  { key = "", effect = "", operator, value = "" }: Toleration,
+  taint: Taint,
+): boolean {
+  const isAnyValue = operator === "Exists";
   return (
-    (effect === "" || effect === textAt(taint, "effect")) &&
-    (key === "" ? isAnyValue : key === textAt(taint, "key")) &&
-    (isAnyValue || (textAt(toleration, "value") ?? "") === (textAt(taint, "value") ?? ""))
+    (effect === "" || effect === taint.effect) &&
+    (key === "" ? isAnyValue : key === taint.key) &&
+    (isAnyValue || value === (taint.value ?? ""))
   );
 }

@@ -1,4 +1,3 @@
-import { textAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { instanceSelectorText, rotationSecretName } from "../crd/names.ts";
 import { ROTATE } from "../crd/rotation.ts";
@@ -73,10 +72,7 @@ export class KubernetesRotation implements RotationHost {
     const patch = { metadata: { annotations: { [REFRESHED_ANNOTATION]: version } } };
     for (const pod of (await this.#client.list(PODS, scope, signal)).items) {
       const { name, annotations } = pod.metadata;
-      if (
-        textAt(pod, "status", "phase") === "Running" &&
-        annotations?.[REFRESHED_ANNOTATION] !== version
-      ) {
+      if (pod.status?.phase === "Running" && annotations?.[REFRESHED_ANNOTATION] !== version) {
         await this.#client.mergePatch({ kind: PODS, namespace, name }, patch, signal);
       }
     }

@@ -1,4 +1,3 @@
-import { valueAt } from "../../utils/json.ts";
 import { type ClusterEvent, FINALIZER } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import {
@@ -34,6 +33,7 @@ import type {
 } from "../users/user-host.ts";
 import { normalEvent } from "../users/user-status.ts";
 import { hasController, isWritten, ownerOf, secretManifest } from "./user-secrets.ts";
+import type { Secret } from "../kube-runtime/kube-types.ts";
 
 export interface KubernetesUsersDependencies {
   readonly client: KubeClient;
@@ -167,9 +167,9 @@ export class KubernetesUsers implements UserHost {
     this.#dependencies.events.record(user, event);
   }
 
-  #describe(user: RaftUser, object: KubeObject): FoundSecret {
+  #describe(user: RaftUser, object: Secret): FoundSecret {
     const isOwnerRefused = this.#isOwnerRefused(user, object);
-    const keys = Object.keys(valueAt(object, "data") ?? {});
+    const keys = Object.keys(object.data ?? {});
     return {
       recordText: object.metadata.annotations?.[CREDENTIALS_ANNOTATION] ?? "",
       texts: Object.fromEntries(keys.map((key) => [key, textIn(object, key)])),
@@ -179,7 +179,7 @@ export class KubernetesUsers implements UserHost {
     };
   }
 
-  #isOwnerRefused(user: RaftUser, secret: KubeObject): boolean {
+  #isOwnerRefused(user: RaftUser, secret: Secret): boolean {
     const refused = this.#refusedOwners.get(keyText(user.metadata));
     return !hasController(secret) && secret.metadata.uid === refused;
   }

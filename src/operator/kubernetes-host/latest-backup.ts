@@ -1,4 +1,3 @@
-import { integerAt, textAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CompleteBackup } from "../facts/host.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
@@ -15,10 +14,10 @@ export async function findLatestBackup(
 ): Promise<CompleteBackup | null> {
   const { items } = await client.list(RAFT_BACKUPS, { namespace }, signal);
   const backups = items.flatMap((backup) => {
-    const revision = integerAt(backup, "status", "revision");
+    const revision = backup.status?.revision ?? null;
     const isUsable =
-      textAt(backup, "status", "phase") === "Complete" &&
-      textAt(backup, "status", "location")?.includes(`/${status?.clusterID}/`) === true;
+      backup.status?.phase === "Complete" &&
+      backup.status?.location?.includes(`/${status?.clusterID}/`) === true;
     return isUsable && revision !== null ? [{ name: backup.metadata.name, revision }] : [];
   });
   return backups.toSorted((one, other) => one.revision - other.revision).at(-1) ?? null;

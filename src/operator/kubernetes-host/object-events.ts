@@ -1,8 +1,8 @@
 import { HostError } from "../crd/host-error.ts";
-import { textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { EVENTS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import type { KubeEvent } from "../kube-runtime/kube-types.ts";
 
 export interface SeenEvent {
   readonly reason: string;
@@ -25,8 +25,8 @@ export async function eventsOf(
     return items
       .toSorted((one, other) => timeOf(one) - timeOf(other))
       .map((event) => ({
-        reason: textAt(event, "reason") ?? "",
-        note: textAt(event, "note") ?? "",
+        reason: event.reason ?? "",
+        note: event.note ?? "",
       }));
   } catch (error) {
     if (error instanceof HostError) {
@@ -40,7 +40,7 @@ export async function eventsOf(
  * Returns when an event last occurred. Most controllers still write the old event format, which
  * keeps that time in `deprecatedLastTimestamp`.
  */
-function timeOf(event: KubeObject): number {
-  const text = textAt(event, "deprecatedLastTimestamp") ?? textAt(event, "eventTime") ?? "";
+function timeOf(event: KubeEvent): number {
+  const text = event.deprecatedLastTimestamp ?? event.eventTime ?? "";
   return Date.parse(text) || 0;
 }

@@ -22,8 +22,6 @@ import { buildPodTemplate } from "./manifests/pod-template.ts";
 import { hasCertificates } from "../crd/api-types.ts";
 import { quantityValue } from "../crd/schema.ts";
 import { isHashOfInput, templateInput } from "./manifests/template-input.ts";
-import { listAt, textAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isFileSystemPending } from "./claim-size.ts";
 import { claimTemplateOf, isUnused } from "./claims.ts";
 import { podRangeOf } from "./pod-range.ts";
@@ -36,13 +34,13 @@ import {
   runsSince,
 } from "./pod-problem.ts";
 import { isForced, type KubernetesNodeState, whatKeeps, whatKeepsClaim } from "./stuck-pod.ts";
+import type { Claim, Pod, StatefulSet } from "../kube-runtime/kube-types.ts";
 
 /**
  * The pod template annotation that `kubectl rollout restart` sets. The command changes nothing
  * else.
  */
 export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
-const TEMPLATE_ANNOTATIONS = ["spec", "template", "metadata", "annotations"] as const;
 
 /** How the operator reaches a node's admin port: by the pod's DNS name, or by its IP address. */
 export type AdminDial = "podName" | "podAddress";
@@ -54,7 +52,7 @@ export type AdminDial = "podName" | "podAddress";
  */
 export function observeWorkload(
   cluster: RaftCluster,
-  statefulSet: KubeObject,
+  statefulSet: StatefulSet,
 ): Omit<WorkloadObservation, "needsRepair" | "changedByHand" | "whyPodIsMissing"> {
   const image = imageOf(statefulSet);
   const built = buildPodTemplate(cluster, image).metadata.annotations;
@@ -66,11 +64,9 @@ export function observeWorkload(
     claimTemplate: claimTemplateOf(statefulSet),
     hasCertificates: mountsCertificates(statefulSet),
     nodeImages:
-      readImageRecord(textAt(statefulSet, "metadata", "annotations", NODE_IMAGES_ANNOTATION)) ??
-      null,
+      readImageRecord(statefulSet.metadata.annotations?.[NODE_IMAGES_ANNOTATION] ?? null) ?? null,
     upToDate:
-      textAt(statefulSet, ...TEMPLATE_ANNOTATIONS, TEMPLATE_HASH_ANNOTATION) ===
-      built[TEMPLATE_HASH_ANNOTATION],
+      templateAnnotation(statefulSet, TEMPLATE_HASH_ANNOTATION) === built[TEMPLATE_HASH_ANNOTATION],
     whereToAsk: `kubectl describe statefulset ${statefulSet.metadata.name} --namespace ${statefulSet.metadata.namespace ?? "default"}`,
   };
 }
@@ -101,9 +97,9 @@ export function wantedTemplate(
  */
 export function observePod(facts: {
   readonly cluster: RaftCluster;
-  readonly pod: KubeObject;
+  readonly pod: Pod;
   readonly template: WantedTemplate | null;
-  readonly statefulSet: KubeObject | null;
+  readonly statefulSet: StatefulSet | null;
   readonly dial: AdminDial;
   /**
    * The names of the pods that could move to a Kubernetes node with fewer members of this cluster,
@@ -120,12 +116,12 @@ export function observePod(facts: {
 }): readonly PodObservation[] {
   const { cluster, pod } = facts;
   const { name, uid, deletionTimestamp } = pod.metadata;
-  const createdAt = textAt(pod, "metadata", "creationTimestamp");
+  const createdAt = pod.metadata.creationTimestamp ?? null;
   const ordinal = podOrdinal(cluster.metadata.name, name);
   if (ordinal === null) {
     return [];
   }
-  const machine = textAt(pod, "spec", "nodeName");
+  const machine = pod.spec?.nodeName ?? null;
   const nodeState = facts.nodeStates.get(machine ?? "") ?? "unknown";
   const ip = podIp(pod);
   return [
@@ -174,7 +170,7 @@ function rescueOf(
 }
 
 function adminAddressOf(
-  facts: { readonly cluster: RaftCluster; readonly pod: KubeObject; readonly dial: AdminDial },
+  facts: { readonly cluster: RaftCluster; readonly pod: Pod; readonly dial: AdminDial },
   ordinal: number,
 ): string {
   const ip = podIp(facts.pod);
@@ -183,8 +179,8 @@ function adminAddressOf(
     : formatHostPort({ host: ip, port: ADMIN_PORT });
 }
 
-function podIp(pod: KubeObject): string | null {
-  return textAt(pod, "status", "podIP") || null;
+function podIp(pod: Pod): string | null {
+  return pod.status?.podIP || null;
 }
 
 /**
@@ -196,9 +192,9 @@ function podIp(pod: KubeObject): string | null {
  */
 function freshnessOf(facts: {
   readonly cluster: RaftCluster;
-  readonly pod: KubeObject;
+  readonly pod: Pod;
   readonly template: WantedTemplate | null;
-  readonly statefulSet: KubeObject | null;
+  readonly statefulSet: StatefulSet | null;
 }): Pick<PodObservation, "upToDate" | "outdatedBy"> {
   const { cluster, pod, template, statefulSet } = facts;
   // The cluster's image is not known yet, so there is no desired pod template to compare with. The
@@ -208,8 +204,8 @@ function freshnessOf(facts: {
     return { upToDate: false, outdatedBy: "operatorDefaults" };
   }
   const annotationOf = (annotation: string): string | null =>
-    textAt(pod, "metadata", "annotations", annotation);
-  const restart = textAt(statefulSet, ...TEMPLATE_ANNOTATIONS, RESTARTED_AT);
+    pod.metadata.annotations?.[annotation] ?? null;
+  const restart = templateAnnotation(statefulSet, RESTARTED_AT);
   if (restart !== null && annotationOf(RESTARTED_AT) !== restart) {
     return { upToDate: false, outdatedBy: "spec" };
   }
@@ -223,17 +219,21 @@ function freshnessOf(facts: {
   return { upToDate: false, outdatedBy: isSameInput ? "operatorDefaults" : "spec" };
 }
 
-function mountsCertificates(statefulSet: KubeObject): boolean {
+function templateAnnotation(statefulSet: StatefulSet | null, name: string): string | null {
+  return statefulSet?.spec?.template.metadata?.annotations?.[name] ?? null;
+}
+
+function mountsCertificates(statefulSet: StatefulSet): boolean {
   const secretName = tlsSecretName(statefulSet.metadata.name);
-  return listAt(statefulSet, "spec", "template", "spec", "volumes").some(
-    (volume) => textAt(volume, "secret", "secretName") === secretName,
+  return (statefulSet.spec?.template?.spec?.volumes ?? []).some(
+    (volume) => volume.secret?.secretName === secretName,
   );
 }
 
-function imageOf(statefulSet: KubeObject): string {
-  const containers = listAt(statefulSet, "spec", "template", "spec", "containers");
-  const node = containers.find((container) => textAt(container, "name") === CONTAINER_NAME);
-  return textAt(node, "image") ?? "";
+function imageOf(statefulSet: StatefulSet): string {
+  const containers = statefulSet.spec?.template?.spec?.containers ?? [];
+  const node = containers.find((container) => container.name === CONTAINER_NAME);
+  return node?.image ?? "";
 }
 
 /**
@@ -242,14 +242,12 @@ function imageOf(statefulSet: KubeObject): string {
  */
 export function observeVolume(
   clusterName: string,
-  claim: KubeObject,
+  claim: Claim,
 ): readonly Omit<VolumeObservation, "growthProblem">[] {
   const { name, uid, deletionTimestamp } = claim.metadata;
   const ordinal = claimOrdinal(clusterName, name);
-  const bytes = quantityValue(textAt(claim, "status", "capacity", "storage") ?? undefined);
-  const requested = quantityValue(
-    textAt(claim, "spec", "resources", "requests", "storage") ?? undefined,
-  );
+  const bytes = quantityValue(claim.status?.capacity?.["storage"]);
+  const requested = quantityValue(claim.spec?.resources?.requests?.["storage"]);
   return ordinal === null
     ? []
     : [
@@ -263,7 +261,7 @@ export function observeVolume(
           growsWithNextPod: isFileSystemPending(claim),
           problem: claimProblem(claim),
           claim: {
-            storageClassName: textAt(claim, "spec", "storageClassName"),
+            storageClassName: claim.spec?.storageClassName ?? null,
             isUnused: isUnused(claim),
           },
         },
@@ -275,13 +273,13 @@ export function observeVolume(
  * program's finalizer, or it may be unbound. A claim is also Pending while its first pod waits to
  * be scheduled, so the text does not call that an error.
  */
-function claimProblem(claim: KubeObject): string | null {
+function claimProblem(claim: Claim): string | null {
   const kept = whatKeepsClaim(claim);
   if (kept !== null) {
     return `its volume claim ${claim.metadata.name} is being deleted, and ${kept}`;
   }
-  const phase = textAt(claim, "status", "phase");
-  const storageClass = textAt(claim, "spec", "storageClassName");
+  const phase = claim.status?.phase ?? null;
+  const storageClass = claim.spec?.storageClassName ?? null;
   return phase === "Pending" || phase === "Lost"
     ? `its volume claim ${claim.metadata.name} is ${phase}${storageClass === null ? ", and the cluster has no default StorageClass" : ` (StorageClass ${storageClass})`}`
     : null;

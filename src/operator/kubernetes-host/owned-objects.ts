@@ -2,7 +2,6 @@ import { KIND, type RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type Manifest, ownedMeta } from "./manifests/manifest.ts";
 import { CLUSTER_LABEL } from "../crd/names.ts";
-import { listAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import {
@@ -46,13 +45,13 @@ export class OwnedObjects {
    *
    * @throws HostError CONFLICT if the cluster is being deleted.
    */
-  async apply(
+  async apply<Stored extends KubeObject>(
     cluster: RaftCluster,
     wanted: {
-      readonly kind: ResourceKind;
+      readonly kind: ResourceKind<Stored>;
       readonly manifest: Manifest;
       /** Throws if the object must not be changed. */
-      readonly check?: (found: KubeObject | null) => void;
+      readonly check?: (found: Stored | null) => void;
       /**
        * If true, the write neither adds nor removes the RaftCluster's owner reference of an
        * existing object. That may be forbidden, so it is done in a separate request.
@@ -109,7 +108,7 @@ export class OwnedObjects {
     const { name, uid, resourceVersion } = found.metadata;
     const mayWrite = !cluster.spec.paused && cluster.metadata.deletionTimestamp === undefined;
     // An object with another owner, such as a tool that syncs Secrets, is left to that owner.
-    const hasOwner = listAt(found, "metadata", "ownerReferences").length > 0;
+    const hasOwner = (found.metadata.ownerReferences ?? []).length > 0;
     if (!mayWrite || hasOwner || this.#refusedAdoptions.has(uid)) {
       return;
     }
@@ -161,8 +160,8 @@ export class OwnedObjects {
  * it.
  */
 export function isOwned(cluster: RaftCluster, object: KubeObject): boolean {
-  return listAt(object, "metadata", "ownerReferences").some(
-    (owner) => textAt(owner, "uid") === cluster.metadata.uid,
+  return (object.metadata.ownerReferences ?? []).some(
+    (owner) => owner.uid === cluster.metadata.uid,
   );
 }
 
@@ -176,9 +175,7 @@ export function isOurs(cluster: RaftCluster, object: KubeObject): boolean {
  */
 export function checkUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
   checkOurs(cluster, ref, found);
-  const isAnothers = listAt(found, "metadata", "ownerReferences").some(
-    (owner) => (textAt(owner, "kind") ?? KIND) === KIND,
-  );
+  const isAnothers = (found.metadata.ownerReferences ?? []).some((owner) => owner.kind === KIND);
   if (isAnothers && !isOwned(cluster, found)) {
     throw new HostError(
       `${describeRef(ref)} still belongs to a deleted RaftCluster of this name: waiting for the garbage collector to remove it`,

@@ -1,74 +1,80 @@
-import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
-import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
+import { conditionOf } from "../kube-runtime/kube-object.ts";
 import { type PodObservation, RAN_WELL_MS } from "../facts/host.ts";
 import { CONTAINER_NAME } from "../crd/names.ts";
 import { exitReason } from "./exit-reason.ts";
+import type {
+  ContainerStateTerminated,
+  ContainerStatus,
+  KubeNode,
+  Pod,
+} from "../kube-runtime/kube-types.ts";
 
 /** True if the Raft node's container is running and the pod is not being deleted. */
-export function isRunning(pod: KubeObject): boolean {
+export function isRunning(pod: Pod): boolean {
   return (
     pod.metadata.deletionTimestamp === undefined &&
-    textAt(pod, "status", "phase") === "Running" &&
-    valueAt(nodeContainer(pod), "state", "running") !== undefined
+    pod.status?.phase === "Running" &&
+    nodeContainer(pod)?.state?.running !== undefined
   );
 }
 
-export function isReady(pod: KubeObject): boolean {
-  return textAt(conditionOf(pod, "Ready"), "status") === "True";
+export function isReady(object: Pod | KubeNode): boolean {
+  return conditionOf(object, "Ready")?.status === "True";
 }
 
 /**
  * Returns the container's restart count, or 0 if its last run was long. Kubernetes counts all
  * restarts of a pod, but an exit after a long run is not a crash loop.
  */
-export function restartsOf(pod: KubeObject): number {
+export function restartsOf(pod: Pod): number {
   const container = nodeContainer(pod);
   const last = lastTermination(container);
-  const ranMs =
-    Date.parse(textAt(last, "finishedAt") ?? "") - Date.parse(textAt(last, "startedAt") ?? "");
-  return ranMs >= RAN_WELL_MS ? 0 : (integerAt(container, "restartCount") ?? 0);
+  const ranMs = Date.parse(last?.finishedAt ?? "") - Date.parse(last?.startedAt ?? "");
+  return ranMs >= RAN_WELL_MS ? 0 : (container?.restartCount ?? 0);
 }
 
 /** Returns how the Raft node's container last exited. The result is empty if it never has. */
-export function lastExitOf(pod: KubeObject): Pick<PodObservation, "lastExit"> {
+export function lastExitOf(pod: Pod): Pick<PodObservation, "lastExit"> {
   const last = lastTermination(nodeContainer(pod));
-  const code = integerAt(last, "exitCode");
+  const code = last?.exitCode ?? null;
   return code === null ? {} : { lastExit: { code, reason: exitReason(last) ?? "" } };
 }
 
-function lastTermination(container: unknown): unknown {
-  return valueAt(container, "state", "terminated") ?? valueAt(container, "lastState", "terminated");
+function lastTermination(
+  container: ContainerStatus | undefined,
+): ContainerStateTerminated | undefined {
+  return container?.state?.terminated ?? container?.lastState?.terminated;
 }
 
 /** Returns when the Raft node's container was started, or null if it is not running. */
-export function runsSince(pod: KubeObject): string | null {
-  return textAt(nodeContainer(pod), "state", "running", "startedAt");
+export function runsSince(pod: Pod): string | null {
+  return nodeContainer(pod)?.state?.running?.startedAt ?? null;
 }
 
 /**
  * Why the pod's process does not run, or why a pod whose process runs is not ready, as far as
  * Kubernetes knows; null if nothing is known to be wrong.
  */
-export function podProblem(pod: KubeObject): string | null {
+export function podProblem(pod: Pod): string | null {
   if (isRunning(pod)) {
     return isReady(pod) ? null : (lastExit(pod) ?? besideNode(pod, "containerStatuses"));
   }
   if (pod.metadata.deletionTimestamp !== undefined) {
     return "Terminating";
   }
-  if (textAt(pod, "status", "phase") === "Failed") {
-    return sentence(textAt(pod, "status", "reason") ?? "Failed", textAt(pod, "status", "message"));
+  if (pod.status?.phase === "Failed") {
+    return sentence(pod.status?.reason ?? "Failed", pod.status?.message ?? null);
   }
   const scheduled = conditionOf(pod, "PodScheduled");
-  if (textAt(scheduled, "status") === "False") {
-    return sentence(textAt(scheduled, "reason") ?? "Unschedulable", textAt(scheduled, "message"));
+  if (scheduled?.status === "False") {
+    return sentence(scheduled?.reason ?? "Unschedulable", scheduled?.message ?? null);
   }
   const own = containerProblem(nodeContainer(pod));
   const isHeldBack = own === null || own === INITIALIZING;
   return (
     (isHeldBack ? besideNode(pod, "initContainerStatuses") : null) ??
     own ??
-    textAt(pod, "status", "phase") ??
+    pod.status?.phase ??
     "Pending"
   );
 }
@@ -80,11 +86,11 @@ const INITIALIZING = "PodInitializing";
  * Describes how the container's previous process exited. Returns null if it had none, or if the pod
  * has been ready since.
  */
-function lastExit(pod: KubeObject): string | null {
+function lastExit(pod: Pod): string | null {
   const container = nodeContainer(pod);
-  const exit = exitReason(valueAt(container, "lastState", "terminated"));
-  const startedMs = Date.parse(textAt(container, "state", "running", "startedAt") ?? "");
-  const unreadyMs = Date.parse(textAt(conditionOf(pod, "Ready"), "lastTransitionTime") ?? "");
+  const exit = exitReason(container?.lastState?.terminated);
+  const startedMs = Date.parse(container?.state?.running?.startedAt ?? "");
+  const unreadyMs = Date.parse(conditionOf(pod, "Ready")?.lastTransitionTime ?? "");
   return exit === null || unreadyMs > startedMs ? null : `started again after ${exit}`;
 }
 
@@ -92,26 +98,23 @@ function lastExit(pod: KubeObject): string | null {
  * Describes the first problem of the pod's sidecar or init containers, which the Raft node may
  * depend on. Returns null if there is none.
  */
-function besideNode(
-  pod: KubeObject,
-  kind: "containerStatuses" | "initContainerStatuses",
-): string | null {
-  for (const container of listAt(pod, "status", kind)) {
-    const name = textAt(container, "name");
-    const hasDone = integerAt(container, "state", "terminated", "exitCode") === 0;
+function besideNode(pod: Pod, kind: "containerStatuses" | "initContainerStatuses"): string | null {
+  for (const container of pod.status?.[kind] ?? []) {
+    const { name } = container;
+    const hasDone = container.state?.terminated?.exitCode === 0;
     const problem = name === CONTAINER_NAME || hasDone ? null : containerProblem(container);
     if (problem !== null && problem !== INITIALIZING) {
-      return `container ${name ?? "?"}: ${problem}`;
+      return `container ${name}: ${problem}`;
     }
   }
   return null;
 }
 
-function containerProblem(container: unknown): string | null {
-  const waiting = textAt(container, "state", "waiting", "reason");
+function containerProblem(container: ContainerStatus | undefined): string | null {
+  const waiting = container?.state?.waiting?.reason ?? null;
   if (waiting !== null) {
-    const last = exitReason(valueAt(container, "lastState", "terminated"));
-    const message = textAt(container, "state", "waiting", "message");
+    const last = exitReason(container?.lastState?.terminated);
+    const message = container?.state?.waiting?.message ?? null;
     // The message of a waiting container normally explains the problem best. In CrashLoopBackOff it
     // only states the restart delay, so the way that the last process exited is reported instead.
     return sentence(
@@ -119,17 +122,15 @@ function containerProblem(container: unknown): string | null {
       waiting === "CrashLoopBackOff" ? (last ?? message) : (message ?? last),
     );
   }
-  return exitReason(valueAt(container, "state", "terminated"));
+  return exitReason(container?.state?.terminated);
 }
 
 /**
  * Returns the status of the pod's main container. It is found by name, because a sidecar such as a
  * service mesh's proxy may come first.
  */
-export function nodeContainer(pod: KubeObject | undefined): unknown {
-  return listAt(pod, "status", "containerStatuses").find(
-    (container) => textAt(container, "name") === CONTAINER_NAME,
-  );
+export function nodeContainer(pod: Pod | undefined): ContainerStatus | undefined {
+  return (pod?.status?.containerStatuses ?? []).find(({ name }) => name === CONTAINER_NAME);
 }
 
 function sentence(reason: string, message: string | null): string {

@@ -1,8 +1,8 @@
 import { podName, podOrdinal } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { eventsOf, type SeenEvent } from "./object-events.ts";
 import { podRangeOf } from "./pod-range.ts";
+import type { Job, Pod, StatefulSet } from "../kube-runtime/kube-types.ts";
 
 /**
  * The event reasons with which a controller reports that it has created a pod, or has failed to.
@@ -19,8 +19,8 @@ export async function whyPodIsMissing(
   client: KubeClient,
   facts: {
     readonly clusterName: string;
-    readonly statefulSet: KubeObject;
-    readonly pods: readonly KubeObject[];
+    readonly statefulSet: StatefulSet;
+    readonly pods: readonly Pod[];
   },
   signal: AbortSignal,
 ): Promise<string | null> {
@@ -44,7 +44,7 @@ export async function whyPodIsMissing(
  */
 export async function whyJobHasNoPod(
   client: KubeClient,
-  job: KubeObject,
+  job: Job,
   signal: AbortSignal,
 ): Promise<string | null> {
   return lastRefusal(await eventsOf(client, job, signal));

@@ -6,7 +6,6 @@ import {
   TRUSTED_FILE,
 } from "../../tls/certificate-folder.ts";
 import { ACCEPTED_SUFFIX } from "../../utils/accepted-tokens.ts";
-import { listAt, textAt } from "../../utils/json.ts";
 import { KIND, type RaftCluster, type RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { retainedSecretNames, tlsSecretName, TOKEN_KEY, tokenSecretName } from "../crd/names.ts";
@@ -21,6 +20,7 @@ import { isOurs, isOwned, type OwnedObjects } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 import { annotationsOf, recordOn } from "./secret-record.ts";
 import { inheritedBy, useOf } from "./secret-reuse.ts";
+import type { Secret } from "../kube-runtime/kube-types.ts";
 
 /**
  * The operator may not delete Secrets, so it empties a certificate that must be made anew. A Secret
@@ -172,12 +172,12 @@ export class RetainedSecrets {
     throw new HostError(message, { code: "CONFLICT" });
   }
 
-  async #disown(cluster: RaftCluster, secret: KubeObject, signal: AbortSignal): Promise<void> {
+  async #disown(cluster: RaftCluster, secret: Secret, signal: AbortSignal): Promise<void> {
     const { name, namespace, uid } = secret.metadata;
     if (!isOwned(cluster, secret) || this.#stuck.has(uid)) {
       return;
     }
-    const others = ownersOf(secret).filter((one) => textAt(one, "uid") !== cluster.metadata.uid);
+    const others = ownersOf(secret).filter((one) => one.uid !== cluster.metadata.uid);
     const change = { ownerReferences: others, labels: { [INSTANCE_LABEL]: null } };
     if (!(await this.#setOwners(secret, change, signal))) {
       this.#stuck.add(uid);
@@ -195,7 +195,7 @@ export class RetainedSecrets {
    * to those who may delete the Secret.
    */
   async #setOwners(
-    secret: KubeObject,
+    secret: Secret,
     change: { readonly ownerReferences: readonly unknown[]; readonly labels?: object },
     signal: AbortSignal,
   ): Promise<boolean> {
@@ -222,8 +222,8 @@ export class RetainedSecrets {
         this.#dependencies.client.get({ kind: SECRETS, namespace, name }, signal),
       ),
     );
-    const isFree = (secret: KubeObject): boolean =>
-      isOurs(cluster, secret) && ownersOf(secret).every((one) => textAt(one, "kind") !== KIND);
+    const isFree = (secret: Secret): boolean =>
+      isOurs(cluster, secret) && ownersOf(secret).every((one) => one.kind !== KIND);
     return found
       .filter((secret) => secret !== null)
       .filter((secret) => isOwned(cluster, secret) || isFree(secret));
@@ -253,6 +253,6 @@ export class RetainedSecrets {
   }
 }
 
-function ownersOf(secret: KubeObject): readonly unknown[] {
-  return listAt(secret, "metadata", "ownerReferences");
+function ownersOf(secret: Secret) {
+  return secret.metadata.ownerReferences ?? [];
 }

@@ -7,14 +7,14 @@ import {
   RESTORED_FROM_ANNOTATION,
 } from "../crd/names.ts";
 import { clusterIdsIn } from "../crd/retention.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { recordOn } from "./secret-record.ts";
+import type { Claim, Secret } from "../kube-runtime/kube-types.ts";
 
 /**
  * Returns the cluster ids on a Secret that an earlier RaftCluster has left to this new one, or null
  * for any other Secret. A cluster that is in service never loses its credentials.
  */
-export function inheritedBy(cluster: RaftCluster, secret: KubeObject): readonly string[] | null {
+export function inheritedBy(cluster: RaftCluster, secret: Secret): readonly string[] | null {
   const record = recordOn(secret);
   const isNew = clusterIdsIn(cluster.status).length === 0;
   return isNew && record !== null && record.resourceUid !== cluster.metadata.uid
@@ -26,7 +26,7 @@ interface Facts {
   readonly cluster: RaftCluster;
   /** The status that the cluster has, or is about to get. */
   readonly status: RaftClusterStatus | undefined;
-  readonly claims: readonly KubeObject[];
+  readonly claims: readonly Claim[];
 }
 
 /**
@@ -36,7 +36,7 @@ interface Facts {
  * owner can still rotate it, whereas nobody could bring it back.
  */
 export function useOf(
-  secret: KubeObject,
+  secret: Secret,
   { cluster, status, claims }: Facts,
 ): "use" | "unproven" | "replace" | "undecided" {
   const inherited = inheritedBy(cluster, secret);

@@ -22,6 +22,7 @@ import type { StoredTokens } from "../rotation/rotation-host.ts";
 import { checkUsable } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 import { recordOn } from "./secret-record.ts";
+import type { Secret } from "../kube-runtime/kube-types.ts";
 
 const ACCEPTED_KEY = `${TOKEN_KEY}${ACCEPTED_SUFFIX}`;
 
@@ -133,7 +134,7 @@ export class SharedSecret {
    */
   async #changeList(
     cluster: RaftCluster,
-    { secret, change }: { readonly secret: KubeObject; readonly change: ListChange },
+    { secret, change }: { readonly secret: Secret; readonly change: ListChange },
     signal: AbortSignal,
   ): Promise<boolean> {
     const before = textIn(secret, ABANDONED_KEY);

@@ -5,9 +5,8 @@ import { STATEFUL_SETS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
 import { claimOrdinal, selectorText, statefulSetName } from "../crd/names.ts";
 import type { Manifest } from "./manifests/manifest.ts";
 import { type StatefulSetManifest, withClaimSize } from "./manifests/stateful-set.ts";
-import { listAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
-import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
+import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import { whyNotMeetingPolicy } from "../crd/spec.ts";
 import { isTemplateOutdated } from "../crd/claim-template.ts";
 import { claimTemplateOf, isUnused } from "./claims.ts";
@@ -15,6 +14,7 @@ import { takenOverFields, undoingPatch } from "./hand-changes.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 import { podRangeOf } from "./pod-range.ts";
 import { templateRefusal } from "./template-refusal.ts";
+import type { Claim, StatefulSet } from "../kube-runtime/kube-types.ts";
 
 /** How soon to retry while waiting for a StatefulSet or volume claims to be deleted. */
 const GONE_RETRY_MS = 1000;
@@ -47,7 +47,7 @@ export class StatefulSetWriter {
     const { workload, manifest } = wanted;
     const { namespace, name } = cluster.metadata;
     const ref = { kind: STATEFUL_SETS, namespace, name: statefulSetName(name) };
-    const check = (found: KubeObject | null): void => checkSize(ref, found, workload);
+    const check = (found: StatefulSet | null): void => checkSize(ref, found, workload);
     const found = await this.#client.get(ref, signal);
     if (found === null) {
       await this.#clearUnusedClaims(cluster, signal);
@@ -75,7 +75,7 @@ export class StatefulSetWriter {
 
   async #undoHandChanges(
     cluster: RaftCluster,
-    { ref, found }: { readonly ref: ObjectRef; readonly found: KubeObject },
+    { ref, found }: { readonly ref: ObjectRef; readonly found: StatefulSet },
     signal: AbortSignal,
   ): Promise<void> {
     const [spec, managedFields] = [undoingPatch(found), takenOverFields(cluster, found)];
@@ -95,7 +95,7 @@ export class StatefulSetWriter {
     wanted: {
       readonly ref: ObjectRef;
       readonly manifest: Manifest;
-      readonly check: (found: KubeObject | null) => void;
+      readonly check: (found: StatefulSet | null) => void;
     },
     signal: AbortSignal,
   ): Promise<HostError | null> {
@@ -158,9 +158,9 @@ export class StatefulSetWriter {
     cluster: RaftCluster,
     existing: {
       readonly ref: ObjectRef;
-      readonly found: KubeObject;
+      readonly found: StatefulSet;
       readonly manifest: StatefulSetManifest;
-      readonly check: (found: KubeObject | null) => void;
+      readonly check: (found: StatefulSet | null) => void;
     },
     signal: AbortSignal,
   ): Promise<void> {
@@ -175,7 +175,7 @@ export class StatefulSetWriter {
       if (isCreated) {
         // If the API server refused the next StatefulSet, nothing would restart the members' pods.
         // So the rest of the spec has to be accepted with the old claim template first.
-        const volumeClaimTemplates = listAt(found, "spec", "volumeClaimTemplates");
+        const volumeClaimTemplates = found.spec?.volumeClaimTemplates ?? [];
         const manifest = {
           ...existing.manifest,
           spec: { ...existing.manifest.spec, volumeClaimTemplates },
@@ -223,7 +223,7 @@ export class StatefulSetWriter {
     }
   }
 
-  async #claimsOf(cluster: RaftCluster, signal: AbortSignal): Promise<readonly KubeObject[]> {
+  async #claimsOf(cluster: RaftCluster, signal: AbortSignal): Promise<readonly Claim[]> {
     const { namespace, name } = cluster.metadata;
     const scope = { namespace, labelSelector: selectorText(name) };
     const { items } = await this.#client.list(VOLUME_CLAIMS, scope, signal);
@@ -235,13 +235,13 @@ export class StatefulSetWriter {
  * Keeps the existing StatefulSet's claim size in the manifest, because claim templates cannot be
  * changed. New claims are resized once they are bound.
  */
-function withClaimsOf(found: KubeObject, manifest: StatefulSetManifest): StatefulSetManifest {
-  const [claim] = listAt(found, "spec", "volumeClaimTemplates");
-  const storage = textAt(claim, "spec", "resources", "requests", "storage");
+function withClaimsOf(found: StatefulSet, manifest: StatefulSetManifest): StatefulSetManifest {
+  const [claim] = found.spec?.volumeClaimTemplates ?? [];
+  const storage = claim?.spec?.resources?.requests?.["storage"] ?? null;
   return storage === null ? manifest : withClaimSize(manifest, storage);
 }
 
-function checkSize(ref: ObjectRef, found: KubeObject | null, workload: WorkloadRequest): void {
+function checkSize(ref: ObjectRef, found: StatefulSet | null, workload: WorkloadRequest): void {
   const range = found === null ? null : podRangeOf(found);
   const size = range?.size ?? null;
   const { observedVersion: version } = workload;

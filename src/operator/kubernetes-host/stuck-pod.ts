@@ -1,6 +1,6 @@
 import { assertNever } from "../../utils/assert.ts";
-import { integerAt, textAt } from "../../utils/json.ts";
 import type { KubeMetadata, KubeObject } from "../kube-runtime/kube-object.ts";
+import type { Pod } from "../kube-runtime/kube-types.ts";
 
 /**
  * The taint that makes Kubernetes delete a dead Kubernetes node's pods and detach their volumes
@@ -23,7 +23,7 @@ export type KubernetesNodeState = "working" | "silent" | "gone" | "unknown";
  * Explains why a deleted pod still exists after its grace period, and what to do about it. Commands
  * that affect more than this pod are only suggested for a Kubernetes node that does not respond.
  */
-export function whatKeeps(pod: KubeObject, state: KubernetesNodeState): string {
+export function whatKeeps(pod: Pod, state: KubernetesNodeState): string {
   const held = whatHolds("pod", pod.metadata);
   // Once no grace period is left, only a finalizer can keep the pod from being deleted.
   if (held !== null && isForced(pod)) {
@@ -34,8 +34,8 @@ export function whatKeeps(pod: KubeObject, state: KubernetesNodeState): string {
 }
 
 /** Whether a pod that is being deleted has no grace period, as after a deletion by force. */
-export function isForced(pod: KubeObject): boolean {
-  return (integerAt(pod, "metadata", "deletionGracePeriodSeconds") ?? 0) === 0;
+export function isForced(pod: Pod): boolean {
+  return (pod.metadata.deletionGracePeriodSeconds ?? 0) === 0;
 }
 
 /**
@@ -57,9 +57,9 @@ function whatHolds(kind: string, metadata: KubeMetadata): string | null {
     : `the ${which} ${others.join(", ")} must be removed by the program that has set ${it}; if that program no longer exists, remove ${it} with kubectl edit ${kind} ${name} --namespace ${namespace}`;
 }
 
-function whatToDo(pod: KubeObject, state: KubernetesNodeState): string {
+function whatToDo(pod: Pod, state: KubernetesNodeState): string {
   const { name, namespace = "default" } = pod.metadata;
-  const node = textAt(pod, "spec", "nodeName");
+  const node = pod.spec?.nodeName ?? null;
   const where = `${name} --namespace ${namespace}`;
   const command = `kubectl delete pod ${where} --force`;
   if (node === null) {

@@ -2,20 +2,30 @@ import type { Registry } from "prom-client";
 import { MetricSet } from "../../utils/metric-set.ts";
 import { textAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
+import type { StoredUser } from "../kube-runtime/kube-types.ts";
 
 /**
  * Returns the fields of a RaftUser that the metrics, rotations and the RaftCluster's
  * `UsersDeclared` status condition need.
  */
-export function shownUser(object: KubeObject): Readonly<Record<string, unknown>> {
+export function shownUser(user: StoredUser) {
+  const { spec, status } = user;
   return {
-    clusterName: textAt(object, "spec", "clusterName"),
-    clusterNamespace: textAt(object, "spec", "clusterNamespace"),
-    access: textAt(object, "spec", "access"),
-    reason: textAt(conditionOf(object, "Ready"), "reason"),
-    secretName: textAt(object, "status", "secretName"),
-    rotationId: textAt(object, "status", "rotationID"),
+    clusterName: spec?.clusterName ?? null,
+    clusterNamespace: spec?.clusterNamespace ?? null,
+    access: spec?.access ?? null,
+    reason: conditionOf(user, "Ready")?.reason ?? null,
+    secretName: status?.secretName ?? null,
+    rotationId: status?.rotationID ?? null,
   };
+}
+
+/** Reads a field of a RaftUser that its watch has cached. */
+export function keptOfUser(
+  user: KubeObject,
+  field: keyof ReturnType<typeof shownUser>,
+): string | null {
+  return textAt(user, field);
 }
 
 /**
@@ -34,7 +44,10 @@ export function registerUserMetrics(dependencies: {
       read: () =>
         dependencies.users().map((user) => {
           const { namespace = "", name: raftuser } = user.metadata;
-          const [raftcluster, reason] = [textAt(user, "clusterName") ?? "", textAt(user, "reason")];
+          const [raftcluster, reason] = [
+            keptOfUser(user, "clusterName") ?? "",
+            keptOfUser(user, "reason"),
+          ];
           return [
             { namespace, raftuser, raftcluster },
             reason === "ClusterClosed" ? null : Number(reason === "Ready"),

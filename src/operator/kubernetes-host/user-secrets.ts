@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { isTextMap, listAt, textAt, valueAt } from "../../utils/json.ts";
+import { valueAt } from "../../utils/json.ts";
 import { CREDENTIALS_ANNOTATION, OPERATOR_NAME, USER_ANNOTATION } from "../crd/names.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { type RaftUser, secretNameOf } from "../users/raft-user.ts";
 import type { FoundSecret, UserSecret } from "../users/user-host.ts";
 import type { Manifest } from "./manifests/manifest.ts";
+import type { Secret } from "../kube-runtime/kube-types.ts";
 
 interface SecretManifest extends Manifest {
   readonly type: string;
@@ -39,16 +39,16 @@ export function secretManifest(
   };
 }
 
-export function hasController(secret: KubeObject): boolean {
+export function hasController(secret: Secret): boolean {
   return controllersOf(secret).length > 0;
 }
 
 /** Whether writing `wanted` would change nothing. Keys that others have added do not count. */
-export function isWritten(wanted: SecretManifest, found: KubeObject): boolean {
+export function isWritten(wanted: SecretManifest, found: Secret): boolean {
   const { annotations = {}, ownerReferences } = wanted.metadata;
-  const data = valueAt(found, "data");
+  const data = found.data;
   return (
-    isTextMap(data) &&
+    data !== undefined &&
     Object.entries(wanted.data).every(([name, text]) => data[name] === text) &&
     appliedKeys(found).every((name) => Object.hasOwn(wanted.data, name)) &&
     Object.entries(annotations).every(
@@ -65,17 +65,17 @@ export function isWritten(wanted: SecretManifest, found: KubeObject): boolean {
  * Returns the keys of the Secret that the operator has written. Server-side apply removes those
  * that the next write leaves out.
  */
-function appliedKeys(secret: KubeObject): readonly string[] {
-  return listAt(secret, "metadata", "managedFields")
-    .filter((entry) => textAt(entry, "manager") === OPERATOR_NAME)
-    .flatMap((entry) => Object.keys(valueAt(entry, "fieldsV1", "f:data") ?? {}))
+function appliedKeys(secret: Secret): readonly string[] {
+  return (secret.metadata.managedFields ?? [])
+    .filter((entry) => entry.manager === OPERATOR_NAME)
+    .flatMap((entry) => Object.keys(valueAt(entry.fieldsV1, "f:data") ?? {}))
     .flatMap((field) => (field.startsWith("f:") ? [field.slice(2)] : []));
 }
 
-function controllersOf(secret: KubeObject): readonly (string | null)[] {
-  return listAt(secret, "metadata", "ownerReferences")
-    .filter((owner) => valueAt(owner, "controller") === true)
-    .map((owner) => textAt(owner, "uid"));
+function controllersOf(secret: Secret): readonly string[] {
+  return (secret.metadata.ownerReferences ?? [])
+    .filter((owner) => owner.controller === true)
+    .map((owner) => owner.uid);
 }
 
 /**
@@ -83,7 +83,7 @@ function controllersOf(secret: KubeObject): readonly (string | null)[] {
  * as in a restore of the namespace. It is `leftOver` if it belongs to a deleted RaftUser of the
  * same name, and will soon be garbage-collected.
  */
-export function ownerOf(user: RaftUser, secret: KubeObject): FoundSecret["owner"] {
+export function ownerOf(user: RaftUser, secret: Secret): FoundSecret["owner"] {
   const controllers = controllersOf(secret);
   if (controllers.includes(user.metadata.uid)) {
     return "own";

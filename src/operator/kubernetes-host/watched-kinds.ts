@@ -9,13 +9,12 @@ import {
   STATEFUL_SETS,
   VOLUME_CLAIMS,
 } from "../kube-runtime/kube-kinds.ts";
-import { integerAt, listAt } from "../../utils/json.ts";
 import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { closureVersion } from "../crd/closed-cluster.ts";
 import { restoreVersion } from "../crd/restore.ts";
 import { rotationVersion } from "../crd/rotation.ts";
-import { versionWithoutStatus } from "../kube-runtime/optional-watches.ts";
+import { keeping, versionWithoutStatus } from "../kube-runtime/optional-watches.ts";
 import { shownStatus } from "./cluster-metrics.ts";
 
 /**
@@ -30,7 +29,7 @@ export const WATCHED_KINDS: readonly WatchedKind[] = [
     // cluster is closed or opened and that a rotation advances, because RaftUsers follow both.
     versionOf: (cluster) =>
       `${versionWithoutStatus(cluster)} ${closureVersion(cluster)} ${rotationVersion(cluster)} ${restoreVersion(cluster)}`,
-    keeps: shownStatus,
+    keeps: keeping(RAFT_CLUSTERS, shownStatus),
     toKey: ({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name }),
   },
   owned(STATEFUL_SETS),
@@ -49,10 +48,10 @@ export const WATCHED_KINDS: readonly WatchedKind[] = [
     // readiness changes.
     versionOf: ({ metadata }) =>
       JSON.stringify([
-        integerAt(metadata, "generation"),
+        metadata.generation ?? null,
         metadata.deletionTimestamp,
         metadata.labels,
-        listAt(metadata, "ownerReferences"),
+        metadata.ownerReferences ?? [],
       ]),
   },
 ];

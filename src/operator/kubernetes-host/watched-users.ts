@@ -1,13 +1,17 @@
-import { textAt } from "../../utils/json.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
-import { keyOf, optionalWatch, versionWithoutStatus } from "../kube-runtime/optional-watches.ts";
+import {
+  keeping,
+  keyOf,
+  optionalWatch,
+  versionWithoutStatus,
+} from "../kube-runtime/optional-watches.ts";
 import type { UserProgress } from "../rotation/rotation-host.ts";
 import type { DeclaredUser, UserOutcome } from "../facts/restore-host.ts";
 import { namespacePrefixOf, userNameOf } from "../users/raft-user.ts";
-import { shownUser } from "./user-metrics.ts";
+import { keptOfUser, shownUser } from "./user-metrics.ts";
 
 /**
  * The watch on RaftUsers. It is optional, so that the operator also works if this CRD, or the
@@ -16,14 +20,14 @@ import { shownUser } from "./user-metrics.ts";
 export const WATCHED_USERS: WatchedKind = optionalWatch(RAFT_USERS, {
   primary: true,
   versionOf: versionWithoutStatus,
-  keeps: shownUser,
+  keeps: keeping(RAFT_USERS, shownUser),
 });
 
 /** Returns the cluster of a RaftUser or RaftMirror that its watch has cached. */
 export function clusterOfWatched(user: KubeObject): ClusterKey {
   return {
-    namespace: textAt(user, "clusterNamespace") ?? user.metadata.namespace ?? "",
-    name: textAt(user, "clusterName") ?? "",
+    namespace: keptOfUser(user, "clusterNamespace") ?? user.metadata.namespace ?? "",
+    name: keptOfUser(user, "clusterName") ?? "",
   };
 }
 
@@ -38,10 +42,10 @@ export function declaredOfWatched(
 ): readonly DeclaredUser[] {
   return users
     .filter((user) => keyText(clusterOfWatched(user)) === keyText(cluster))
-    .filter((user) => textAt(user, "secretName") !== null)
+    .filter((user) => keptOfUser(user, "secretName") !== null)
     .map((user) => {
       const key = keyOf(user);
-      const isTenant = textAt(user, "access") === "Tenant";
+      const isTenant = keptOfUser(user, "access") === "Tenant";
       return {
         name: userNameOf({ metadata: key }),
         keyPrefix: isTenant ? `${namespacePrefixOf(key)}${key.name}/` : null,
@@ -57,10 +61,10 @@ export function progressOfWatched(
 ): readonly UserProgress[] {
   return users
     .filter((user) => keyText(clusterOfWatched(user)) === keyText(cluster))
-    .filter((user) => textAt(user, "secretName") !== null)
+    .filter((user) => keptOfUser(user, "secretName") !== null)
     .map((user) => ({
       name: keyText(keyOf(user)),
-      reason: textAt(user, "reason"),
-      rotationId: textAt(user, "rotationId"),
+      reason: keptOfUser(user, "reason"),
+      rotationId: keptOfUser(user, "rotationId"),
     }));
 }

@@ -17,6 +17,7 @@ import {
 import type { Resources } from "../raftctl-pods/pod-resources.ts";
 import { buildRaftctlPod, jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import { guardIdOf, isPromotedCopy, type RaftMirror } from "./raft-mirror.ts";
+import type { PodSpec, Volume } from "../kube-runtime/kube-types.ts";
 
 const SCRATCH_PATH = "/scratch";
 /**
@@ -94,7 +95,7 @@ function buildPod(
     voters,
     defaults,
   }: { readonly voters: readonly string[]; readonly defaults: readonly Resources[] },
-): Readonly<Record<string, unknown>> {
+): PodSpec {
   const {
     source: { secretName },
     resources,
@@ -154,7 +155,10 @@ function argumentsOf(mirror: RaftMirror, endpoints: readonly string[]): readonly
   ];
 }
 
-function scratchVolume({ spec: { scratch } }: RaftMirror, cluster: RaftCluster): object {
+function scratchVolume(
+  { spec: { scratch } }: RaftMirror,
+  cluster: RaftCluster,
+): Omit<Volume, "name"> {
   if (scratch === undefined) {
     return { emptyDir: {} };
   }

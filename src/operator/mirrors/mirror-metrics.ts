@@ -3,12 +3,13 @@ import { MetricSet } from "../../utils/metric-set.ts";
 import { textAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { isHealthy } from "./mirror-status.ts";
+import type { StoredMirror } from "../kube-runtime/kube-types.ts";
 
 /** Returns the fields of a RaftMirror that the operator keeps in memory. */
-export function shownMirror(object: KubeObject): Readonly<Record<string, unknown>> {
+export function shownMirror(mirror: StoredMirror) {
   return {
-    clusterName: textAt(object, "spec", "clusterName"),
-    reason: textAt(conditionOf(object, "Ready"), "reason"),
+    clusterName: mirror.spec?.clusterName ?? null,
+    reason: conditionOf(mirror, "Ready")?.reason ?? null,
   };
 }
 
@@ -28,10 +29,14 @@ export function registerMirrorMetrics(dependencies: {
           const labels = {
             namespace,
             raftmirror,
-            raftcluster: textAt(mirror, "clusterName") ?? "",
+            raftcluster: keptOf(mirror, "clusterName") ?? "",
           };
-          return [labels, Number(isHealthy(textAt(mirror, "reason") ?? ""))];
+          return [labels, Number(isHealthy(keptOf(mirror, "reason") ?? ""))];
         }),
     },
   );
+}
+
+function keptOf(mirror: KubeObject, field: keyof ReturnType<typeof shownMirror>): string | null {
+  return textAt(mirror, field);
 }

@@ -2,13 +2,14 @@ import { HostError } from "../crd/host-error.ts";
 import { MIRROR_LABEL, mirrorDeploymentName } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { DEPLOYMENTS, PODS, SECRETS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject, ObjectRef } from "../kube-runtime/kube-object.ts";
+import type { ObjectRef } from "../kube-runtime/kube-object.ts";
 import { isReady, isRunning, podProblem } from "../kubernetes-host/pod-problem.ts";
 import { newestPods, statusAddress, whySilent } from "../raftctl-pods/deployed-pod.ts";
 import { type DeploymentManifest, hasTemplateOf, isApplied } from "../raftctl-pods/deployment.ts";
 import { buildMirrorDeployment, type MirrorTarget } from "./mirror-deployment.ts";
 import { type MirrorReport, mirrorReportOf } from "./mirror-report.ts";
 import type { RaftMirror } from "./raft-mirror.ts";
+import type { Deployment, Pod } from "../kube-runtime/kube-types.ts";
 
 export interface MirrorPodDependencies {
   readonly client: KubeClient;
@@ -94,7 +95,7 @@ async function askPods(
   {
     manifest,
     deployment,
-  }: { readonly manifest: DeploymentManifest; readonly deployment: KubeObject | null },
+  }: { readonly manifest: DeploymentManifest; readonly deployment: Deployment | null },
   { client, ask }: MirrorPodDependencies,
   signal: AbortSignal,
 ): Promise<MirrorReport> {
@@ -113,8 +114,8 @@ async function askPods(
 
 function explainSilence(
   { metadata, spec }: RaftMirror,
-  pod: KubeObject | undefined,
-  deployment: KubeObject | null,
+  pod: Pod | undefined,
+  deployment: Deployment | null,
 ): MirrorReport {
   // A pod that has not passed its first probe is not expected to respond yet.
   const isStarting =
@@ -145,6 +146,6 @@ function podsOf({ metadata: { namespace, name } }: RaftMirror): Parameters<typeo
 }
 
 /** The label decides, because `kubectl delete --cascade=orphan` removes the owner reference. */
-function isOwn({ metadata }: RaftMirror, deployment: KubeObject): boolean {
+function isOwn({ metadata }: RaftMirror, deployment: Deployment): boolean {
   return deployment.metadata.labels?.[MIRROR_LABEL] === metadata.name;
 }

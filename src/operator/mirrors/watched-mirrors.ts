@@ -2,6 +2,7 @@ import { MIRROR_LABEL } from "../crd/names.ts";
 import { PODS, RAFT_MIRRORS } from "../kube-runtime/kube-kinds.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import {
+  keeping,
   optionalWatch,
   versionWithoutStatus,
   watchByLabel,
@@ -13,7 +14,7 @@ export const WATCHED_FOR_MIRRORS: readonly WatchedKind[] = [
   optionalWatch(RAFT_MIRRORS, {
     primary: true,
     versionOf: versionWithoutStatus,
-    keeps: shownMirror,
+    keeps: keeping(RAFT_MIRRORS, shownMirror),
   }),
   watchByLabel(PODS, MIRROR_LABEL),
 ];

@@ -9,13 +9,19 @@ import {
   tokenSecretName,
 } from "../crd/names.ts";
 import { TLS_PATH } from "../kubernetes-host/manifests/pod-template.ts";
+import type {
+  EnvVar,
+  SecretVolumeSource,
+  Volume,
+  VolumeMount,
+} from "../kube-runtime/kube-types.ts";
 
 export interface ClusterAccess {
   /** The address of the cluster's client Service, which routes to any ready member. */
   readonly endpoint: string;
-  readonly env: readonly unknown[];
-  readonly mounts: readonly unknown[];
-  readonly volumes: readonly unknown[];
+  readonly env: readonly EnvVar[];
+  readonly mounts: readonly VolumeMount[];
+  readonly volumes: readonly Volume[];
 }
 
 /**
@@ -24,7 +30,7 @@ export interface ClusterAccess {
  */
 export function clusterAccess(cluster: RaftCluster): ClusterAccess {
   const { name, namespace } = cluster.metadata;
-  const secretOf = (secretName: string): Readonly<Record<string, unknown>> => ({
+  const secretOf = (secretName: string): SecretVolumeSource => ({
     secretName,
     defaultMode: 0o400,
     optional: true,

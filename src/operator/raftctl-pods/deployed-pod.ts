@@ -1,10 +1,10 @@
 import { formatHostPort } from "../../utils/host-port.ts";
-import { listAt, textAt } from "../../utils/json.ts";
 import { HTTP_PORT } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { PODS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isRunning, podProblem } from "../kubernetes-host/pod-problem.ts";
+import type { Deployment, Pod } from "../kube-runtime/kube-types.ts";
 
 /** The reason why no pod of a Deployment has reported its status. */
 export interface Silence {
@@ -17,7 +17,7 @@ export async function newestPods(
   client: KubeClient,
   scope: { readonly namespace: string; readonly labelSelector: string },
   signal: AbortSignal,
-): Promise<readonly KubeObject[]> {
+): Promise<readonly Pod[]> {
   const { items } = await client.list(PODS, scope, signal);
   return items
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
@@ -25,20 +25,20 @@ export async function newestPods(
 }
 
 /** Returns the `host:port` at which a pod serves `/status`, or null if it is not running. */
-export function statusAddress(pod: KubeObject): string | null {
-  const host = textAt(pod, "status", "podIP");
+export function statusAddress(pod: Pod): string | null {
+  const host = pod.status?.podIP ?? null;
   return host && isRunning(pod) ? formatHostPort({ host, port: HTTP_PORT }) : null;
 }
 
 /** Explains why no pod has reported. `deployment` is null if it has only just been written. */
-export function whySilent(newest: KubeObject | undefined, deployment: KubeObject | null): Silence {
-  const failure = listAt(deployment, "status", "conditions").find(
-    (condition) => textAt(condition, "type") === "ReplicaFailure",
+export function whySilent(newest: Pod | undefined, deployment: Deployment | null): Silence {
+  const failure = (deployment?.status?.conditions ?? []).find(
+    (condition) => condition.type === "ReplicaFailure",
   );
   if (failure !== undefined) {
     return {
       reason: "Refused",
-      message: textAt(failure, "message") ?? "the API server refuses to create its pod",
+      message: failure.message ?? "the API server refuses to create its pod",
     };
   }
   const problem = newest === undefined ? null : podProblem(newest);

@@ -2,8 +2,14 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { literalText } from "../kubernetes-host/manifests/literal-text.ts";
 import { CLUSTER_LABEL, CONTAINER_NAME, objectLabels } from "../crd/names.ts";
 import { buildPodTemplate } from "../kubernetes-host/manifests/pod-template.ts";
-import { valueAt } from "../../utils/json.ts";
 import { combineResources, type Resources } from "./pod-resources.ts";
+import type {
+  Container,
+  EnvVar,
+  PodSpec,
+  Volume,
+  VolumeMount,
+} from "../kube-runtime/kube-types.ts";
 
 const SAME_AS_MEMBERS = [
   "serviceAccountName",
@@ -55,16 +61,16 @@ export interface Program {
   readonly image: string;
   /** The pod's container runs `raftctl` with these command-line arguments. */
   readonly args: readonly string[];
-  readonly env?: readonly unknown[];
-  readonly mounts: readonly unknown[];
-  readonly volumes: readonly unknown[];
+  readonly env?: readonly EnvVar[];
+  readonly mounts: readonly VolumeMount[];
+  readonly volumes: readonly Volume[];
   /**
    * The requests and limits of the container, from the lowest precedence to the highest. The
    * cluster's `spec.auxiliaryPods.resources` ranks between the two.
    */
   readonly resources?: { readonly defaults: readonly Resources[]; readonly own?: Resources };
   /** Fields that are added to the container's spec, or that replace its defaults. */
-  readonly container?: Readonly<Record<string, unknown>>;
+  readonly container?: Partial<Container>;
 }
 
 /**
@@ -81,12 +87,12 @@ const SHELL_LINE = 'exec raftctl "$@" > /dev/termination-log';
 export function buildRaftctlPod(
   cluster: RaftCluster,
   { image, args, env = [], mounts, volumes, resources, container }: Program,
-): Readonly<Record<string, unknown>> {
+): PodSpec {
   const { defaults, own } = resources ?? { defaults: [JOB_RESOURCES] };
   const members = buildPodTemplate(cluster, image).spec;
   // The pod copies only the node affinity from the Raft members' pods. Copying their pod
   // anti-affinity too would keep it off all Kubernetes nodes that run a member.
-  const nodeAffinity = valueAt(members, "affinity", "nodeAffinity");
+  const nodeAffinity = members.affinity?.nodeAffinity;
   return {
     ...Object.fromEntries(
       SAME_AS_MEMBERS.flatMap((field) =>

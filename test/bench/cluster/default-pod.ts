@@ -47,7 +47,7 @@ export function defaultPod(spec: object = {}): DefaultPod {
   const memoryMib = memoryBytes === null ? MEMORY_MIB_WITHOUT_LIMIT : Math.floor(memoryBytes / MIB);
   const own = literalsOf(container["env"]);
   return {
-    args: [...withoutPlace(container.args), `--memory-limit-mb=${memoryMib}`],
+    args: [...withoutPlace(container.args ?? []), `--memory-limit-mb=${memoryMib}`],
     environment: {
       ...imageEnvironment(),
       ...own,

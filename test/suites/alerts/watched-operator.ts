@@ -4,7 +4,6 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { RaftClusterSpec } from "../../../src/operator/crd/api-types.ts";
 import { HTTP_PORT, podName } from "../../../src/operator/crd/names.ts";
-import { textAt } from "../../../src/utils/json.ts";
 import { conditionOf } from "../../../src/operator/kube-runtime/kube-object.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { freeAddress } from "../../support/free-port.ts";
@@ -15,6 +14,7 @@ import { PlayedControllers } from "./played-controllers.ts";
 import { PlayedMachine } from "./played-machine.ts";
 import type { Job, Prometheus } from "./prometheus.ts";
 import type { ScrapedCluster } from "./scene.ts";
+import type { StoredCluster } from "../../../src/operator/kube-runtime/kube-types.ts";
 
 const BOOKMARK_EVERY_MS = 10_000;
 /** Watched, but empty. */
@@ -86,7 +86,7 @@ export class WatchedOperator {
     this.server.create("raftclusters", { ...resource, spec: given });
     await poll(`RaftCluster ${name} is ready`, async () => {
       const cluster = this.server.get("raftclusters", name);
-      return cluster !== null && textAt(conditionOf(cluster, "Ready"), "status") === "True";
+      return cluster !== null && conditionOf(cluster as StoredCluster, "Ready")?.status === "True";
     });
     // Until a cluster exists, its schedule is looked at only once a minute.
     this.server.change("raftclusters", name, { spec: { backup } });

@@ -6,7 +6,6 @@ import { ClusterConfigError } from "../../../operator/kube-runtime/cluster-confi
 import { toRaftCluster } from "../../../operator/kubernetes-host/raft-cluster.ts";
 import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../../operator/kube-runtime/kube-client.ts";
 import type { KubeConfig } from "../../../operator/kube-runtime/client-node.ts";
-import { isRecord, valueAt } from "../../../utils/json.ts";
 import {
   EVENTS,
   PODS,
@@ -26,6 +25,7 @@ import { type Command, usage } from "../shell/command-line.ts";
 import type { ChooseRequest } from "./cluster-handle.ts";
 import { kubernetesAccess } from "./kubernetes-access.ts";
 import { loginHint } from "../shell/in-kubernetes.ts";
+import type { KubeEvent } from "../../../operator/kube-runtime/kube-types.ts";
 
 /**
  * The most attempts to update a Kubernetes resource. An update fails with a conflict, and is
@@ -144,11 +144,10 @@ export class KubernetesClusters {
       if (found === null) {
         throw new CliError(`no Secret ${name} in namespace ${namespace}`, EXIT_CODE.unavailable);
       }
-      const data = valueAt(found, "data");
       return Object.fromEntries(
-        Object.entries(isRecord(data) ? data : {}).map(([key, value]) => [
+        Object.entries(found.data ?? {}).map(([key, value]) => [
           key,
-          Buffer.from(String(value), "base64").toString("utf8"),
+          Buffer.from(value, "base64").toString("utf8"),
         ]),
       );
     } catch (error) {
@@ -198,7 +197,7 @@ export class KubernetesClusters {
    * Returns the Kubernetes events about an object, or an empty list if the user may not read
    * events.
    */
-  async events(uid: string, signal: AbortSignal): Promise<readonly KubeObject[]> {
+  async events(uid: string, signal: AbortSignal): Promise<readonly KubeEvent[]> {
     const scope = { namespace: this.#namespace, fieldSelector: `regarding.uid=${uid}` };
     try {
       return (await this.#client.list(EVENTS, scope, signal)).items;

@@ -1,6 +1,4 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
-import { integerAt, textAt } from "../../../utils/json.ts";
-import type { KubeObject } from "../../../operator/kube-runtime/kube-object.ts";
 import { viewOfResource } from "../status/cluster-view.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
@@ -11,6 +9,7 @@ import { conditionsOf, reportsOf } from "./operator-report.ts";
 import { PodReader } from "../status/pod-answers.ts";
 import { ForwardedPods } from "../clusters/forwarded-pods.ts";
 import { PodProxy } from "../clusters/pod-proxy.ts";
+import type { KubeEvent } from "../../../operator/kube-runtime/kube-types.ts";
 
 /**
  * Returns the data source of the `raftctl ui` web page for a cluster in Kubernetes. @throws
@@ -57,19 +56,16 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
  * Converts a Kubernetes event to an entry in the list of recent changes that `raftctl ui` shows. An
  * event that happened several times has a `series` with the count and the latest time.
  */
-function changeOf(event: KubeObject): Change {
+function changeOf(event: KubeEvent): Change {
   const time =
-    textAt(event, "series", "lastObservedTime") ??
-    textAt(event, "eventTime") ??
-    textAt(event, "deprecatedLastTimestamp") ??
-    "";
-  const count = integerAt(event, "series", "count") ?? 1;
-  const note = textAt(event, "note") ?? textAt(event, "reason") ?? "";
+    event.series?.lastObservedTime ?? event.eventTime ?? event.deprecatedLastTimestamp ?? "";
+  const count = event.series?.count ?? 1;
+  const note = event.note ?? event.reason ?? "";
   return {
     id: event.metadata.uid,
     unixMs: Date.parse(time) || 0,
     subject: "operator",
     text: count > 1 ? `${note} (${count} times)` : note,
-    isWarning: textAt(event, "type") === "Warning",
+    isWarning: event.type === "Warning",
   };
 }

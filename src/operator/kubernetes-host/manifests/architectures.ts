@@ -1,20 +1,13 @@
 import { repositoryOf, USUAL_ARCHITECTURES } from "../../crd/node-images.ts";
 import type { ImageRecord } from "../../crd/node-images.ts";
+import type { Affinity, NodeAffinity } from "../../kube-runtime/kube-types.ts";
 
 /** The label in which every Kubernetes node states its CPU architecture. */
 const LABEL = "kubernetes.io/arch";
 
 interface Scheduling {
   readonly nodeSelector?: Readonly<Record<string, string>>;
-  readonly affinity?: object;
-}
-
-interface NodeAffinity {
-  readonly requiredDuringSchedulingIgnoredDuringExecution?: {
-    readonly nodeSelectorTerms: readonly {
-      readonly matchExpressions?: readonly object[];
-    }[];
-  };
+  readonly affinity?: Affinity;
 }
 
 /**
@@ -40,9 +33,7 @@ export function onlyWhereImageRuns(
   if (only !== undefined && others.length === 0) {
     return { ...given, nodeSelector: { [LABEL]: only, ...given.nodeSelector } };
   }
-  const { nodeAffinity, ...rest } = { ...given.affinity } as {
-    readonly nodeAffinity?: NodeAffinity;
-  };
+  const { nodeAffinity, ...rest } = given.affinity ?? {};
   return { ...given, affinity: { ...rest, nodeAffinity: limitedTo(architectures, nodeAffinity) } };
 }
 

@@ -11,19 +11,13 @@ import {
   PEER_PORT,
   selectorLabels,
 } from "../../crd/names.ts";
+import type { NetworkPolicyIngressRule, NetworkPolicySpec } from "../../kube-runtime/kube-types.ts";
 
 type PolicySpec = NonNullable<RaftClusterSpec["networkPolicy"]>;
 
-interface IngressRule {
-  readonly ports: readonly { readonly port: number; readonly protocol: "TCP" }[];
-  /** The sources that may connect. If it is absent or empty, everybody may. */
-  readonly from?: NonNullable<PolicySpec["clients"]>;
-}
-
 export interface NetworkPolicyManifest extends Manifest {
-  readonly spec: {
-    readonly ingress: readonly IngressRule[];
-    readonly [field: string]: unknown;
+  readonly spec: NetworkPolicySpec & {
+    readonly ingress: readonly NetworkPolicyIngressRule[];
   };
 }
 
@@ -116,10 +110,10 @@ export function buildAuxiliaryPolicy(
   };
 }
 
-function inNamespace(name: string): NonNullable<IngressRule["from"]>[number] {
+function inNamespace(name: string): NonNullable<NetworkPolicyIngressRule["from"]>[number] {
   return { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } };
 }
 
-function tcp(...ports: readonly number[]): IngressRule["ports"] {
+function tcp(...ports: readonly number[]): NonNullable<NetworkPolicyIngressRule["ports"]> {
   return ports.map((port) => ({ port, protocol: "TCP" }));
 }

@@ -1,12 +1,12 @@
 import type { RaftCluster } from "../../crd/api-types.ts";
 import { ownedMeta, type Manifest } from "./manifest.ts";
 import { podDisruptionBudgetName, selectorLabels } from "../../crd/names.ts";
+import type { PodDisruptionBudgetSpec } from "../../kube-runtime/kube-types.ts";
 
 export interface PodDisruptionBudgetManifest extends Manifest {
-  readonly spec: {
+  readonly spec: PodDisruptionBudgetSpec & {
     readonly minAvailable: number;
     readonly unhealthyPodEvictionPolicy: "IfHealthyBudget";
-    readonly [field: string]: unknown;
   };
 }
 

@@ -22,6 +22,12 @@ import {
 import { nodeArguments, specArguments, STOP_DELAY_SECONDS } from "../../crd/node-arguments.ts";
 import { hashOf } from "../../crd/template-hash.ts";
 import { templateInput } from "./template-input.ts";
+import type {
+  Affinity,
+  Container,
+  PodSpec,
+  TopologySpreadConstraint,
+} from "../../kube-runtime/kube-types.ts";
 
 /**
  * The uid and gid of the image's user. The group also owns the volume's files, so that an image
@@ -37,18 +43,6 @@ export interface PodTemplate {
     readonly annotations: Readonly<Record<string, string>>;
   };
   readonly spec: PodSpec;
-}
-
-export interface PodSpec {
-  readonly containers: readonly Container[];
-  readonly [field: string]: unknown;
-}
-
-export interface Container {
-  readonly name: string;
-  readonly image: string;
-  readonly args: readonly string[];
-  readonly [field: string]: unknown;
 }
 
 /**
@@ -120,7 +114,7 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
       tolerations: scheduling?.tolerations,
       priorityClassName: scheduling?.priorityClassName,
     }),
-    affinity: nodes.affinity,
+    ...(nodes.affinity && { affinity: nodes.affinity }),
     topologySpreadConstraints: scheduling?.topologySpreadConstraints ?? [spreadOverZones(name)],
     containers: [nodeContainer(cluster, image)],
     volumes: [
@@ -166,7 +160,9 @@ function userAndGroups(given: UserAndGroups = { runAsUser: USER_ID }): UserAndGr
  * Drops the fields that are undefined or empty. An empty list or mapping means the same as none, so
  * it must not change the pod template.
  */
-function filled(fields: Readonly<Record<string, object | string | undefined>>): object {
+function filled(
+  fields: { readonly [Field in keyof PodSpec]?: (PodSpec[Field] & (object | string)) | undefined },
+): Partial<PodSpec> {
   return Object.fromEntries(
     Object.entries(fields).filter(
       ([, value]) => value !== undefined && Object.keys(value).length > 0,
@@ -245,7 +241,7 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
  * - The readiness probe only decides which pods receive clients. It does not hold up the start of
  *   other pods, because the StatefulSet's `podManagementPolicy` is Parallel.
  */
-function probes(): Readonly<Record<string, unknown>> {
+function probes(): Partial<Container> {
   const livez = { httpGet: { path: "/livez", port: "http" } };
   const readyz = { httpGet: { path: "/readyz", port: "http" } };
   return {
@@ -255,7 +251,7 @@ function probes(): Readonly<Record<string, unknown>> {
   };
 }
 
-function spreadOverNodes(clusterName: string): Readonly<Record<string, unknown>> {
+function spreadOverNodes(clusterName: string): Affinity {
   return {
     podAntiAffinity: {
       preferredDuringSchedulingIgnoredDuringExecution: [
@@ -271,7 +267,7 @@ function spreadOverNodes(clusterName: string): Readonly<Record<string, unknown>>
   };
 }
 
-function spreadOverZones(clusterName: string): Readonly<Record<string, unknown>> {
+function spreadOverZones(clusterName: string): TopologySpreadConstraint {
   return {
     maxSkew: 1,
     topologyKey: "topology.kubernetes.io/zone",

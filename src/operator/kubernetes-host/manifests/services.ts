@@ -9,21 +9,10 @@ import {
   peerServiceName,
   selectorLabels,
 } from "../../crd/names.ts";
-
-export interface ServicePort {
-  readonly name: string;
-  readonly port: number;
-  readonly targetPort: string;
-  readonly protocol: "TCP";
-  readonly appProtocol?: string;
-}
+import type { ServiceSpec } from "../../kube-runtime/kube-types.ts";
 
 export interface ServiceManifest extends Manifest {
-  readonly spec: {
-    readonly ports: readonly ServicePort[];
-    readonly selector: Readonly<Record<string, string>>;
-    readonly [field: string]: unknown;
-  };
+  readonly spec: ServiceSpec & Required<Pick<ServiceSpec, "ports" | "selector">>;
 }
 
 /**

@@ -11,13 +11,13 @@ import {
   statefulSetName,
 } from "../../crd/names.ts";
 import { buildPodTemplate, type PodTemplate } from "./pod-template.ts";
+import type { PersistentVolumeClaimSpec, StatefulSetSpec } from "../../kube-runtime/kube-types.ts";
 
 export interface StatefulSetManifest extends Manifest {
-  readonly spec: {
+  readonly spec: Omit<StatefulSetSpec, "template" | "volumeClaimTemplates"> & {
     readonly replicas: number;
     readonly template: PodTemplate;
     readonly volumeClaimTemplates: readonly ClaimTemplate[];
-    readonly [field: string]: unknown;
   };
 }
 
@@ -25,11 +25,9 @@ export interface ClaimTemplate {
   readonly apiVersion: "v1";
   readonly kind: "PersistentVolumeClaim";
   readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
-  readonly spec: {
+  readonly spec: PersistentVolumeClaimSpec & {
     readonly resources: { readonly requests: { readonly storage: string } };
-    readonly [field: string]: unknown;
   };
-  readonly [field: string]: unknown;
 }
 
 export const UPDATE_STRATEGY = { type: "OnDelete" } as const;

@@ -7,6 +7,7 @@ import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { Calendar } from "./calendar.ts";
 import type { KubeApi } from "./kube-api.ts";
+import type { Job as StoredJob } from "../../../../src/operator/kube-runtime/kube-types.ts";
 
 /** How a pod ended. `message` is what it has left for the operator. */
 export interface PodEnd {
@@ -201,8 +202,8 @@ export class Jobs {
     const found = this.#kube.list("jobs").find((job) => job.metadata.uid === metadata.uid);
     return (
       found !== undefined &&
-      trueConditionOf(found, "Complete") === undefined &&
-      trueConditionOf(found, "Failed") === undefined
+      trueConditionOf(found as StoredJob, "Complete") === undefined &&
+      trueConditionOf(found as StoredJob, "Failed") === undefined
     );
   }
 

@@ -13,6 +13,7 @@ import type { Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import { KEY } from "./api-state.ts";
+import type { KubeObject } from "../../../../src/operator/kube-runtime/kube-object.ts";
 
 /** In each snapshot, with the path of the snapshot as its value. */
 export const SNAPSHOT_KEY: Uint8Array = Buffer.from("restored");
@@ -93,7 +94,7 @@ export class RestoreChecks {
     const orphan = secrets.find((secret) => {
       const owner = textAt(listAt(secret, "metadata", "ownerReferences")[0], "uid");
       // An operator that lost the race to bootstrap may have recorded its unused id too.
-      const ids = recordOn(secret)?.retained.clusterIDs ?? [];
+      const ids = recordOn(secret as KubeObject)?.retained.clusterIDs ?? [];
       return isRetained && retainedSecretNames(KEY.name).includes(secret.metadata.name)
         ? owner !== null || !ids.includes(status?.clusterID ?? "")
         : owner !== metadata?.uid;

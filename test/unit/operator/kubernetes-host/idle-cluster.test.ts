@@ -7,6 +7,7 @@ import { FakeStatefulSets } from "../../../support/fake-stateful-sets.ts";
 import { SettledNodes } from "../../../support/settled-nodes.ts";
 import { sized } from "../../../support/test-size.ts";
 import { KEY, LABELS, SIGNAL, startWorld, type World } from "./kubernetes-world.ts";
+import type { KubeObject } from "../../../../src/operator/kube-runtime/kube-object.ts";
 
 interface Idle {
   readonly nodes: SettledNodes;
@@ -41,8 +42,8 @@ async function startIdle(world: World): Promise<Idle> {
   const versions = new Map<string, string>();
   server.objects.onEvent(({ plural, type, object }) => {
     const watched = WATCHED_KINDS.find(({ kind }) => kind.plural === plural);
-    const key = watched?.toKey(object) ?? null;
-    const version = watched?.versionOf?.(object) ?? object.metadata.resourceVersion;
+    const key = watched?.toKey(object as KubeObject) ?? null;
+    const version = watched?.versionOf?.(object as KubeObject) ?? object.metadata.resourceVersion;
     const name = `${plural}/${object.metadata.name}`;
     if (key !== null && (type === "DELETED" || versions.get(name) !== version)) {
       reconciler.noticeChange(key, { isHidden: watched?.hidden === true });

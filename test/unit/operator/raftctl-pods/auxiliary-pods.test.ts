@@ -12,6 +12,7 @@ import { buildMirrorDeployment } from "../../../../src/operator/mirrors/mirror-d
 import type { RaftMirror } from "../../../../src/operator/mirrors/raft-mirror.ts";
 import { listAt, textAt, valueAt } from "../../../../src/utils/json.ts";
 import { MINIMAL_SPEC, sampleCluster } from "../crd/sample-cluster.ts";
+import type { Pod } from "../../../../src/operator/kube-runtime/kube-types.ts";
 
 type Settings = NonNullable<RaftClusterSpec["auxiliaryPods"]>;
 
@@ -160,7 +161,7 @@ it("reports why the kubelet has evicted the pod of a Job", () => {
     status: { phase: "Failed", reason: "Evicted", message, containerStatuses },
   };
 
-  expect(outcomeOf({ apiVersion: "batch/v1", kind: "Job", metadata }, [pod])).toMatchObject({
+  expect(outcomeOf({ apiVersion: "batch/v1", kind: "Job", metadata }, [pod as Pod])).toMatchObject({
     state: "retrying",
     problem: `Evicted: ${message}`,
   });

@@ -20,6 +20,7 @@ import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { type FakeWorld, KEY } from "./fake-world.ts";
 import { ReplacementWorld } from "./replacement-world.ts";
 import { Killed, settle, SIGNAL, startCluster, voterOrdinals } from "./scaling-world.ts";
+import type { Pod } from "../../../../src/operator/kube-runtime/kube-types.ts";
 
 const REPORT = {
   backupRevision: 5,
@@ -351,7 +352,7 @@ describe("a restore in place", () => {
       metadata: { ...metadata, ownerReferences: [{ uid: "job" }] },
       status: { containerStatuses: [{ name: "node", state: { terminated } }] },
     };
-    const outcome = outcomeOf(job, [pod]);
+    const outcome = outcomeOf(job, [pod as Pod]);
     assert(outcome.kind === "failed");
     scene.outcome = outcome;
 

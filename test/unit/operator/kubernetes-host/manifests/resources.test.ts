@@ -181,7 +181,7 @@ describe("the network policy", () => {
     const rules = built.networkPolicy?.spec.ingress ?? [];
     return Object.fromEntries(
       [2379, 2380, 2381, 2382].map((port) => {
-        const own = rules.filter(({ ports }) => ports.some((one) => one.port === port));
+        const own = rules.filter(({ ports }) => ports!.some((one) => one.port === port));
         const isOpen = own.some(({ from }) => from === undefined);
         return [port, isOpen ? null : own.flatMap(({ from }) => from ?? [])];
       }),
@@ -210,7 +210,7 @@ describe("the network policy", () => {
     const built = buildResources(sampleCluster({ networkPolicy }), workload, OPERATOR);
 
     expect(admitted(networkPolicy, OPERATOR)[2381]).toEqual([SHOP, MEMBERS]);
-    expect(built.networkPolicy?.spec.ingress.filter(({ ports }) => ports.length === 0)).toEqual([]);
+    expect(built.networkPolicy?.spec.ingress.filter(({ ports }) => !ports?.length)).toEqual([]);
   });
 
   it("does not exclude an operator outside of the cluster", () => {
@@ -299,7 +299,7 @@ describe("the pod template", () => {
     const cluster = sampleCluster({ terminationGracePeriodSeconds: seconds });
     const [node] = buildPodTemplate(cluster, IMAGE).spec.containers;
 
-    expect(node?.args.find((arg) => arg.startsWith("--shutdown-grace-ms"))).toBe(argument);
+    expect(node?.args?.find((arg) => arg.startsWith("--shutdown-grace-ms"))).toBe(argument);
   });
 
   it("has other hashes for another image", () => {
