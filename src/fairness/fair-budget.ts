@@ -4,7 +4,7 @@ import { Loans } from "../utils/loans.ts";
 import { NumberMap } from "../utils/number-map.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { FairQueue, type Place } from "./fair-queue.ts";
-import { type Hold, Holds } from "./holds.ts";
+import { type Hold, Holds } from "./reservations.ts";
 import { isLimited, type Party } from "./party.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { Clock } from "../utils/clock.ts";
-import type { Hold } from "./holds.ts";
+import type { Hold } from "./reservations.ts";
 
 /**
  * Turns a hold into a permit for work that begins now. Disposing of the permit releases the hold

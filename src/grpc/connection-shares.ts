@@ -1,5 +1,5 @@
 import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
-import type { Hold } from "../fairness/holds.ts";
+import type { Hold } from "../fairness/reservations.ts";
 import { createParty, GUESTS, type Party } from "../fairness/party.ts";
 import { CallPacer } from "./call-pacer.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";

@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import type { Hold } from "../fairness/holds.ts";
+import type { Hold } from "../fairness/reservations.ts";
 import { isLimited, type Party } from "../fairness/party.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { CallTrace } from "../model/call-trace.ts";

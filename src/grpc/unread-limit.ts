@@ -1,5 +1,5 @@
 import { PATIENCE_MS } from "../fairness/fair-budget.ts";
-import type { Hold } from "../fairness/holds.ts";
+import type { Hold } from "../fairness/reservations.ts";
 import { assert } from "../utils/assert.ts";
 import { MIB } from "../utils/byte-units.ts";
 import type { Clock } from "../utils/clock.ts";

@@ -29,7 +29,7 @@ import {
   needsIdentity,
 } from "../api/identity-request.ts";
 import { removeAccessFile } from "./identity/carried-access.ts";
-import { CLIENTS_HELD, ClientHold } from "./identity/client-hold.ts";
+import { CLIENTS_HELD, ClientHold } from "./identity/client-bar.ts";
 import { whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
 import { checkSameOrigin, type IdentityStep, lastTermOf } from "./identity/identity-checks.ts";

@@ -10,7 +10,7 @@ import type { BatchWriter } from "./writer/batch-writer.ts";
 import type { StorageCrashPoint } from "./crash-points.ts";
 import type { EntryWindow } from "./log/entry-window.ts";
 import { COLUMN_NAMES, type ColumnName, rowKey, rowRange } from "./key-layout.ts";
-import type { HeldLogs } from "./rocksdb/held-logs.ts";
+import type { HeldLogs } from "./rocksdb/retained-logs.ts";
 import { whyNotReadable, limitEntries } from "./log/log-bounds.ts";
 import type { LogSizes } from "./log/log-sizes.ts";
 import {

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { holdPort } from "../../src/operator/local-host/port-hold.ts";
+import { holdPort } from "../../src/operator/local-host/port-claim.ts";
 import { isFree } from "../../src/operator/local-host/ports.ts";
 
 /**

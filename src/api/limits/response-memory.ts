@@ -1,5 +1,5 @@
 import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/holds.ts";
+import type { Hold } from "../../fairness/reservations.ts";
 import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { evictIfUnread } from "../../grpc/unread-limit.ts";

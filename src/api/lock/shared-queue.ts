@@ -1,6 +1,6 @@
 import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
 import { FairQueue, type LineOwner, type Place } from "../../fairness/fair-queue.ts";
-import type { Hold } from "../../fairness/holds.ts";
+import type { Hold } from "../../fairness/reservations.ts";
 import { CLUSTER_PARTY, type Party } from "../../fairness/party.ts";
 import { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";

@@ -1,6 +1,6 @@
 /** The steps that charge a call to its user. `context.caller` must be set before they run. */
 import { LEASE } from "../../gen/methods.ts";
-import type { Hold } from "../../fairness/holds.ts";
+import type { Hold } from "../../fairness/reservations.ts";
 import { CALLS_PER_ITERATION } from "../../grpc/limits.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { IterationAllowance } from "../../utils/iteration-allowance.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/holds.ts";
+import type { Hold } from "../../fairness/reservations.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";

@@ -4,7 +4,7 @@ import {
   type FairBudgetDependencies,
   type WaitLimit,
 } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/holds.ts";
+import type { Hold } from "../../fairness/reservations.ts";
 import type { Party } from "../../fairness/party.ts";
 import { restingPermit } from "../../fairness/resting-permit.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";

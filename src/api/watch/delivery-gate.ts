@@ -4,7 +4,7 @@ import {
   PATIENCE_MS,
 } from "../../fairness/fair-budget.ts";
 import { FairQueue, type Place } from "../../fairness/fair-queue.ts";
-import type { Hold } from "../../fairness/holds.ts";
+import type { Hold } from "../../fairness/reservations.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import { UNREAD_MS, type UnreadCall } from "../../grpc/unread-limit.ts";
 import { assert } from "../../utils/assert.ts";

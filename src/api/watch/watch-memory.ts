@@ -1,5 +1,5 @@
 import { FairBudget, type FairBudgetDependencies } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/holds.ts";
+import type { Hold } from "../../fairness/reservations.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { KeyRange } from "../../utils/range-tree.ts";

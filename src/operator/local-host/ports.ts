@@ -1,7 +1,7 @@
 import { createServer } from "node:net";
 import { HostError } from "../crd/host-error.ts";
 import { errorCode } from "../../utils/thrown.ts";
-import { holdPort, isHeldHere } from "./port-hold.ts";
+import { holdPort, isHeldHere } from "./port-claim.ts";
 
 /**
  * The loopback ports of one member of a local cluster. They are chosen once and recorded, because

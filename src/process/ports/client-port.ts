@@ -2,7 +2,7 @@ import type { GrpcFront } from "../../grpc/grpc-front.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { HostPort } from "../../utils/host-port.ts";
 import type { Logger } from "../../utils/logger.ts";
-import { holdPort, probePort } from "./held-port.ts";
+import { holdPort, probePort } from "./occupied-port.ts";
 
 export interface ClientPortOptions {
   readonly address: HostPort;

@@ -3,7 +3,7 @@ import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { type BatchWriter, ThreadBatchWriter } from "../writer/batch-writer.ts";
 import { EntryWindow } from "../log/entry-window.ts";
 import { makeRoomToOpen } from "./full-start.ts";
-import { HeldLogs } from "../rocksdb/held-logs.ts";
+import { HeldLogs } from "../rocksdb/retained-logs.ts";
 import { LogSizes } from "../log/log-sizes.ts";
 import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "../rocksdb/memory-budget.ts";
 import { findParallelism } from "../rocksdb/merges.ts";

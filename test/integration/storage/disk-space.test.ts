@@ -4,7 +4,7 @@ import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { Entry } from "../../../src/raft/types.ts";
-import { HeldLogs } from "../../../src/storage/rocksdb/held-logs.ts";
+import { HeldLogs } from "../../../src/storage/rocksdb/retained-logs.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING, apply, append } from "../../compliance/storage.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FairBudget, PATIENCE_MS } from "../../../src/fairness/fair-budget.ts";
-import type { Hold } from "../../../src/fairness/holds.ts";
+import type { Hold } from "../../../src/fairness/reservations.ts";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../../src/fairness/party.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { fakeContext, fakeFairness } from "../../support/service-fakes.ts";

@@ -2,7 +2,7 @@ import { machineText, type SavedMachine } from "../../../model/saved-machine.ts"
 import { AUTH_MODES, type RestoreReport } from "../../../operator/crd/api-types.ts";
 import { rfc3339 } from "../../../operator/crd/rfc3339.ts";
 import type { PresentAccess } from "../../../operator/facts/restore-host.ts";
-import { holdClients } from "../../../process/identity/client-hold.ts";
+import { holdClients } from "../../../process/identity/client-bar.ts";
 import { fitOf } from "../../../snapshot-files/file-fit.ts";
 import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
 import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
