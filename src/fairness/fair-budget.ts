@@ -4,7 +4,7 @@ import { Loans } from "../utils/loans.ts";
 import { NumberMap } from "../utils/number-map.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { FairQueue, type Place } from "./fair-queue.ts";
-import { type Hold, Holds } from "./reservations.ts";
+import { type Reservation, Reservations } from "./reservations.ts";
 import { isLimited, type Party } from "./party.ts";
 
 /**
@@ -14,7 +14,9 @@ import { isLimited, type Party } from "./party.ts";
 const TIMES_FREE = 4;
 /** The fraction of a budget that all clients without a login may hold together. */
 const GUESTS_SHARE = 1 / 16;
-/** How long a budget may make no progress before it evicts holds for the party that is next. */
+/**
+ * How long a budget may make no progress before it evicts reservations for the party that is next.
+ */
 export const PATIENCE_MS = 1000;
 /** A waiter may fail up to this long after its deadline. */
 const DEADLINE_STEP_MS = 20;
@@ -87,7 +89,7 @@ export class FairBudget {
   readonly loans: Loans = new Loans({ unused: () => this.options.capacity - this.used });
   readonly #dependencies: FairBudgetDependencies;
   readonly #timers: DeadlineTimers;
-  readonly #holds = new Holds((party, amount) => this.#changed(party, amount));
+  readonly #reservations = new Reservations((party, amount) => this.#changed(party, amount));
   readonly #waiters = new FairQueue<Waiter>();
   /** The parties that have waiters. */
   readonly #waitingParties = new NumberMap<Party>();
@@ -104,9 +106,9 @@ export class FairBudget {
     this.#timers = new DeadlineTimers({ stepMs: DEADLINE_STEP_MS }, dependencies);
   }
 
-  /** The amount in use. It can exceed the capacity through `hold`, `resize` and the floor. */
+  /** The amount in use. It can exceed the capacity through `reserve`, `resize` and the floor. */
   get used(): number {
-    return this.#holds.total;
+    return this.#reservations.total;
   }
 
   get waiting(): number {
@@ -114,7 +116,7 @@ export class FairBudget {
   }
 
   heldBy(party: Party): number {
-    return this.#holds.amountOf(party);
+    return this.#reservations.amountOf(party);
   }
 
   /** Returns how much more the party may hold before it reaches its share or the capacity. */
@@ -130,15 +132,15 @@ export class FairBudget {
   }
 
   /** Counts an amount that is already in use. This never waits, and may exceed the capacity. */
-  hold(party: Party, amount: number): Hold {
-    return this.#holds.open(party, amount);
+  reserve(party: Party, amount: number): Reservation {
+    return this.#reservations.open(party, amount);
   }
 
   /**
    * Takes an amount, or returns null if the party would have to wait. An amount above the capacity
    * takes the whole budget.
    */
-  takeNow(party: Party, wanted: number): Hold | null {
+  takeNow(party: Party, wanted: number): Reservation | null {
     const amount = Math.min(wanted, this.options.capacity);
     if (this.#waiters.size > 0 && this.#waiters.sizeOf(party) > 0) {
       return null;
@@ -146,15 +148,15 @@ export class FairBudget {
     const isGranted =
       this.#isBelowFloor(party) ||
       (this.#blocked === null && this.#fits(amount) && this.#isInShare(party, amount));
-    return isGranted ? this.hold(party, amount) : null;
+    return isGranted ? this.reserve(party, amount) : null;
   }
 
   /**
    * Takes an amount without waiting, for resources that are held indefinitely, such as connections.
-   * If too little is free, holds of parties that hold more are evicted. Returns null if the party
-   * has reached its share, or nobody who holds more can be evicted.
+   * If too little is free, reservations of parties that hold more are evicted. Returns null if the
+   * party has reached its share, or nobody who holds more can be evicted.
    */
-  seize(party: Party, amount: number): Hold | null {
+  seize(party: Party, amount: number): Reservation | null {
     const isAdmitted = (): boolean => this.#fits(amount) && this.#isInShare(party, amount);
     if (!isAdmitted()) {
       const { capacity } = this.options;
@@ -169,19 +171,19 @@ export class FairBudget {
         }
       } while (!isAdmitted());
     }
-    return this.hold(party, amount);
+    return this.reserve(party, amount);
   }
 
   /**
-   * Takes an amount, and waits in the queue if necessary. A caller that has a hold of this
+   * Takes an amount, and waits in the queue if necessary. A caller that has a reservation of this
    * budget must not wait for a second one before it can release the first.
    *
    * @throws BudgetError, or the signal's abort reason.
    */
-  async take(party: Party, wanted: number, limit: WaitLimit): Promise<Hold> {
-    const hold = this.takeNow(party, wanted);
-    if (hold !== null) {
-      return hold;
+  async take(party: Party, wanted: number, limit: WaitLimit): Promise<Reservation> {
+    const reservation = this.takeNow(party, wanted);
+    if (reservation !== null) {
+      return reservation;
     }
     const { signal, deadlineMs } = limit;
     signal.throwIfAborted();
@@ -214,7 +216,7 @@ export class FairBudget {
       const grant = (): void => {
         end();
         this.#dequeue(place);
-        resolve(this.hold(party, amount));
+        resolve(this.reserve(party, amount));
       };
       const place = this.#waiters.push(party, { party, amount, grant, refuse });
       this.#waitingParties.set(party.id, party);
@@ -307,7 +309,7 @@ export class FairBudget {
 
   #evictAbove(above: number): boolean {
     const { name, unit, capacity } = this.options;
-    return this.#holds.evictLargest(above, (party, amount) => {
+    return this.#reservations.evictLargest(above, (party, amount) => {
       const sentence = `${party.name} held the largest part of this member's ${name} (${amount} of ${capacity} ${unit}), and another client needed some of it`;
       this.#dependencies.report(name, { kind: "evicted", party, sentence });
       return sentence;

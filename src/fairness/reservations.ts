@@ -1,11 +1,11 @@
 import { NumberMap } from "../utils/number-map.ts";
 import { isLimited, type Party } from "./party.ts";
 
-/** Ends whatever uses a hold, for example by closing a connection. `sentence` says why. */
+/** Ends whatever uses a reservation, for example by closing a connection. `sentence` says why. */
 export type Evict = (sentence: string) => void;
 
 /** A part of a `FairBudget` that one party uses until it calls `release`. */
-export interface Hold {
+export interface Reservation {
   readonly party: Party;
   readonly amount: number;
   /**
@@ -16,20 +16,21 @@ export interface Hold {
   /** Returns the amount to the budget. Calling it again has no effect. */
   release(): void;
   /**
-   * Allows the budget to take this hold back for a party that holds less, or forbids that again if
-   * `evict` is null. The budget releases the hold and then calls `evict`. Only the holds of users
-   * and guests are ever evicted, beginning with the one that has been evictable for longest.
+   * Allows the budget to take this reservation back for a party that holds less, or forbids that
+   * again if `evict` is null. The budget releases the reservation and then calls `evict`. Only the
+   * reservations of users and guests are ever evicted, beginning with the one that has been
+   * evictable for longest.
    */
   setEvictable(evict: Evict | null): void;
 }
 
-/** What one party holds of a budget. It exists only while the party has a hold. */
+/** What one party holds of a budget. It exists only while the party has a reservation. */
 class Account {
   readonly party: Party;
   amount = 0;
-  holds = 0;
-  /** The party's evictable holds, oldest first, or null if it has never had one. */
-  evictable: NumberMap<OpenHold> | null = null;
+  reservations = 0;
+  /** The party's evictable reservations, oldest first, or null if it has never had one. */
+  evictable: NumberMap<OpenReservation> | null = null;
 
   constructor(party: Party) {
     this.party = party;
@@ -37,10 +38,10 @@ class Account {
 }
 
 /** Keeps the accounts of one budget: how much each party holds, and what can be taken back. */
-export class Holds {
+export class Reservations {
   total = 0;
   readonly accounts: NumberMap<Account> = new NumberMap();
-  /** The accounts that have an evictable hold. */
+  /** The accounts that have an evictable reservation. */
   readonly evictable: NumberMap<Account> = new NumberMap();
   /** Is called after the amount that a party holds has changed by `amount`. */
   readonly changed: (party: Party, amount: number) => void;
@@ -53,21 +54,21 @@ export class Holds {
     return this.accounts.get(party.id)?.amount ?? 0;
   }
 
-  open(party: Party, amount: number): Hold {
+  open(party: Party, amount: number): Reservation {
     let account = this.accounts.get(party.id);
     if (account === undefined) {
       account = new Account(party);
       this.accounts.set(party.id, account);
     }
-    account.holds += 1;
-    const hold = new OpenHold(this, account);
-    hold.resize(amount);
-    return hold;
+    account.reservations += 1;
+    const reservation = new OpenReservation(this, account);
+    reservation.resize(amount);
+    return reservation;
   }
 
   /**
-   * Evicts one hold of the party that holds the most, provided that this is more than `above`.
-   * Returns false if there is no such hold.
+   * Evicts one reservation of the party that holds the most, provided that this is more than
+   * `above`. Returns false if there is no such reservation.
    */
   evictLargest(above: number, sentenceOf: (party: Party, amount: number) => string): boolean {
     let largest: Account | null = null;
@@ -76,26 +77,26 @@ export class Holds {
         largest = account;
       }
     }
-    const hold = largest?.evictable?.first();
-    if (largest === null || hold === undefined) {
+    const reservation = largest?.evictable?.first();
+    if (largest === null || reservation === undefined) {
       return false;
     }
-    hold.evict(sentenceOf(largest.party, largest.amount));
+    reservation.evict(sentenceOf(largest.party, largest.amount));
     return true;
   }
 }
 
-class OpenHold implements Hold {
+class OpenReservation implements Reservation {
   amount = 0;
-  readonly #holds: Holds;
+  readonly #reservations: Reservations;
   readonly #account: Account;
   #isReleased = false;
   #evict: Evict | null = null;
-  /** This hold's key among the account's evictable holds, while it is evictable. */
+  /** This reservation's key among the account's evictable reservations, while it is evictable. */
   #key = 0;
 
-  constructor(holds: Holds, account: Account) {
-    this.#holds = holds;
+  constructor(reservations: Reservations, account: Account) {
+    this.#reservations = reservations;
     this.#account = account;
   }
 
@@ -115,9 +116,9 @@ class OpenHold implements Hold {
     }
     this.setEvictable(null);
     this.#isReleased = true;
-    this.#account.holds -= 1;
-    if (this.#account.holds === 0) {
-      this.#holds.accounts.delete(this.party.id);
+    this.#account.reservations -= 1;
+    if (this.#account.reservations === 0) {
+      this.#reservations.accounts.delete(this.party.id);
     }
     this.#set(0);
   }
@@ -131,11 +132,11 @@ class OpenHold implements Hold {
       account.evictable ??= new NumberMap();
       this.#key = account.evictable.nextKey();
       account.evictable.set(this.#key, this);
-      this.#holds.evictable.set(account.party.id, account);
+      this.#reservations.evictable.set(account.party.id, account);
     } else if (evict === null && this.#evict !== null) {
       account.evictable?.delete(this.#key);
       if (account.evictable?.size === 0) {
-        this.#holds.evictable.delete(account.party.id);
+        this.#reservations.evictable.delete(account.party.id);
       }
     }
     this.#evict = evict;
@@ -151,7 +152,7 @@ class OpenHold implements Hold {
     const change = amount - this.amount;
     this.amount = amount;
     this.#account.amount += change;
-    this.#holds.total += change;
-    this.#holds.changed(this.party, change);
+    this.#reservations.total += change;
+    this.#reservations.changed(this.party, change);
   }
 }

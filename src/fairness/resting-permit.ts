@@ -1,13 +1,13 @@
 import type { Clock } from "../utils/clock.ts";
-import type { Hold } from "./reservations.ts";
+import type { Reservation } from "./reservations.ts";
 
 /**
- * Turns a hold into a permit for work that begins now. Disposing of the permit releases the hold
- * only after a rest as long as the work, so that such work takes at most half of the time. A rest
- * is cut to `maxMs`, and skipped if it is shorter than `minMs`.
+ * Turns a reservation into a permit for work that begins now. Disposing of the permit releases the
+ * reservation only after a rest as long as the work, so that such work takes at most half of the
+ * time. A rest is cut to `maxMs`, and skipped if it is shorter than `minMs`.
  */
 export function restingPermit(
-  hold: Hold,
+  reservation: Reservation,
   clock: Pick<Clock, "now" | "after">,
   rest: { readonly minMs: number; readonly maxMs: number } = { minMs: 0, maxMs: Infinity },
 ): Disposable {
@@ -16,9 +16,9 @@ export function restingPermit(
     [Symbol.dispose]: () => {
       const restMs = Math.min(clock.now() - startMs, rest.maxMs);
       if (restMs < rest.minMs) {
-        hold.release();
+        reservation.release();
       } else {
-        clock.after(restMs, () => hold.release());
+        clock.after(restMs, () => reservation.release());
       }
     },
   };

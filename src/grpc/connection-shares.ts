@@ -1,5 +1,5 @@
 import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
-import type { Hold } from "../fairness/reservations.ts";
+import type { Reservation } from "../fairness/reservations.ts";
 import { createParty, GUESTS, type Party } from "../fairness/party.ts";
 import { CallPacer } from "./call-pacer.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
@@ -80,7 +80,7 @@ interface Seat {
   readonly dismiss: (sentence: string) => void;
   /** On whose account the connection is, or null while it still has time to log in. */
   owner: Party | null;
-  holds: Hold[];
+  reservations: Reservation[];
   isOver: boolean;
 }
 
@@ -124,7 +124,7 @@ export class ConnectionShares implements Disposable {
       limits: [],
       dismiss,
       owner: null,
-      holds: [],
+      reservations: [],
       isOver: false,
     };
     this.#unknown.add(seat);
@@ -185,7 +185,7 @@ export class ConnectionShares implements Disposable {
     }
     const refusal = this.#take(seat, party, (budget) =>
       budget.heldBy(party) === 0
-        ? (budget.seize(party, 1) ?? budget.hold(party, 1))
+        ? (budget.seize(party, 1) ?? budget.reserve(party, 1))
         : budget.seize(party, 1),
     );
     if (refusal !== null) {
@@ -212,16 +212,16 @@ export class ConnectionShares implements Disposable {
   }
 
   #move(seat: Seat, party: Party): void {
-    this.#take(seat, party, (budget) => budget.hold(party, 1));
+    this.#take(seat, party, (budget) => budget.reserve(party, 1));
   }
 
   /** Puts the connection on the party's account. If that fails, closes it and returns why. */
-  #take(seat: Seat, party: Party, take: (budget: FairBudget) => Hold | null): string | null {
+  #take(seat: Seat, party: Party, take: (budget: FairBudget) => Reservation | null): string | null {
     release(seat);
     seat.owner = party;
     for (const { budget } of seat.limits) {
-      const hold = take(budget);
-      if (hold === null) {
+      const reservation = take(budget);
+      if (reservation === null) {
         const { name, capacity } = budget.options;
         const advice = party.kind === "guests" ? "log in" : "close those that are not used";
         const sentence = `no more of this member's ${name} are left for ${party.name} (${budget.heldBy(party)} of ${capacity} already): ${advice}`;
@@ -229,8 +229,8 @@ export class ConnectionShares implements Disposable {
         this.#dismiss(seat, sentence);
         return sentence;
       }
-      hold.setEvictable((sentence) => this.#dismiss(seat, sentence));
-      seat.holds.push(hold);
+      reservation.setEvictable((sentence) => this.#dismiss(seat, sentence));
+      seat.reservations.push(reservation);
     }
     return null;
   }
@@ -251,7 +251,7 @@ export class ConnectionShares implements Disposable {
 }
 
 function release(seat: Seat): void {
-  for (const hold of seat.holds.splice(0)) {
-    hold.release();
+  for (const reservation of seat.reservations.splice(0)) {
+    reservation.release();
   }
 }

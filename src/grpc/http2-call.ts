@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import type { Hold } from "../fairness/reservations.ts";
+import type { Reservation } from "../fairness/reservations.ts";
 import { isLimited, type Party } from "../fairness/party.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { CallTrace } from "../model/call-trace.ts";
@@ -86,7 +86,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   #memory: RequestMemory | null;
   #heldBytes = 0;
   /** The same bytes in the share of the call's user. It is null without a user. */
-  protected share: Hold | null = null;
+  protected share: Reservation | null = null;
   older: Arriving | null = null;
   newer: Arriving | null = null;
   #abort: AbortController | null = null;
@@ -117,7 +117,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.#inflateQueue = dependencies.inflateQueue;
     this.#unread = dependencies.unread;
     this.#memory = dependencies.memory;
-    this.hold(0);
+    this.reserve(0);
     this.stream.listen(this);
   }
 
@@ -309,7 +309,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
    *
    * @throws RpcError RESOURCE_EXHAUSTED if all requests together exceed that budget.
    */
-  protected hold(messageBytes: number): void {
+  protected reserve(messageBytes: number): void {
     if (this.#memory !== null) {
       const bytes = CALL_BYTES + this.#headers.bytes + messageBytes;
       this.#memory.take(bytes - this.#heldBytes, this);
@@ -330,12 +330,12 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   }
 
   /**
-   * Decompresses a message. `hold` is called to reserve memory for the result: first for the
+   * Decompresses a message. `reserve` is called to reserve memory for the result: first for the
    * largest possible size, and then for the actual one.
    */
   protected async decompress(
     message: WireMessage,
-    hold: (inflatedBytes: number) => void,
+    reserve: (inflatedBytes: number) => void,
   ): Promise<Uint8Array> {
     const { messageBytesMax } = this;
     const encoding = this.header("grpc-encoding");
@@ -343,9 +343,9 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     if (this.#isClosed) {
       throw new RpcError(RPC_CODE.CANCELLED, "the client ended the call");
     }
-    hold(messageBytesMax);
+    reserve(messageBytesMax);
     const inflated = await decompress(message, { encoding, messageBytesMax });
-    hold(inflated.byteLength);
+    reserve(inflated.byteLength);
     return inflated;
   }
 

@@ -1,5 +1,5 @@
 import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
-import type { Hold } from "../fairness/reservations.ts";
+import type { Reservation } from "../fairness/reservations.ts";
 import type { Party } from "../fairness/party.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 
@@ -87,29 +87,31 @@ export class RequestMemory {
    *
    * @throws RpcError RESOURCE_EXHAUSTED if the party has used up its share.
    */
-  share(party: Party, bytes: number): Hold | null {
+  share(party: Party, bytes: number): Reservation | null {
     if (this.#shares === null) {
       return null;
     }
     const { budget } = this.#shares;
-    const hold =
+    const reservation =
       party.kind === "guests" ? budget.takeNow(party, bytes) : budget.seize(party, bytes);
-    if (hold === null) {
+    if (reservation === null) {
       this.#refuse(party, this.#shares);
     }
-    return hold;
+    return reservation;
   }
 
   /** @throws RpcError RESOURCE_EXHAUSTED if a large message does not fit into the party's share. */
-  resizeShare(hold: Hold, bytes: number): void {
-    if (this.#shares !== null && bytes > Math.max(hold.amount, SMALL_CALL_BYTES)) {
+  resizeShare(reservation: Reservation, bytes: number): void {
+    if (this.#shares !== null && bytes > Math.max(reservation.amount, SMALL_CALL_BYTES)) {
       const { budget } = this.#shares;
-      const isOnlyCall = budget.heldBy(hold.party) === hold.amount && hold.party.kind === "user";
-      if (!isOnlyCall && bytes - hold.amount > budget.roomFor(hold.party)) {
-        this.#refuse(hold.party, this.#shares);
+      const isOnlyCall =
+        budget.heldBy(reservation.party) === reservation.amount &&
+        reservation.party.kind === "user";
+      if (!isOnlyCall && bytes - reservation.amount > budget.roomFor(reservation.party)) {
+        this.#refuse(reservation.party, this.#shares);
       }
     }
-    hold.resize(bytes);
+    reservation.resize(bytes);
   }
 
   #refuse(party: Party, { budget, fairness }: Shares): never {

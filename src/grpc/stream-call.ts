@@ -268,7 +268,7 @@ export class StreamCall extends Http2Call {
         this.arrived();
       }
     }
-    this.hold(partBytes + unreadBytes + this.#messagesBytes + this.#inflatedBytes);
+    this.reserve(partBytes + unreadBytes + this.#messagesBytes + this.#inflatedBytes);
   }
 
   async #untilTaken(): Promise<void> {

@@ -101,14 +101,14 @@ export class UnaryCall extends Http2Call {
       const whole = this.#reader === null ? wholeMessage(bytes, this.messageBytesMax) : null;
       if (whole !== null) {
         this.#take(whole);
-        this.hold(whole.bytes.byteLength);
+        this.reserve(whole.bytes.byteLength);
         return;
       }
       this.#reader ??= new MessageReader({ messageBytesMax: this.messageBytesMax });
       for (const message of this.#reader.read(bytes)) {
         this.#take(message);
       }
-      this.hold(this.#reader.heldBytes + (this.#request?.bytes.byteLength ?? 0));
+      this.reserve(this.#reader.heldBytes + (this.#request?.bytes.byteLength ?? 0));
     } catch (error) {
       this.#refuse(error);
     }
@@ -132,11 +132,11 @@ export class UnaryCall extends Http2Call {
     this.#isTold = true;
     this.arrived();
     if (request.isCompressed) {
-      const hold = (inflatedBytes: number): void =>
-        this.hold(request.bytes.byteLength + inflatedBytes);
-      this.decompress(request, hold).then(
+      const reserve = (inflatedBytes: number): void =>
+        this.reserve(request.bytes.byteLength + inflatedBytes);
+      this.decompress(request, reserve).then(
         (bytes) => {
-          this.hold(bytes.byteLength);
+          this.reserve(bytes.byteLength);
           this.#tell(bytes);
         },
         (error: unknown) => this.#refuse(error),

@@ -1,5 +1,5 @@
 import { PATIENCE_MS } from "../fairness/fair-budget.ts";
-import type { Hold } from "../fairness/reservations.ts";
+import type { Reservation } from "../fairness/reservations.ts";
 import { assert } from "../utils/assert.ts";
 import { MIB } from "../utils/byte-units.ts";
 import type { Clock } from "../utils/clock.ts";
@@ -82,14 +82,18 @@ export function disconnectIfUnread(call: UnreadCall, rule: UnreadRule, timers: T
 }
 
 /** Lets a budget evict the memory of an unread response, until the result is disposed of. */
-export function evictIfUnread(call: UnreadCall, hold: Hold, timers: Timers): Disposable {
+export function evictIfUnread(
+  call: UnreadCall,
+  reservation: Reservation,
+  timers: Timers,
+): Disposable {
   const timer = timers.after(UNREAD_MS.evictedResponse, () =>
-    hold.setEvictable(() => call.disconnectUnread("evictedResponse")),
+    reservation.setEvictable(() => call.disconnectUnread("evictedResponse")),
   );
   return {
     [Symbol.dispose]: () => {
       timer[Symbol.dispose]();
-      hold.setEvictable(null);
+      reservation.setEvictable(null);
     },
   };
 }

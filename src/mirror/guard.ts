@@ -47,7 +47,7 @@ export class Guard implements Disposable {
     this.#leases = etcd && new RenewedLeases({ ...parts, etcd, openedAtMs: promoted.caughtUpAtMs });
   }
 
-  async holdFence(): Promise<GuardFinding> {
+  async keepFence(): Promise<GuardFinding> {
     const { control } = this.#source;
     const { mode, fence: number } = this.#promoted;
     const seen = await describeGate(control);

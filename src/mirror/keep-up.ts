@@ -21,7 +21,11 @@ const LEASES_MS = 10_000;
  * Does the work of one run: copies the source, follows it, or carries out a requested promotion. It
  * returns when the next run should look at the target again.
  */
-export async function keepUp(run: Run, plan: MirrorPlan, holdRun: () => Disposable): Promise<void> {
+export async function keepUp(
+  run: Run,
+  plan: MirrorPlan,
+  keepRunOpen: () => Disposable,
+): Promise<void> {
   const { log, observer } = run;
   const { position, fork } = log.note;
   const request = plan.stage.kind === "requested" ? plan.stage.request : null;
@@ -39,7 +43,7 @@ export async function keepUp(run: Run, plan: MirrorPlan, holdRun: () => Disposab
     const follower = new Follower(run, feed);
     await (request === null
       ? follow(run, plan, follower)
-      : new Promotion(run, { plan, request, follower, holdRun }).carryOut());
+      : new Promotion(run, { plan, request, follower, keepRunOpen }).carryOut());
   };
   const resume = async (): Promise<void> => {
     await checkHistory(run);

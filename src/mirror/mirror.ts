@@ -372,7 +372,7 @@ export class Mirror {
       }
       using guard = new Guard({ source, target, clock }, plan, promoted);
       while ((await target.describe()).gate.attempt === facts.gate.attempt) {
-        const finding = await guard.holdFence();
+        const finding = await guard.keepFence();
         if (finding === "fencedAgain") {
           event(FINDINGS.fencedAgain);
         }

@@ -30,7 +30,7 @@ interface PromotionParts {
   readonly request: PromotionRequest;
   readonly follower: Follower;
   /** Keeps the run's connections open until the result is disposed of, even if it must stop. */
-  readonly holdRun: () => Disposable;
+  readonly keepRunOpen: () => Disposable;
 }
 
 /** Carries out one request for a promotion, and writes its outcome to the target. */
@@ -171,11 +171,11 @@ export class Promotion {
 
   async #switchOver(fence: Fence, release: Fence): Promise<void> {
     const { source, log, clock, signal, observer } = this.#run;
-    const { request, holdRun } = this.#parts;
+    const { request, keepRunOpen } = this.#parts;
     // The gate is read while the request is still valid. A process that is paused from here on can
     // then not fence a source to which the clients have returned by the time it wakes up.
     const seen = await describeGate(source.control);
-    using _held = holdRun();
+    using _held = keepRunOpen();
     const stage = { kind: "fencing", request, run: log.note.run } as const;
     this.#plan = { ...this.#plan, hasFenced: true, stage };
     await log.replan(this.#plan);

@@ -31,7 +31,7 @@ export async function followCluster(events: StreamEvents, signal: AbortSignal): 
     } catch {
       events.lost(NO_ANSWER);
     }
-    await pause(retryMs);
+    await new Promise((resolve) => setTimeout(resolve, retryMs));
     retryMs = Math.min(2 * retryMs, RETRY_MAX_MS);
   }
 }
@@ -55,10 +55,4 @@ function messageOf(line: string): LiveMessage {
   // The JSON is not validated, because the server and the page come from the same build.
   const message: LiveMessage = JSON.parse(line);
   return message;
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 }

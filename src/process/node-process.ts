@@ -29,7 +29,7 @@ import {
   needsIdentity,
 } from "../api/identity-request.ts";
 import { removeAccessFile } from "./identity/carried-access.ts";
-import { CLIENTS_HELD, ClientHold } from "./identity/client-bar.ts";
+import { CLIENTS_BARRED, ClientBar } from "./identity/client-bar.ts";
 import { whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
 import { checkSameOrigin, type IdentityStep, lastTermOf } from "./identity/identity-checks.ts";
@@ -110,7 +110,7 @@ export class NodeProcess implements ProcessControl {
   readonly #anonymousCalls = new AnonymousCalls();
   #scaleCommand: string | null = null;
   readonly #history: HistorySetting;
-  readonly #hold: ClientHold;
+  readonly #bar: ClientBar;
   readonly #restored: RestoredStart;
   /**
    * The queue that runs the admin calls Bootstrap, Join and Recover one at a time, each together
@@ -120,7 +120,7 @@ export class NodeProcess implements ProcessControl {
 
   constructor(options: NodeProcessOptions, dependencies: NodeProcessDependencies) {
     this.#options = options;
-    this.#hold = new ClientHold(options.dataDir);
+    this.#bar = new ClientBar(options.dataDir);
     this.#restored = new RestoredStart(options, dependencies);
     const hasTenants = (): boolean => (this.#kv()?.auth.state.tenants.size ?? 0) > 0;
     const history = { ...dependencies, hasTenants, maxLagSeconds: options.readerLagSecondsMax };
@@ -243,11 +243,11 @@ export class NodeProcess implements ProcessControl {
       revision: this.#kv()?.revision() ?? null,
       auth: authStatusOf(this.#kv()?.auth.state, this.#anonymousCalls),
       givenUpClusterIds: this.#dependencies.abandoned.givenUp,
-      holdsClients: this.#hold.isHeld && this.#restored.isFit,
+      holdsClients: this.#bar.isBarred && this.#restored.isFit,
       isCheckingRestore: this.#restored.isChecking,
       restoreRefusal: this.#restored.refusal,
       access: this.#access(),
-      carriedAccess: this.#hold.isHeld ? (this.#restored.carrier?.status ?? null) : null,
+      carriedAccess: this.#bar.isBarred ? (this.#restored.carrier?.status ?? null) : null,
     };
   }
 
@@ -306,8 +306,8 @@ export class NodeProcess implements ProcessControl {
 
   async #admitClientsOf(clusterId: string): Promise<void> {
     const identity = this.#storage.identity();
-    if (this.#hold.isHeld && identity.kind === "assigned" && identity.clusterId === clusterId) {
-      await this.#hold.release();
+    if (this.#bar.isBarred && identity.kind === "assigned" && identity.clusterId === clusterId) {
+      await this.#bar.lift();
       await this.#followMembership();
     }
   }
@@ -514,8 +514,8 @@ export class NodeProcess implements ProcessControl {
     if (this.#assigned === null) {
       return { kind: "starting" };
     }
-    if (this.#hold.isHeld) {
-      return { kind: "withdrawn", sentence: CLIENTS_HELD };
+    if (this.#bar.isBarred) {
+      return { kind: "withdrawn", sentence: CLIENTS_BARRED };
     }
     return runningCondition(this.#assigned.node.status(), this.#integrity.whyUnready());
   }
@@ -715,7 +715,7 @@ export class NodeProcess implements ProcessControl {
     const canServe = withdrawalOf(this.#state) === null && !this.#integrity.isUnfit;
     const isMember =
       canServe &&
-      !this.#hold.isHeld &&
+      !this.#bar.isBarred &&
       this.#assigned?.node.isMember() === true &&
       !this.#waitsForRecovery();
     if (isMember !== this.#areClientsAdmitted && !isEnding(this.#state)) {

@@ -10,7 +10,7 @@ import type { BatchWriter } from "./writer/batch-writer.ts";
 import type { StorageCrashPoint } from "./crash-points.ts";
 import type { EntryWindow } from "./log/entry-window.ts";
 import { COLUMN_NAMES, type ColumnName, rowKey, rowRange } from "./key-layout.ts";
-import type { HeldLogs } from "./rocksdb/retained-logs.ts";
+import type { RetainedLogs } from "./rocksdb/retained-logs.ts";
 import { whyNotReadable, limitEntries } from "./log/log-bounds.ts";
 import type { LogSizes } from "./log/log-sizes.ts";
 import {
@@ -99,7 +99,7 @@ export class RocksDbStorage implements Storage {
   readonly #termRuns: TermRuns;
   readonly #window: EntryWindow;
   readonly #sizes: LogSizes;
-  readonly #heldLogs: HeldLogs;
+  readonly #retainedLogs: RetainedLogs;
   readonly #spaceWatch: SpaceWatch;
   readonly #values: LargeValues;
   readonly #readerWatch: ReaderWatch;
@@ -140,12 +140,12 @@ export class RocksDbStorage implements Storage {
     this.#termRuns = open.termRuns;
     this.#window = open.window;
     this.#sizes = open.sizes;
-    this.#heldLogs = open.heldLogs;
+    this.#retainedLogs = open.retainedLogs;
     this.#spaceWatch = open.spaceWatch;
     this.#values = open.values;
     this.#readerWatch = new ReaderWatch(options, {
       readers: open.values.readers,
-      postponed: () => open.values.permits.heldSpace(),
+      postponed: () => open.values.permits.pinnedSpace(),
       logger: this.#logger,
     });
     this.#generationHighest = open.state.log.generation;
@@ -680,7 +680,7 @@ export class RocksDbStorage implements Storage {
     return andThen(writing, () => {
       this.#values.places.wrote(operations);
       this.#spaceWatch.wrote(bytesOf(operations));
-      const due = this.#heldLogs.wrote(operations);
+      const due = this.#retainedLogs.wrote(operations);
       return due.length === 0 ? null : this.#flush(due);
     });
   }
@@ -691,7 +691,7 @@ export class RocksDbStorage implements Storage {
    */
   async #flush(columns: readonly ColumnName[]): Promise<void> {
     for (const column of columns) {
-      for (const batch of this.#heldLogs.flushBatches(column)) {
+      for (const batch of this.#retainedLogs.flushBatches(column)) {
         await this.#latch.run(() => this.#writer.write(batch, { sync: false }));
         this.#spaceWatch.wrote(bytesOf(batch), 1);
       }
@@ -746,7 +746,7 @@ export class RocksDbStorage implements Storage {
   }
 
   #paddingBytes(): number {
-    return COLUMN_NAMES.reduce((bytes, column) => bytes + this.#heldLogs.flushBytes(column), 0);
+    return COLUMN_NAMES.reduce((bytes, column) => bytes + this.#retainedLogs.flushBytes(column), 0);
   }
 
   #checkOpen(): void {

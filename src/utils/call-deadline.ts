@@ -50,27 +50,3 @@ export class CallDeadline implements Disposable {
     this.#listening?.[Symbol.dispose]();
   }
 }
-
-/**
- * Resolves after `delayMs`, or at once when the signal aborts; the caller must check the signal.
- */
-export function pause(
-  delayMs: number,
-  dependencies: { readonly clock: Clock; readonly signal: AbortSignal },
-): Promise<void> {
-  const { clock, signal } = dependencies;
-  return new Promise((resolve) => {
-    if (signal.aborted) {
-      resolve();
-      return;
-    }
-    const timer = clock.after(delayMs, () => {
-      listening[Symbol.dispose]();
-      resolve();
-    });
-    const listening = onAbort(signal, () => {
-      timer[Symbol.dispose]();
-      resolve();
-    });
-  });
-}

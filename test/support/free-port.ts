@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { holdPort } from "../../src/operator/local-host/port-claim.ts";
+import { claimPort } from "../../src/operator/local-host/port-claim.ts";
 import { isFree } from "../../src/operator/local-host/ports.ts";
 
 /**
@@ -18,7 +18,7 @@ const given = new Set<number>();
 export async function freePort(): Promise<number> {
   for (let tries = 0; tries < LAST - FIRST; tries += 1) {
     const port = randomInt(FIRST, LAST + 1);
-    if (!given.has(port) && (await holdPort(port)) && (await isFree(port))) {
+    if (!given.has(port) && (await claimPort(port)) && (await isFree(port))) {
       given.add(port);
       return port;
     }

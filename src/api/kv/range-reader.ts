@@ -1,5 +1,5 @@
 import type { FairBudget } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { disconnectIfUnread, evictIfUnread } from "../../grpc/unread-limit.ts";
@@ -16,7 +16,7 @@ import type { Clock } from "../../utils/clock.ts";
 import type { SentRange } from "./divided-range.ts";
 import { recordsBytes } from "./kv-responses.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
-import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { rejectionError } from "../status.ts";
 import { rowsReadBy, traceRows } from "./traced-keys.ts";
 
@@ -119,7 +119,7 @@ export class RangeReader {
         traceRows(context, rowsReadBy(query, result.count));
         if (reservation !== null) {
           const { clock } = this.#dependencies;
-          holdUntilRead(reservation, recordsBytes(result.kvs), { context, clock });
+          reserveUntilRead(reservation, recordsBytes(result.kvs), { context, clock });
         }
         if (reading !== null) {
           await reading;
@@ -149,7 +149,7 @@ export class RangeReader {
   async reserve(
     queries: readonly KvRangeRequest[],
     call: LimitedCall & { readonly bytesMax?: number },
-  ): Promise<Hold | null> {
+  ): Promise<Reservation | null> {
     const { bytesMax = this.#options.rangeReadBytesMax } = call;
     const answered = queries.filter(({ countOnly }) => !countOnly);
     if (answered.length === 0) {
@@ -166,7 +166,7 @@ export class RangeReader {
    * reservation before anything else runs, so concurrent reads do not each hold the maximum.
    * Returns null if the query is not such a read, needs no memory, or would have to wait.
    */
-  #reserveForKey(query: KvRangeRequest, { context }: LimitedCall): Hold | null {
+  #reserveForKey(query: KvRangeRequest, { context }: LimitedCall): Reservation | null {
     if (isList(query) || query.countOnly) {
       return null;
     }
@@ -209,7 +209,7 @@ export class RangeReader {
    */
   async *#limited(
     pages: AsyncIterable<PageLayout>,
-    { reservation, context }: { reservation: Hold; context: RpcContext },
+    { reservation, context }: { reservation: Reservation; context: RpcContext },
   ): AsyncGenerator<PageLayout, void, void> {
     for await (const page of pages) {
       const records = page.valueOffsets.length;

@@ -20,9 +20,9 @@ const LOOK_INTERVAL_MS = 500;
  */
 const STEP_MAX_MS: number = 2 * LOOK_INTERVAL_MS;
 /**
- * No renewal is confirmed once the run loop has waited for the disk for an election timeout, so
- * only about this much of each turn counts against the leases. Turns on a merely slow disk
- * therefore count in full, and even the slowest disk lets unrenewed leases expire.
+ * The leases stand still once one turn of the run loop has taken this long. No renewal is confirmed
+ * while the loop waits that long for the disk, so the clients could not keep their leases. Shorter
+ * turns count in full, so leases that nobody renews still expire on a slow disk.
  */
 const TURN_MAX_MS = 1000;
 /**

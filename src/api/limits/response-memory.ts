@@ -1,5 +1,5 @@
 import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { evictIfUnread } from "../../grpc/unread-limit.ts";
@@ -18,26 +18,26 @@ export async function reserveResponse(
   budget: FairBudget,
   bytes: number,
   { context, limit }: { readonly context: RpcContext; readonly limit: WaitLimit },
-): Promise<Hold> {
+): Promise<Reservation> {
   context.trace?.enter("queue");
-  const hold = await budget.take(context.party, bytes, limit);
+  const reservation = await budget.take(context.party, bytes, limit);
   context.trace?.enter("reading");
-  context.onEnd(() => hold.release());
-  return hold;
+  context.onEnd(() => reservation.release());
+  return reservation;
 }
 
 /**
  * Sets a reservation to the size of the finished response. If a user then leaves the response
  * unread while others wait for its memory, the budget may close that user's connection.
  */
-export function holdUntilRead(
-  hold: Hold,
+export function reserveUntilRead(
+  reservation: Reservation,
   bytes: number,
   { context, clock }: { readonly context: RpcContext; readonly clock: Pick<Clock, "after"> },
 ): void {
-  hold.resize(bytes);
-  if (bytes >= EVICTED_BYTES_MIN && isLimited(hold.party)) {
-    const unread = evictIfUnread(context, hold, clock);
+  reservation.resize(bytes);
+  if (bytes >= EVICTED_BYTES_MIN && isLimited(reservation.party)) {
+    const unread = evictIfUnread(context, reservation, clock);
     context.onEnd(() => unread[Symbol.dispose]());
   }
 }

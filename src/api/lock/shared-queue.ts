@@ -1,6 +1,6 @@
 import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
 import { FairQueue, type LineOwner, type Place } from "../../fairness/fair-queue.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import { CLUSTER_PARTY, type Party } from "../../fairness/party.ts";
 import { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
@@ -55,7 +55,7 @@ export class SharedQueue {
   readonly #arrivals = new FairQueue<Waiter>();
   readonly #waiters = new Map<
     string | null,
-    Map<Waiter, { readonly place: Place<Waiter>; readonly hold: Hold }>
+    Map<Waiter, { readonly place: Place<Waiter>; readonly reservation: Reservation }>
   >();
   readonly #closing = new AbortController();
   readonly #changed = new WakeUp();
@@ -63,7 +63,7 @@ export class SharedQueue {
   /** The revision of the last change in `#order`, or 0 while the keys are being read. */
   #revision = 0;
   /** The memory of `#order`, which is charged to the party of the newest waiter. */
-  #orderHold: Hold | null = null;
+  #orderReservation: Reservation | null = null;
   #timer: Disposable | null = null;
 
   /** `request` selects the keys of the queue. */
@@ -82,16 +82,19 @@ export class SharedQueue {
   add(waiter: Waiter): Disposable {
     const { key, party } = waiter;
     const bytes = WAITER_OVERHEAD_BYTES + NAME_COPIES * this.#request.key.length;
-    const hold = this.#budget.seize(party, bytes);
-    if (hold === null) {
+    const reservation = this.#budget.seize(party, bytes);
+    if (reservation === null) {
       waiter.fail(this.#refusal(party));
     } else {
-      hold.setEvictable((sentence) => {
+      reservation.setEvictable((sentence) => {
         const message = `etcdserver: ${sentence}: wait with fewer calls, or use another member`;
         waiter.fail(new RpcError(RPC_CODE.UNAVAILABLE, message));
       });
       const place = this.#arrivals.push(ARRIVALS, waiter);
-      this.#waiters.set(key, (this.#waiters.get(key) ?? new Map()).set(waiter, { place, hold }));
+      this.#waiters.set(
+        key,
+        (this.#waiters.get(key) ?? new Map()).set(waiter, { place, reservation }),
+      );
       if (this.#timer === null) {
         this.#timer = this.#dependencies.clock.every(CHECK_INTERVAL_MS, () => this.#wakeAll());
         this.#run().catch((error: unknown) => this.#close(error));
@@ -111,7 +114,7 @@ export class SharedQueue {
     const found = ofKey?.get(waiter);
     if (ofKey !== undefined && found !== undefined) {
       this.#arrivals.remove(found.place);
-      found.hold.release();
+      found.reservation.release();
       ofKey.delete(waiter);
       if (ofKey.size === 0) {
         this.#waiters.delete(waiter.key);
@@ -130,15 +133,15 @@ export class SharedQueue {
         this.#close(null);
         return;
       }
-      if (this.#orderHold?.party !== newest.party) {
-        this.#orderHold?.release();
-        this.#orderHold = this.#budget.hold(newest.party, 0);
+      if (this.#orderReservation?.party !== newest.party) {
+        this.#orderReservation?.release();
+        this.#orderReservation = this.#budget.reserve(newest.party, 0);
       }
-      const missing = this.#order.bytes - this.#orderHold.amount;
+      const missing = this.#order.bytes - this.#orderReservation.amount;
       const room = missing > 0 ? this.#budget.seize(newest.party, missing) : undefined;
       if (room !== null) {
         room?.release();
-        this.#orderHold.resize(this.#order.bytes);
+        this.#orderReservation.resize(this.#order.bytes);
         return;
       }
       newest.fail(this.#refusal(newest.party));
@@ -162,7 +165,7 @@ export class SharedQueue {
     this.#closing.abort();
     this.#changed.ring();
     this.#timer?.[Symbol.dispose]();
-    this.#orderHold?.release();
+    this.#orderReservation?.release();
     for (const waiter of this.#allWaiters()) {
       waiter.fail(error);
       this.#remove(waiter);

@@ -1,6 +1,6 @@
 /** The steps that charge a call to its user. `context.caller` must be set before they run. */
 import { LEASE } from "../../gen/methods.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import { CALLS_PER_ITERATION } from "../../grpc/limits.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { IterationAllowance } from "../../utils/iteration-allowance.ts";
@@ -69,7 +69,7 @@ export function limitUser(meters: Meters): CallStep {
 
 /** Makes the unary calls of a user wait while it has exceeded its share of the member's work. */
 export function shareFairly(meters: Meters): CallStep {
-  const holding = (place: Hold): Visit => ({ leave: () => place.release() });
+  const holding = (place: Reservation): Visit => ({ leave: () => place.release() });
   const enter: Enter = (context, bytes) => {
     const place = meters.of(context.caller)?.work.enter(bytes, context) ?? null;
     return place instanceof Promise ? place.then(holding) : place && holding(place);

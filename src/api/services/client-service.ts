@@ -25,7 +25,7 @@ import { nameOfCaller } from "../../model/caller.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { checkAnonymousAccess, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
-import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { auditFailure, type ProposalCall, stepOf } from "../propose-command.ts";
@@ -192,9 +192,9 @@ async function proposeOne(
     // No client of any release takes this code for a refusal. A retry in a session learns more.
     throw new RpcError(RPC_CODE.UNKNOWN, message);
   }
-  const hold = liveBudget.hold(context.party, bytes);
-  context.onEnd(() => hold.release());
-  holdUntilRead(hold, bytes, { context, clock });
+  const reservation = liveBudget.reserve(context.party, bytes);
+  context.onEnd(() => reservation.release());
+  reserveUntilRead(reservation, bytes, { context, clock });
   return response;
 }
 
@@ -346,7 +346,7 @@ async function query(
       kv === null ? { signal: limit.signal, caller: nameOfCaller(context.caller) } : limit,
     );
     if (reservation !== null) {
-      holdUntilRead(reservation, result.byteLength, { context, clock });
+      reserveUntilRead(reservation, result.byteLength, { context, clock });
     }
     return { index, result };
   } catch (error) {

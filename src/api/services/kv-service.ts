@@ -61,7 +61,7 @@ import { RepairWait } from "../kv/repair-wait.ts";
 import { mainKeysOf, rowsReadByTxn, traceKeys, traceRows } from "../kv/traced-keys.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
-import { holdUntilRead } from "../limits/response-memory.ts";
+import { reserveUntilRead } from "../limits/response-memory.ts";
 import { runningKv } from "../node-access.ts";
 import {
   checkProposable,
@@ -432,7 +432,7 @@ class KvService {
     }
     traceRows(context, rowsReadByTxn(command, result, machine));
     if (reservation !== null) {
-      holdUntilRead(reservation, txnAnswerBytes(result), {
+      reserveUntilRead(reservation, txnAnswerBytes(result), {
         context,
         clock: this.#dependencies.clock,
       });
@@ -464,10 +464,10 @@ class KvService {
     const bytes = txnAnswerBytes(result);
     const { clock, keyBudget } = this.#dependencies;
     if (reservation !== null) {
-      holdUntilRead(reservation, bytes, { context, clock });
+      reserveUntilRead(reservation, bytes, { context, clock });
     } else if (bytes > 0) {
-      const held = keyBudget.hold(context.party, 0);
-      holdUntilRead(held, bytes, { context, clock });
+      const held = keyBudget.reserve(context.party, 0);
+      reserveUntilRead(held, bytes, { context, clock });
       context.onEnd(() => held.release());
     }
     return toTxnResponse(header, translationOf(context).shownTxn(result));

@@ -11,8 +11,8 @@ import { grantLease } from "../lease/grant-lease.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import type { FairBudget } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/reservations.ts";
-import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
+import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
@@ -257,7 +257,7 @@ class LeaseService {
     const { rangeReadBytesMax } = this.#options;
     const work = this.#dependencies.meters.of(context.caller)?.work;
     using _permit = await work?.affordList(0, context);
-    const hold = await this.#reserve(rangeReadBytesMax, context);
+    const reservation = await this.#reserve(rangeReadBytesMax, context);
     checkLeases([id], { caller: context.caller, use: "read" }, machine);
     const translation = translationOf(context);
     const chunks: Uint8Array[] = [];
@@ -280,15 +280,15 @@ class LeaseService {
         chunks.push(chunk);
       },
     });
-    holdUntilRead(hold, 2 * bytes, { context, clock: this.#dependencies.clock });
+    reserveUntilRead(reservation, 2 * bytes, { context, clock: this.#dependencies.clock });
     return chunks;
   }
 
   /** Waits for the memory of a response, and checks that the caller may still get one. */
-  async #reserve(bytes: number, context: RpcContext): Promise<Hold> {
+  async #reserve(bytes: number, context: RpcContext): Promise<Reservation> {
     const { rangeReadBytesMax } = this.#options;
     const limit = new ClientLimit(context, this.#dependencies);
-    const hold = await reserveResponse(
+    const reservation = await reserveResponse(
       this.#dependencies.rangeBudget,
       Math.min(bytes, rangeReadBytesMax),
       {
@@ -299,7 +299,7 @@ class LeaseService {
     const { machine } = runningKv(this.#dependencies.access);
     checkOpen(context, machine.auth.state, "unary");
     checkCaller("user", context, machine);
-    return hold;
+    return reservation;
   }
 
   async #propose(command: KvCommand, context: RpcContext): Promise<Header> {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
@@ -35,7 +35,7 @@ interface Stream {
   fail(reason: unknown): void;
 }
 
-type Answer = ReturnType<LiveQuery["run"]> & { readonly hold: Hold | null };
+type Answer = ReturnType<LiveQuery["run"]> & { readonly reservation: Reservation | null };
 
 /**
  * Serves live queries. A query runs only when its client has read the previous result, so a slow
@@ -107,8 +107,8 @@ export class LiveQueryStreams {
     query: LiveQuery,
     { context, sent }: { readonly context: RpcContext; readonly sent: { hash: string } },
   ): AsyncGenerator<raft.v1.QueryResponse.$Shape, void, void> {
-    const { index, result, hold } = await this.#run(query, context);
-    using _held = this.#holdUntilRead(hold, context);
+    const { index, result, reservation } = await this.#run(query, context);
+    using _held = this.#reserveUntilRead(reservation, context);
     const hash = createHash("sha256").update(result).digest("base64");
     if (hash !== sent.hash) {
       sent.hash = hash;
@@ -146,7 +146,10 @@ export class LiveQueryStreams {
         party,
         signal,
         roomIn: liveBudget,
-        take: (ran) => ({ ...ran, hold: liveBudget?.hold(party, ran.result.byteLength) ?? null }),
+        take: (ran) => ({
+          ...ran,
+          reservation: liveBudget?.reserve(party, ran.result.byteLength) ?? null,
+        }),
       });
       if (answer !== null) {
         return answer;
@@ -159,8 +162,8 @@ export class LiveQueryStreams {
   }
 
   /** A client that does not read must not keep the memory that the results of others need. */
-  #holdUntilRead(hold: Hold | null, context: RpcContext): Disposable | null {
-    if (hold === null) {
+  #reserveUntilRead(reservation: Reservation | null, context: RpcContext): Disposable | null {
+    if (reservation === null) {
       return null;
     }
     const { clock, liveBudget } = this.#dependencies;
@@ -172,7 +175,7 @@ export class LiveQueryStreams {
     return {
       [Symbol.dispose]: () => {
         timer[Symbol.dispose]();
-        hold.release();
+        reservation.release();
       },
     };
   }

@@ -1,10 +1,10 @@
 import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { nameOfCaller } from "../../model/caller.ts";
 import type { QueryAnswer } from "../../state-machine/row-inspection.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { QueryRounds } from "./query-rounds.ts";
 
@@ -39,18 +39,18 @@ export class RowQueries {
   ): Promise<Uint8Array> {
     const { liveBudget: budget, clock } = this.#dependencies;
     const { party } = context;
-    let hold: Hold | null = null;
+    let reservation: Reservation | null = null;
     const take = ({ result }: QueryAnswer): Uint8Array | number => {
-      if (hold === null && budget !== undefined && result.length >= COUNTED_BYTES_MIN) {
+      if (reservation === null && budget !== undefined && result.length >= COUNTED_BYTES_MIN) {
         const taken = budget.takeNow(party, result.length);
         if (taken === null) {
           return result.length;
         }
         context.onEnd(() => taken.release());
-        hold = taken;
+        reservation = taken;
       }
-      if (hold !== null) {
-        holdUntilRead(hold, result.length, { context, clock });
+      if (reservation !== null) {
+        reserveUntilRead(reservation, result.length, { context, clock });
       }
       return result;
     };
@@ -60,7 +60,7 @@ export class RowQueries {
       if (answer instanceof Uint8Array) {
         return answer;
       }
-      hold = budget ? await reserveResponse(budget, answer ?? 0, { context, limit }) : null;
+      reservation = budget ? await reserveResponse(budget, answer ?? 0, { context, limit }) : null;
     }
   }
 }

@@ -4,7 +4,7 @@ import {
   type FairBudgetDependencies,
   type WaitLimit,
 } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import type { Party } from "../../fairness/party.ts";
 import { restingPermit } from "../../fairness/resting-permit.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
@@ -163,10 +163,11 @@ export class UserWork {
   }
 
   /**
-   * Charges a call with a request of `bytes`, and admits it. Release the hold when the call ends.
-   * The result is null if the user has no neighbours, and a promise only if the call must wait.
+   * Charges a call with a request of `bytes`, and admits it. Release the reservation when the call
+   * ends. The result is null if the user has no neighbours, and a promise only if the call must
+   * wait.
    */
-  enter(bytes: number, call: WaitingCall): Hold | Promise<Hold> | null {
+  enter(bytes: number, call: WaitingCall): Reservation | Promise<Reservation> | null {
     const weight = (this.chargeRequest(bytes) ? 1 : BUSY_WEIGHT) + Math.floor(bytes / BYTES_A_CALL);
     const { running } = this.#shares;
     if (!this.#shares.hasNeighbours(this.#party)) {
@@ -193,10 +194,10 @@ export class UserWork {
   ): Promise<Disposable> {
     const permit = await before;
     try {
-      const hold = await this.#wait(this.#shares.rows, rows, call);
+      const reservation = await this.#wait(this.#shares.rows, rows, call);
       return {
         [Symbol.dispose]: () => {
-          hold.release();
+          reservation.release();
           permit?.[Symbol.dispose]();
         },
       };
@@ -228,11 +229,11 @@ export class UserWork {
   }
 
   async #takePermit(budget: FairBudget, call: WaitingCall): Promise<Disposable> {
-    const hold = budget.takeNow(this.#party, 1) ?? (await this.#wait(budget, 1, call));
-    return restingPermit(hold, this.#shares.clock, REST);
+    const reservation = budget.takeNow(this.#party, 1) ?? (await this.#wait(budget, 1, call));
+    return restingPermit(reservation, this.#shares.clock, REST);
   }
 
-  async #wait(budget: FairBudget, amount: number, call: WaitingCall): Promise<Hold> {
+  async #wait(budget: FairBudget, amount: number, call: WaitingCall): Promise<Reservation> {
     const deadlineMs = waitDeadlineMs(this.#shares.clock.now(), call.deadlineMs);
     call.trace?.enter("queue");
     try {

@@ -3,7 +3,7 @@ import type { CallTrace } from "../../model/call-trace.ts";
 import type { Caller } from "../../model/caller.ts";
 import { toByteString } from "../../state-machine/bytes.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import { pause } from "../../utils/call-deadline.ts";
+import { pause } from "../../utils/pause.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { BYTES_A_CALL } from "../tenants/call-limit.ts";
 import type { HeldBack, UserMeter, UserMeters } from "../tenants/user-meters.ts";
@@ -101,7 +101,7 @@ export class Activity {
     const measurement = { tenantPrefix, prefixes, others: noFigures(), before };
     const startMs = clock.now();
     this.#running.add(measurement);
-    await pause(seconds * 1000, { clock, signal });
+    await pause(seconds * 1000, signal, clock);
     this.#running.delete(measurement);
     signal.throwIfAborted();
     for (const { range, party } of hubs.of(machine).watches) {

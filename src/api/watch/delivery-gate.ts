@@ -4,7 +4,7 @@ import {
   PATIENCE_MS,
 } from "../../fairness/fair-budget.ts";
 import { FairQueue, type Place } from "../../fairness/fair-queue.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import { UNREAD_MS, type UnreadCall } from "../../grpc/unread-limit.ts";
 import { assert } from "../../utils/assert.ts";
@@ -89,7 +89,7 @@ export class DeliveryGate {
   /** The watch messages that clients have not received yet, oldest first. */
   readonly #held = new NumberMap<Held>();
   /** The party that is building a message, and the memory that will count the message. */
-  #current: { readonly line: Line; readonly hold: Hold } | null = null;
+  #current: { readonly line: Line; readonly reservation: Reservation } | null = null;
   /** The bytes of the current batch, in total and for each party. */
   readonly #batch: IterationAllowance;
   #batchMessages = 0;
@@ -170,7 +170,7 @@ export class DeliveryGate {
     readonly call: UnreadCall;
   }): Disposable {
     assert(this.#current !== null, "a stream left the gate without having a turn");
-    const { line, hold } = this.#current;
+    const { line, reservation } = this.#current;
     const { bytes, call } = message;
     const incompleteBytes = message.isIncomplete === true ? bytes : 0;
     this.#incompleteBytes += incompleteBytes;
@@ -180,9 +180,9 @@ export class DeliveryGate {
     if (this.#batchMessages >= BATCH_MESSAGES || now >= (this.#batchEndMs ?? Infinity)) {
       this.#batch.spend(BATCH_BYTES);
     }
-    hold.resize(bytes);
+    reservation.resize(bytes);
     if (bytes > 0) {
-      hold.setEvictable(() => call.disconnectUnread("evictedWatchMessage"));
+      reservation.setEvictable(() => call.disconnectUnread("evictedWatchMessage"));
     }
     const key = this.#held.nextKey();
     this.#held.set(key, { party: line.party, sinceMs: now, call });
@@ -193,7 +193,7 @@ export class DeliveryGate {
     const release = (): void => {
       this.#held.delete(key);
       this.#incompleteBytes -= incompleteBytes;
-      hold.release();
+      reservation.release();
     };
     return { [Symbol.dispose]: release };
   }
@@ -224,11 +224,11 @@ export class DeliveryGate {
   /** Grants a party the permit. Returns false if it has no memory for another message. */
   #begin(line: Line): boolean {
     // The size of a message is not known until it is built, so the permit needs only one free byte.
-    const hold = this.#memory.takeNow(line.party, 1);
-    if (hold === null) {
+    const reservation = this.#memory.takeNow(line.party, 1);
+    if (reservation === null) {
       return false;
     }
-    this.#current = { line, hold };
+    this.#current = { line, reservation };
     this.#beginBatch();
     return true;
   }

@@ -1,5 +1,5 @@
 import { FairBudget, type FairBudgetDependencies } from "../../fairness/fair-budget.ts";
-import type { Hold } from "../../fairness/reservations.ts";
+import type { Reservation } from "../../fairness/reservations.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { KeyRange } from "../../utils/range-tree.ts";
@@ -36,19 +36,19 @@ export class WatchMemory {
    * @throws RpcError UNAVAILABLE if the party gets no memory for the stream.
    */
   openStream(party: Party, evict: Evict): WatchAccount {
-    const hold = this.budget.seize(party, STREAM_OVERHEAD_BYTES);
-    if (hold === null) {
+    const reservation = this.budget.seize(party, STREAM_OVERHEAD_BYTES);
+    if (reservation === null) {
       const advice = party.kind === "guests" ? "log in" : "use another member";
       throw new RpcError(RPC_CODE.UNAVAILABLE, refusal(this.budget, party, advice));
     }
-    return new WatchAccount(this.budget, hold, evict);
+    return new WatchAccount(this.budget, reservation, evict);
   }
 
   /** Opens the account of a call that watches `ranges`, or returns null if there is no memory. */
   openCall(party: Party, ranges: readonly KeyRange[], evict: Evict): WatchAccount | null {
     const bytes = ranges.reduce((sum, range) => sum + watchBytes(range), 0);
-    const hold = this.budget.seize(party, bytes);
-    return hold === null ? null : new WatchAccount(this.budget, hold, evict);
+    const reservation = this.budget.seize(party, bytes);
+    return reservation === null ? null : new WatchAccount(this.budget, reservation, evict);
   }
 }
 
@@ -58,12 +58,12 @@ export class WatchMemory {
  */
 export class WatchAccount implements Disposable {
   readonly #budget: FairBudget;
-  readonly #hold: Hold;
+  readonly #reservation: Reservation;
 
-  constructor(budget: FairBudget, hold: Hold, evict: Evict) {
+  constructor(budget: FairBudget, reservation: Reservation, evict: Evict) {
     this.#budget = budget;
-    this.#hold = hold;
-    hold.setEvictable((sentence) => {
+    this.#reservation = reservation;
+    reservation.setEvictable((sentence) => {
       const message = `etcdserver: ${sentence}: use fewer watches, or another member`;
       evict(new RpcError(RPC_CODE.UNAVAILABLE, message));
     });
@@ -71,23 +71,23 @@ export class WatchAccount implements Disposable {
 
   /** Takes the memory for one more watch and returns null, or returns why there is none. */
   reserve(range: KeyRange): string | null {
-    const { party } = this.#hold;
+    const { party } = this.#reservation;
     const bytes = watchBytes(range);
     const seized = this.#budget.seize(party, bytes);
     if (seized === null) {
       return refusal(this.#budget, party, "cancel some, or use another member");
     }
     seized.release();
-    this.#hold.resize(this.#hold.amount + bytes);
+    this.#reservation.resize(this.#reservation.amount + bytes);
     return null;
   }
 
   free(range: KeyRange): void {
-    this.#hold.resize(this.#hold.amount - watchBytes(range));
+    this.#reservation.resize(this.#reservation.amount - watchBytes(range));
   }
 
   [Symbol.dispose](): void {
-    this.#hold.release();
+    this.#reservation.release();
   }
 }
 

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { exponentialMs } from "../../utils/backoff.ts";
 import { BackupError } from "../backup-error.ts";
 import { DeleteObjectCommand, HeadObjectCommand, type S3Client } from "./s3-client.ts";
@@ -68,7 +68,7 @@ export async function commitObject(client: S3Client, wanted: NewObject): Promise
       // is free, so the write is repeated without that header.
       isConditional = false;
     } else if (CONFLICTS.has(status) && attempt < ATTEMPTS_MAX) {
-      await pause(exponentialMs(RETRY, attempt - 1));
+      await sleep(exponentialMs(RETRY, attempt - 1));
     } else {
       throw failure;
     }

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
 import type { S3Client } from "./s3-client.ts";
@@ -49,7 +49,7 @@ export async function awaitCredentials(
         );
       }
     }
-    await pause(RETRY_MS);
+    await sleep(RETRY_MS);
   }
 }
 

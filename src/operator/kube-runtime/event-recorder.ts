@@ -4,7 +4,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { HostError } from "../crd/host-error.ts";
-import { pause } from "../../utils/call-deadline.ts";
+import { pause } from "../../utils/pause.ts";
 import type { KubeClient } from "./kube-client.ts";
 import { EVENTS } from "./kube-kinds.ts";
 import { microTime } from "./micro-time.ts";
@@ -243,7 +243,7 @@ export class EventRecorder {
           });
           break;
         }
-        await pause(RETRY_MS * attempt, { clock: this.#clock, signal });
+        await pause(RETRY_MS * attempt, signal, this.#clock);
       }
     }
     this.#count("failed");

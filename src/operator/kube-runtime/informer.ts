@@ -4,7 +4,8 @@ import { Backoff, type BackoffOptions } from "../../utils/backoff.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { HostError } from "../crd/host-error.ts";
-import { CallDeadline, pause } from "../../utils/call-deadline.ts";
+import { CallDeadline } from "../../utils/call-deadline.ts";
+import { pause } from "../../utils/pause.ts";
 import type { WatchEvent } from "./kube-answer.ts";
 import type { KubeClient, ObjectList } from "./kube-client.ts";
 import { qualifiedName, type KubeObject, type ResourceKind } from "./kube-object.ts";
@@ -233,13 +234,13 @@ export class Informer {
         const startMs = this.#clock.now();
         try {
           if ((await this.#watch(relistAtMs - startMs, due.signal)) === "expired") {
-            await pause(this.#backoff.nextMs(), { clock: this.#clock, signal });
+            await pause(this.#backoff.nextMs(), signal, this.#clock);
             return;
           }
           // If the watch has ended within a second, wait before opening the next one. This prevents
           // a tight loop if a server or proxy closes every watch at once.
           if (this.#clock.now() - startMs < 1000) {
-            await pause(this.#backoff.nextMs(), { clock: this.#clock, signal: due.signal });
+            await pause(this.#backoff.nextMs(), due.signal, this.#clock);
           }
         } catch (error) {
           if (due.signal.aborted) {
@@ -359,7 +360,7 @@ export class Informer {
       failures: failures + 1,
       delayMs: Math.round(delayMs),
     });
-    await pause(delayMs, { clock: this.#clock, signal });
+    await pause(delayMs, signal, this.#clock);
   }
 
   #forgetFailure(): void {

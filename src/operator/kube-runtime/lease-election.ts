@@ -3,7 +3,8 @@ import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { HostError } from "../crd/host-error.ts";
-import { CallDeadline, pause } from "../../utils/call-deadline.ts";
+import { CallDeadline } from "../../utils/call-deadline.ts";
+import { pause } from "../../utils/pause.ts";
 import type { KubeClient } from "./kube-client.ts";
 import { LEASES } from "./kube-kinds.ts";
 import { describeRef, type ObjectRef } from "./kube-object.ts";
@@ -128,7 +129,7 @@ export class LeaseElection {
         await this.#lead({ signal, heldSinceMs: startMs, lead });
       } else {
         const delayMs = this.#options.retryPeriodMs * (1 + 0.2 * this.#random());
-        await pause(delayMs, { clock: this.#clock, signal });
+        await pause(delayMs, signal, this.#clock);
       }
     }
   }
@@ -174,7 +175,7 @@ export class LeaseElection {
       return;
     }
     const graceMs = this.#options.leaseDurationMs - this.#options.renewDeadlineMs;
-    await pause(graceMs, { clock: this.#clock, signal: ended });
+    await pause(graceMs, ended, this.#clock);
     if (!ended.aborted) {
       throw new LeaseLostError(
         `the lease ${this.#options.namespace}/${this.#options.name} was lost and the work did not end within ${graceMs} ms`,
@@ -204,7 +205,7 @@ export class LeaseElection {
     while (!ended.aborted) {
       const pauseMs = Math.min(retryPeriodMs, leftMsNow());
       if (pauseMs > 0) {
-        await pause(pauseMs, { clock: this.#clock, signal: ended });
+        await pause(pauseMs, ended, this.#clock);
       }
       if (ended.aborted) {
         return;

@@ -5,7 +5,8 @@ import type { Logger } from "../../utils/logger.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { HostError } from "../crd/host-error.ts";
-import { CallDeadline, pause } from "../../utils/call-deadline.ts";
+import { CallDeadline } from "../../utils/call-deadline.ts";
+import { pause } from "../../utils/pause.ts";
 import { Informer, type InformerChange, type InformerOptions } from "./informer.ts";
 import type { KubeClient } from "./kube-client.ts";
 import type { KubeObject, ObjectRef, ResourceKind } from "./kube-object.ts";
@@ -352,7 +353,7 @@ export class MainLoop {
         }
       }
       const delayMs = this.#options.resyncMs * (0.9 + 0.1 * this.#random());
-      await pause(delayMs, { clock: this.#clock, signal });
+      await pause(delayMs, signal, this.#clock);
     }
   }
 

@@ -1,7 +1,7 @@
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { HostError } from "../crd/host-error.ts";
-import { pause } from "../../utils/call-deadline.ts";
+import { pause } from "../../utils/pause.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { NAMESPACES, RAFT_CLUSTERS, RAFT_MIRRORS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
@@ -84,7 +84,7 @@ export class EndingNamespaces {
         }
       }
       await Promise.all([...names].map((name) => this.#look(name, signal)));
-      await pause(LOOK_EVERY_MS, { clock: this.#clock, signal });
+      await pause(LOOK_EVERY_MS, signal, this.#clock);
     }
   }
 

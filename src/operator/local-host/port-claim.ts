@@ -8,7 +8,7 @@ import { errorCode } from "../../utils/thrown.ts";
 const held = new Map<number, Socket>();
 
 /** Returns true if this process has reserved the port. */
-export function isHeldHere(port: number): boolean {
+export function isClaimedHere(port: number): boolean {
   return held.has(port);
 }
 
@@ -20,7 +20,7 @@ export function isHeldHere(port: number): boolean {
  *
  * @returns false if another process has reserved the port.
  */
-export function holdPort(port: number): Promise<boolean> {
+export function claimPort(port: number): Promise<boolean> {
   if (held.has(port)) {
     return Promise.resolve(true);
   }

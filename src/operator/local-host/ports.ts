@@ -1,7 +1,7 @@
 import { createServer } from "node:net";
 import { HostError } from "../crd/host-error.ts";
 import { errorCode } from "../../utils/thrown.ts";
-import { holdPort, isHeldHere } from "./port-claim.ts";
+import { claimPort, isClaimedHere } from "./port-claim.ts";
 
 /**
  * The loopback ports of one member of a local cluster. They are chosen once and recorded, because
@@ -77,7 +77,7 @@ export async function freePorts(
     return freePorts({ ...rest, client: clientBefore }, { ...options, mayReturn: false });
   }
   const taken = new Set([...options.taken, ...Object.values(ports)]);
-  await holdPort(ports.peer);
+  await claimPort(ports.peer);
   let free = ports;
   for (const name of ["client", "http", "admin"] as const) {
     if (!(await take(ports[name]))) {
@@ -94,7 +94,7 @@ async function chooseFreePort(taken: ReadonlySet<number>): Promise<number> {
   const start = Math.floor(Date.now() / NEXT_PORT_MS);
   for (let tries = 0; tries < COUNT; tries += 1) {
     const port = FIRST + ((start + tries) % COUNT);
-    if (!taken.has(port) && !isHeldHere(port) && (await take(port))) {
+    if (!taken.has(port) && !isClaimedHere(port) && (await take(port))) {
       return port;
     }
   }
@@ -109,7 +109,7 @@ async function chooseFreePort(taken: ReadonlySet<number>): Promise<number> {
  * `isFree` listens for a moment, which could make another cluster's member fail to start.
  */
 async function take(port: number): Promise<boolean> {
-  return (await holdPort(port)) && (await isFree(port));
+  return (await claimPort(port)) && (await isFree(port));
 }
 
 /** True if a node could listen on this port of 127.0.0.1 now. */

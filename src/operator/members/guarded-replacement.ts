@@ -102,10 +102,10 @@ export function continueGuardedReplacement(
   }
   const obstacle = obstacleToReplacing(view, replacement);
   if (obstacle !== null) {
-    // Something prevents replacing the member now. If another member reports a problem with its
-    // data, the replacement is cancelled instead of paused, so that it later starts with new scrubs
-    // (full checks of the other members' data). Scrubs from before that problem was fixed must not
-    // count. It also makes way for another replacement that can begin.
+    // The replacement cannot go on now, so it is either paused or cancelled. It is only paused
+    // while other members are unhealthy. If one of them reports a problem with its data, it is
+    // cancelled, because the scrubs that have allowed it are outdated and must be repeated. It is
+    // also cancelled if another replacement could begin, which would otherwise have to wait for it.
     const mayPause =
       obstacle.reason === "MembersNotHealthy" &&
       riskToLastCopy(view, member.nodeID) === null &&

@@ -24,7 +24,7 @@ export interface HostRefusal {
 }
 
 /** Records that the eviction of a pod was refused for now, and why. */
-interface PodHold {
+interface EvictionWait {
   /**
    * The time before which the operator does not try again to evict a pod whose eviction was
    * refused.
@@ -83,7 +83,7 @@ export class ClusterMemory {
   #reconcilesRefusedByLeader = 0;
   readonly #hostRefusals = new Map<StepKind, HostRefusal>();
   readonly transients: Transients;
-  podHold: PodHold | null = null;
+  evictionWait: EvictionWait | null = null;
   managedUsers: ListedUsers | null = null;
   protection: ProtectionMemory["protection"] = null;
   /** The result of the last check of the certificates. */

@@ -2,7 +2,7 @@ import type { Clock } from "../../utils/clock.ts";
 import { AdminError } from "../facts/admin-client.ts";
 import type { AdminConnection, AdminTarget, AssignedNodeStatus } from "../facts/admin-client.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
-import { pause } from "../../utils/call-deadline.ts";
+import { pause } from "../../utils/pause.ts";
 
 export interface LeaderWatchOptions {
   /** The interval between two rounds of polling all leaders. */
@@ -130,7 +130,7 @@ export class LeaderWatch {
       await Promise.all(Array.from({ length: this.#options.concurrencyMax }, ask));
       const tookMs = this.#clock.now() - startMs;
       const pauseMs = Math.max(this.#options.everyMs - tookMs, PAUSE_FACTOR * tookMs);
-      await pause(pauseMs, { clock: this.#clock, signal });
+      await pause(pauseMs, signal, this.#clock);
     }
     this.#followed.clear();
     for (const name of this.#connections.keys()) {
@@ -149,7 +149,7 @@ export class LeaderWatch {
       if (answer === null || answer === one.answer || answers >= ANSWERS_MIN) {
         return answer !== one.answer;
       }
-      await pause(AGAIN_MS, { clock: this.#clock, signal });
+      await pause(AGAIN_MS, signal, this.#clock);
     }
   }
 

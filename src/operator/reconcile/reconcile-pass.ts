@@ -127,9 +127,9 @@ export class ReconcilePass {
       restores: dependencies.restores,
       crashPoint: dependencies.crashPoint ?? ((): void => undefined),
     };
-    const hold = this.#memories.find(this.#key)?.podHold ?? null;
-    const isPodHeld = hold !== null && dependencies.now() < hold.untilMs;
-    this.#skipped = new Set(isPodHeld ? ["deletePod"] : []);
+    const wait = this.#memories.find(this.#key)?.evictionWait ?? null;
+    const waitsForEviction = wait !== null && dependencies.now() < wait.untilMs;
+    this.#skipped = new Set(waitsForEviction ? ["deletePod"] : []);
   }
 
   /**
@@ -316,7 +316,7 @@ export class ReconcilePass {
       case "again":
         return { requeueAfterMs: outcome.requeueAfterMs };
       case "held":
-        this.#holdPod(observation, outcome);
+        this.#waitForEviction(observation, outcome);
         return null;
       case "refusedByLeader":
         return this.#retryAfterLeaderRefusal(observation, outcome.failure);
@@ -392,14 +392,14 @@ export class ReconcilePass {
   }
 
   /** Handles a refused eviction: no pod is deleted until `retryAfterMs` has passed. */
-  #holdPod(
+  #waitForEviction(
     observation: ClusterObservation,
     { why, retryAfterMs }: Extract<StepOutcome, { kind: "held" }>,
   ): void {
     this.#skipped.add("deletePod");
     const memory = this.#memoryOf(observation);
-    const isNews = memory.podHold?.why !== why;
-    memory.podHold = { untilMs: this.#dependencies.now() + retryAfterMs, why };
+    const isNews = memory.evictionWait?.why !== why;
+    memory.evictionWait = { untilMs: this.#dependencies.now() + retryAfterMs, why };
     memory.forgetHostRefusal("deletePod");
     if (isNews) {
       this.#dependencies.host.recordEvent(observation.cluster, {
@@ -515,7 +515,7 @@ export class ReconcilePass {
     }
     const memory = this.#memoryOf(observation);
     if (!this.#skipped.has("deletePod")) {
-      memory.podHold = null;
+      memory.evictionWait = null;
     }
     // Forget the actions that were refused in earlier reconciles but not in this one.
     memory.forgetOtherHostRefusals(this.#skipped);
@@ -593,7 +593,7 @@ export class ReconcilePass {
       failure: memory.failure,
       transients: memory.transients,
       skipped: this.#skipped,
-      rollWaits: this.#skipped.has("deletePod") ? memory.podHold?.why : undefined,
+      rollWaits: this.#skipped.has("deletePod") ? memory.evictionWait?.why : undefined,
       ...(name === null ? {} : { operator: { name, isDue: memory.isSignOfLifeDue(nowMs) } }),
       budgetTooLoose: memory.hostRefusals.some(({ error }) => error.budgetTooLoose),
     };

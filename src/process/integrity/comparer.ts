@@ -13,7 +13,7 @@ import { createDeferred } from "../../utils/deferred.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { errorText } from "../../utils/thrown.ts";
-import { pause } from "./pacer.ts";
+import { pause } from "../../utils/pause.ts";
 import { RequestedRuns } from "./requested-runs.ts";
 import type { HashCall } from "./state-hasher.ts";
 import { outcomeOf, outvotedInBoth, type Round } from "./verdict.ts";
@@ -144,7 +144,8 @@ export class Comparer {
         const members = answers.map(({ nodeId, hash, problem }) => ({ nodeId, hash, problem }));
         return { index, members, voters: isSteady ? after.voters : null };
       }
-      await pause(clock, RETRY_MS, signal);
+      await pause(RETRY_MS, signal, clock);
+      signal.throwIfAborted();
     }
   }
 
@@ -219,7 +220,8 @@ export class Comparer {
           return;
         }
       }
-      await pause(clock, RETRY_MS, signal);
+      await pause(RETRY_MS, signal, clock);
+      signal.throwIfAborted();
     }
   }
 }

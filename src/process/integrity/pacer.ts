@@ -1,5 +1,5 @@
-import { pause as pauseUntilAborted } from "../../utils/call-deadline.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { pause } from "../../utils/pause.ts";
 
 /**
  * The pause after a step of a background check of the stored data is at least this many times as
@@ -12,12 +12,6 @@ const PAUSES_PER_STEP = 3;
  * check still finishes on a member that is always overloaded.
  */
 const BUSY_PAUSE_MS_MAX = 250;
-
-/** Resolves after the delay. Rejects with the signal's reason. */
-export async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  await pauseUntilAborted(delayMs, { clock, signal });
-  signal.throwIfAborted();
-}
 
 /**
  * Yields the steps of a background check of the stored data, with pauses that limit its bytes per
@@ -39,7 +33,8 @@ export async function* paced<Step>(
     const busyMs = clock.now() - startedMs;
     const ratePauseMs = (1000 * bytesOf(step)) / bytesPerSecond() - busyMs;
     const busyPauseMs = Math.min(PAUSES_PER_STEP * busyMs, BUSY_PAUSE_MS_MAX);
-    await pause(clock, Math.max(ratePauseMs, busyPauseMs), signal);
+    await pause(Math.max(ratePauseMs, busyPauseMs), signal, clock);
+    signal.throwIfAborted();
     startedMs = clock.now();
   }
 }

@@ -1,7 +1,8 @@
 import type { Scrub } from "../../api/integrity/integrity-port.ts";
 import type { CheckSteps, StoreChecks } from "../../storage/store-checks.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { paced, pause } from "./pacer.ts";
+import { paced } from "./pacer.ts";
+import { pause } from "../../utils/pause.ts";
 import { RequestedRuns } from "./requested-runs.ts";
 import type { ValueRepair } from "./value-repair.ts";
 
@@ -131,7 +132,8 @@ export class Scrubber {
     // meanwhile, or a peer with a good copy may be back.
     repair.retryAll();
     while (repair.isBusy || isWorthWaiting()) {
-      await pause(clock, POLL_MS, signal);
+      await pause(POLL_MS, signal, clock);
+      signal.throwIfAborted();
     }
     signal.throwIfAborted();
   }

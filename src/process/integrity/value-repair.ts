@@ -10,7 +10,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
-import { pause } from "./pacer.ts";
+import { pause } from "../../utils/pause.ts";
 
 /**
  * The most damaged values that are tracked at once, which limits the memory. Files with further
@@ -245,7 +245,8 @@ export class ValueRepair implements ValueRepairs {
         if (await this.#step()) {
           // Pause for as long as this round of repairs took, up to a limit, so that repairing many
           // damaged values leaves about half of the time for serving clients.
-          await pause(clock, Math.min(clock.now() - startedMs, RETRY_MS_MIN), signal);
+          await pause(Math.min(clock.now() - startedMs, RETRY_MS_MIN), signal, clock);
+          signal.throwIfAborted();
           continue;
         }
         for (const { dueAtMs } of this.#pending.values()) {

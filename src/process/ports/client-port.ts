@@ -2,7 +2,7 @@ import type { GrpcFront } from "../../grpc/grpc-front.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { HostPort } from "../../utils/host-port.ts";
 import type { Logger } from "../../utils/logger.ts";
-import { holdPort, probePort } from "./occupied-port.ts";
+import { claimPort, probePort } from "./occupied-port.ts";
 
 export interface ClientPortOptions {
   readonly address: HostPort;
@@ -127,7 +127,7 @@ export class ClientPort {
 
   #hold(): void {
     if (!this.#isOver) {
-      this.#held = holdPort(this.#address.port, this.#dependencies);
+      this.#held = claimPort(this.#address.port, this.#dependencies);
     }
   }
 

@@ -29,7 +29,7 @@ export async function probePort(request: {
  *
  * This works by connecting the port to itself, which does not keep a server from listening on it.
  */
-export function holdPort(port: number, { logger }: { readonly logger: Logger }): Disposable {
+export function claimPort(port: number, { logger }: { readonly logger: Logger }): Disposable {
   const socket: Socket = connect({
     host: LOOPBACK,
     port,

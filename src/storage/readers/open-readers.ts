@@ -21,7 +21,7 @@ export interface Reader {
    * The garbage-collected files of large values that stay on disk because this read snapshot may
    * need them, with their sizes.
    */
-  readonly heldFiles: ReadonlyMap<number, number>;
+  readonly pinnedFiles: ReadonlyMap<number, number>;
   /**
    * Returns false if this read snapshot will certainly read nothing from the given file of large
    * values.
@@ -113,7 +113,7 @@ export class OpenReaders {
     return [...this.#all].filter(
       (reader) =>
         !this.#isCurrent(reader) &&
-        (reader.openedAtMs <= openedBeforeMs || reader.heldFiles.size > 0),
+        (reader.openedAtMs <= openedBeforeMs || reader.pinnedFiles.size > 0),
     );
   }
 

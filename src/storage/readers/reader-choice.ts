@@ -14,7 +14,7 @@ const CRITICAL_SHARE = 9 / 16;
 const CRITICAL_GAIN_SHARE = 1 / 16;
 
 /** Disk space that becomes free once all the reads that hold it have finished. */
-export interface HeldSpace<Holder> {
+export interface PinnedSpace<Holder> {
   readonly bytes: number;
   readonly holders: readonly Holder[];
 }
@@ -36,7 +36,7 @@ export function isCritical({
  * as many as are needed for writes to resume. It chooses none if ending readers would not help.
  */
 export function chooseReaders<Holder>(
-  held: readonly HeldSpace<Holder>[],
+  held: readonly PinnedSpace<Holder>[],
   facts: {
     readonly space: Pick<StorageSpace, "freeBytes" | "marginBytes">;
     readonly isSpared: (holder: Holder) => boolean;

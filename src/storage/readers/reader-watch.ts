@@ -2,7 +2,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { FULL_VOLUME_EVENTS, readerEnded } from "../space/full-volume.ts";
 import { StorageError, type StorageSpace } from "../types.ts";
 import type { OpenReaders, Reader } from "./open-readers.ts";
-import { chooseReaders, type HeldSpace, isCritical } from "./reader-choice.ts";
+import { chooseReaders, type PinnedSpace, isCritical } from "./reader-choice.ts";
 import { TableFiles, type Tables } from "./table-files.ts";
 
 const LOOK_EVERY_MS = 1000;
@@ -60,7 +60,7 @@ export interface ReaderWatchDependencies {
    * Returns the unused space in files of large values that garbage collection cannot free yet,
    * because open read snapshots still need those files.
    */
-  readonly postponed: () => readonly HeldSpace<Reader>[];
+  readonly postponed: () => readonly PinnedSpace<Reader>[];
   readonly logger: Logger;
 }
 
@@ -106,7 +106,7 @@ export class ReaderWatch {
     if (space.isShort) {
       this.#dependencies.readers.renewCurrent();
     }
-    const held = space.isShort ? this.#heldSpace() : [];
+    const held = space.isShort ? this.#pinnedSpace() : [];
     if (!space.isShort || chooseReaders(held, { space, isSpared: () => false }).size === 0) {
       this.#blockedSinceMs = null;
       return;
@@ -185,7 +185,7 @@ export class ReaderWatch {
    * probably finish within `waitMs`.
    */
   #endReaders(
-    held: readonly HeldSpace<Reader>[],
+    held: readonly PinnedSpace<Reader>[],
     facts: { readonly space: StorageSpace; readonly waitMs: number },
   ): void {
     const { space, waitMs } = facts;
@@ -209,10 +209,10 @@ export class ReaderWatch {
     }
   }
 
-  #heldSpace(): readonly HeldSpace<Reader>[] {
+  #pinnedSpace(): readonly PinnedSpace<Reader>[] {
     const files = new Map<number, { readonly bytes: number; readonly holders: Reader[] }>();
     for (const reader of this.#watched.keys()) {
-      for (const [file, bytes] of reader.heldFiles) {
+      for (const [file, bytes] of reader.pinnedFiles) {
         const held = files.get(file) ?? { bytes, holders: [] };
         held.holders.push(reader);
         files.set(file, held);

@@ -18,7 +18,7 @@ const PADDING_FACTOR = 1.1;
  * its large memtables would otherwise keep too much of the write-ahead log while a snapshot
  * arrives.
  */
-const HELD_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
+const RETAINED_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
   default: 16,
   log: 10,
   state: 16,
@@ -37,7 +37,7 @@ const HELD_BYTES_MIN = 16 * MIB;
  * together. The binding can neither lower that limit nor flush a column. But a padding row that is
  * written and deleted in one batch fills a memtable and leaves no data behind.
  */
-export class HeldLogs {
+export class RetainedLogs {
   readonly #columns: Readonly<Record<ColumnName, ColumnMemory>>;
   /**
    * For each RocksDB column family, the bytes written to it (`own`) and to all column families
@@ -72,7 +72,7 @@ export class HeldLogs {
       if (written.own >= MEMTABLES_PER_FLUSH * memtableBytes) {
         this.#written[column] = { own: 0, all: 0 };
       } else if (
-        written.all >= Math.max(HELD_BYTES_MIN, HELD_MEMTABLES_MAX[column] * memtableBytes)
+        written.all >= Math.max(HELD_BYTES_MIN, RETAINED_MEMTABLES_MAX[column] * memtableBytes)
       ) {
         due.push(column);
       }

@@ -3,7 +3,7 @@ import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { type BatchWriter, ThreadBatchWriter } from "../writer/batch-writer.ts";
 import { EntryWindow } from "../log/entry-window.ts";
 import { makeRoomToOpen } from "./full-start.ts";
-import { HeldLogs } from "../rocksdb/retained-logs.ts";
+import { RetainedLogs } from "../rocksdb/retained-logs.ts";
 import { LogSizes } from "../log/log-sizes.ts";
 import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "../rocksdb/memory-budget.ts";
 import { findParallelism } from "../rocksdb/merges.ts";
@@ -31,7 +31,7 @@ export interface OpenStore {
   readonly termRuns: TermRuns;
   readonly window: EntryWindow;
   readonly sizes: LogSizes;
-  readonly heldLogs: HeldLogs;
+  readonly retainedLogs: RetainedLogs;
   readonly spaceWatch: SpaceWatch;
   readonly values: LargeValues;
   readonly incompleteFiles: readonly number[];
@@ -80,9 +80,9 @@ export async function openStore(
     const sizes = new LogSizes();
     const termRuns = readLog({ db, files }, state, { window, sizes, values });
     const incompleteFiles = findIncompleteFiles({ db, files }, state.log.generation);
-    const heldLogs = new HeldLogs({ columns });
+    const retainedLogs = new RetainedLogs({ columns });
     for (const column of deleteLeftovers(db, state)) {
-      for (const batch of heldLogs.flushBatches(column)) {
+      for (const batch of retainedLogs.flushBatches(column)) {
         db.write(batch, { sync: false });
       }
     }
@@ -98,7 +98,7 @@ export async function openStore(
       termRuns,
       window,
       sizes,
-      heldLogs,
+      retainedLogs,
       spaceWatch,
       values,
       incompleteFiles,

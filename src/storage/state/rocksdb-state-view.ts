@@ -81,7 +81,7 @@ export class FrozenState implements Reader {
     return this.#readBytes;
   }
 
-  get heldFiles(): ReadonlyMap<number, number> {
+  get pinnedFiles(): ReadonlyMap<number, number> {
     return this.#pin.held;
   }
 
@@ -122,7 +122,7 @@ export class FrozenState implements Reader {
     this.#rows.close();
     this.#rows = rows;
     this.#existed = this.#files.existingNow();
-    this.#unneededFiles = new Set(this.heldFiles.keys());
+    this.#unneededFiles = new Set(this.pinnedFiles.keys());
     for (const file of this.#unneededFiles) {
       this.#pin.recheck(file);
     }

@@ -1,5 +1,5 @@
 import type { OpenReaders, Reader } from "../readers/open-readers.ts";
-import type { HeldSpace } from "../readers/reader-choice.ts";
+import type { PinnedSpace } from "../readers/reader-choice.ts";
 import { resumeBytesOf } from "../space/space-watch.ts";
 import type { StorageSpace } from "../types.ts";
 import { MIB } from "../../utils/byte-units.ts";
@@ -84,7 +84,7 @@ export class CopyPermits {
    * Returns, for each file whose garbage collection is postponed, the space that it could free and
    * the read snapshots that prevent it.
    */
-  heldSpace(): readonly HeldSpace<Reader>[] {
+  pinnedSpace(): readonly PinnedSpace<Reader>[] {
     const readers = this.#readers.lasting();
     return [...this.#postponed].map(([file, { unusedBytes }]) => ({
       bytes: unusedBytes,

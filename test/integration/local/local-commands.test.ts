@@ -92,7 +92,7 @@ describe("a local cluster in the background", () => {
     const [endpoint = ""] = endpointsIn(first.stdout);
     await raftctl.run("kv", "put", "a", "1");
     await raftctl.run("local", "stop", "it");
-    await holdPort(Number(endpoint.split(":")[1]));
+    await claimPort(Number(endpoint.split(":")[1]));
 
     const second = await raftctl.run("local", "up", "it", ...DETACHED);
 
@@ -155,7 +155,7 @@ describe("a local cluster in the background", () => {
   );
 });
 
-async function holdPort(port: number): Promise<void> {
+async function claimPort(port: number): Promise<void> {
   const server = createServer();
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject).listen(port, "127.0.0.1", resolve);

@@ -4,7 +4,7 @@ import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { Entry } from "../../../src/raft/types.ts";
-import { HeldLogs } from "../../../src/storage/rocksdb/retained-logs.ts";
+import { RetainedLogs } from "../../../src/storage/rocksdb/retained-logs.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING, apply, append } from "../../compliance/storage.ts";
@@ -156,7 +156,7 @@ it("what a snapshot replaces is off the disk soon, without a write after it, and
 
 it("a snapshot that replaces less than the padding of a flush writes no padding", async () => {
   const { storage } = await openStore({ diskBytesMax: 8192 * MIB });
-  const padding = vi.spyOn(HeldLogs.prototype, "flushBatches");
+  const padding = vi.spyOn(RetainedLogs.prototype, "flushBatches");
   onTestFinished(() => padding.mockRestore());
   const install = async (index: number): Promise<void> => {
     const { generation } = await storage.stage();

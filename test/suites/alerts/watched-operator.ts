@@ -86,7 +86,10 @@ export class WatchedOperator {
     this.server.create("raftclusters", { ...resource, spec: given });
     await poll(`RaftCluster ${name} is ready`, async () => {
       const cluster = this.server.get("raftclusters", name);
-      return cluster !== null && conditionOf(cluster as StoredCluster, "Ready")?.status === "True";
+      return (
+        cluster !== null &&
+        conditionOf(cluster as unknown as StoredCluster, "Ready")?.status === "True"
+      );
     });
     // Until a cluster exists, its schedule is looked at only once a minute.
     this.server.change("raftclusters", name, { spec: { backup } });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FairBudget, PATIENCE_MS } from "../../../src/fairness/fair-budget.ts";
-import type { Hold } from "../../../src/fairness/reservations.ts";
+import type { Reservation } from "../../../src/fairness/reservations.ts";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../../src/fairness/party.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { fakeContext, fakeFairness } from "../../support/service-fakes.ts";
@@ -25,7 +25,7 @@ function setup(options: { readonly waitersMax?: number; readonly floor?: number 
   );
   const granted: string[] = [];
   const evicted: string[] = [];
-  const holds = new Map<string, Hold>();
+  const reservations = new Map<string, Reservation>();
   return {
     budget,
     clock,
@@ -42,23 +42,23 @@ function setup(options: { readonly waitersMax?: number; readonly floor?: number 
         readonly party?: Party;
       } = {},
     ): Promise<void> => {
-      const hold = await budget.take(
+      const reservation = await budget.take(
         call.party ?? CONNECTION,
         bytes,
         fakeContext({ deadlineMs: Infinity, ...call }),
       );
       granted.push(name);
-      holds.set(name, hold);
+      reservations.set(name, reservation);
     },
-    of: (name: string): Hold => holds.get(name)!,
+    of: (name: string): Reservation => reservations.get(name)!,
     /** Seizes single evictable bytes until the budget refuses, and returns how many it got. */
     seizeAll: (party: Party): number => {
       for (let count = 0; ; count += 1) {
-        const hold = budget.seize(party, 1);
-        if (hold === null) {
+        const reservation = budget.seize(party, 1);
+        if (reservation === null) {
           return count;
         }
-        hold.setEvictable((sentence) => void evicted.push(sentence));
+        reservation.setEvictable((sentence) => void evicted.push(sentence));
       }
     },
   };
@@ -309,11 +309,11 @@ describe("a fair budget with several parties", () => {
     expect(budget.heldBy(ANN)).toBe(70);
   });
 
-  it("does not evict a hold that is no longer evictable", () => {
+  it("does not evict a reservation that is no longer evictable", () => {
     const { ask, budget, clock, metrics } = setup();
-    const hold = budget.hold(ANN, 80);
-    hold.setEvictable(() => undefined);
-    hold.setEvictable(null);
+    const reservation = budget.reserve(ANN, 80);
+    reservation.setEvictable(() => undefined);
+    reservation.setEvictable(null);
     void ask("bob", 30, { party: BOB });
 
     clock.advance(PATIENCE_MS);
@@ -323,7 +323,7 @@ describe("a fair budget with several parties", () => {
 
   it("refuses a call of the party with the longest line when the queue is full", async () => {
     const { ask, budget } = setup({ waitersMax: 3 });
-    budget.hold(CONNECTION, 100);
+    budget.reserve(CONNECTION, 100);
     const [, , newest] = [1, 2, 3].map(() => ask("ann", 1, { party: ANN }));
 
     void ask("bob", 1, { party: BOB });
@@ -335,7 +335,7 @@ describe("a fair budget with several parties", () => {
 
   it("serves a party below the floor even when the budget is used up", async () => {
     const { ask, of, budget, granted } = setup({ floor: 2 });
-    budget.hold(CONNECTION, 100);
+    budget.reserve(CONNECTION, 100);
     void ask("blocked", 50);
     await ask("a", 1, { party: ANN });
     await ask("b", 1, { party: ANN });

@@ -2,7 +2,7 @@ import { machineText, type SavedMachine } from "../../../model/saved-machine.ts"
 import { AUTH_MODES, type RestoreReport } from "../../../operator/crd/api-types.ts";
 import { rfc3339 } from "../../../operator/crd/rfc3339.ts";
 import type { PresentAccess } from "../../../operator/facts/restore-host.ts";
-import { holdClients } from "../../../process/identity/client-bar.ts";
+import { barClients } from "../../../process/identity/client-bar.ts";
 import { fitOf } from "../../../snapshot-files/file-fit.ts";
 import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
 import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
@@ -69,7 +69,7 @@ export async function restoreInPlace(
       // An earlier attempt has filled the volume, so the backup is only read for the report.
       notes = await snapshot.stageTo({ write: async () => signal.throwIfAborted() });
     }
-    await holdClients(dataDir);
+    await barClients(dataDir);
   } catch (error) {
     throw asCliError(error, dataDir);
   }
@@ -124,7 +124,7 @@ async function restoreCustom(
   }
   try {
     await restoreVolume(dataDir, order);
-    await holdClients(dataDir);
+    await barClients(dataDir);
   } catch (error) {
     throw asCliError(error, dataDir);
   }

@@ -1,6 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { SystemClock } from "../../../../src/utils/clock.ts";
-import { pause } from "../../../../src/utils/call-deadline.ts";
+import { pause } from "../../../../src/utils/pause.ts";
 import { type Access, Client, failedCall, times } from "./client.ts";
 
 /** A careless client sets no deadline, so this one is longer than any row. */
@@ -73,7 +73,7 @@ export class BusyTenant {
 
   /** Waits for this long, or until the tenant is stopped. */
   async pause(ms: number = TIMEOUT_MS): Promise<void> {
-    await pause(ms, { clock: new SystemClock(), signal: this.#stopping.signal });
+    await pause(ms, this.#stopping.signal, new SystemClock());
   }
 
   stop(): void {

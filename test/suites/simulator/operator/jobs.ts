@@ -202,8 +202,8 @@ export class Jobs {
     const found = this.#kube.list("jobs").find((job) => job.metadata.uid === metadata.uid);
     return (
       found !== undefined &&
-      trueConditionOf(found as StoredJob, "Complete") === undefined &&
-      trueConditionOf(found as StoredJob, "Failed") === undefined
+      trueConditionOf(found as unknown as StoredJob, "Complete") === undefined &&
+      trueConditionOf(found as unknown as StoredJob, "Failed") === undefined
     );
   }
 

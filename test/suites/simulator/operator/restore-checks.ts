@@ -94,7 +94,7 @@ export class RestoreChecks {
     const orphan = secrets.find((secret) => {
       const owner = textAt(listAt(secret, "metadata", "ownerReferences")[0], "uid");
       // An operator that lost the race to bootstrap may have recorded its unused id too.
-      const ids = recordOn(secret as KubeObject)?.retained.clusterIDs ?? [];
+      const ids = recordOn(secret as unknown as KubeObject)?.retained.clusterIDs ?? [];
       return isRetained && retainedSecretNames(KEY.name).includes(secret.metadata.name)
         ? owner !== null || !ids.includes(status?.clusterID ?? "")
         : owner !== metadata?.uid;

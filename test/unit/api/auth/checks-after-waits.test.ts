@@ -93,7 +93,7 @@ async function setup() {
   };
   /** Makes a call wait for the memory for lists, and applies `commands` meanwhile. */
   const whileQueued = async (begin: () => Promise<Uint8Array>, ...commands: KvCommand[]) => {
-    const hold = rangeBudget.hold(CLUSTER_PARTY, BYTES_MAX);
+    const hold = rangeBudget.reserve(CLUSTER_PARTY, BYTES_MAX);
     const answer = begin();
     await eventually(() => expect(rangeBudget.waiting).toBe(1));
     await apply(...commands);

@@ -195,7 +195,7 @@ describe("RangeStream", () => {
     while (machine.countKeys()) {
       // Counts some more.
     }
-    const held = rangeBudget.hold(CLUSTER_PARTY, 1 << 19);
+    const held = rangeBudget.reserve(CLUSTER_PARTY, 1 << 19);
     const call = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
     // One more would be refused.
     const waiting = [

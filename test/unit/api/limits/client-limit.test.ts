@@ -42,7 +42,7 @@ async function readLate(): Promise<{
   readonly stream: ReturnType<GrpcProbe["request"]>;
   readonly free: () => void;
 }> {
-  const other = kv.rangeBudget.hold(CLUSTER_PARTY, MEMORY_BYTES);
+  const other = kv.rangeBudget.reserve(CLUSTER_PARTY, MEMORY_BYTES);
   const stream = probe.request("/etcdserverpb.KV/Range");
   stream.end(framed(ALL));
   await eventually(() => expect(kv.rangeBudget.waiting).toBe(1));

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Backoff, exponentialMs } from "../../../../src/utils/backoff.ts";
-import { CallDeadline, pause } from "../../../../src/utils/call-deadline.ts";
+import { CallDeadline } from "../../../../src/utils/call-deadline.ts";
+import { pause } from "../../../../src/utils/pause.ts";
 import { integerAt, listAt, textAt, valueAt } from "../../../../src/utils/json.ts";
 import { collectionPath, isKubeObject } from "../../../../src/operator/kube-runtime/kube-object.ts";
 import { LEASES, PODS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
@@ -67,14 +68,14 @@ describe("call deadline", () => {
   it("pauses until the time is over or the signal aborts", async () => {
     const clock = new ManualClock();
     const stop = new AbortController();
-    const first = pause(100, { clock, signal: stop.signal });
+    const first = pause(100, stop.signal, clock);
     clock.advance(100);
     await first;
 
-    const second = pause(100, { clock, signal: stop.signal });
+    const second = pause(100, stop.signal, clock);
     stop.abort();
     await second;
-    await pause(100, { clock, signal: stop.signal });
+    await pause(100, stop.signal, clock);
 
     expect(clock.timerCount).toBe(0);
   });

@@ -42,8 +42,9 @@ async function startIdle(world: World): Promise<Idle> {
   const versions = new Map<string, string>();
   server.objects.onEvent(({ plural, type, object }) => {
     const watched = WATCHED_KINDS.find(({ kind }) => kind.plural === plural);
-    const key = watched?.toKey(object as KubeObject) ?? null;
-    const version = watched?.versionOf?.(object as KubeObject) ?? object.metadata.resourceVersion;
+    const key = watched?.toKey(object as unknown as KubeObject) ?? null;
+    const version =
+      watched?.versionOf?.(object as unknown as KubeObject) ?? object.metadata.resourceVersion;
     const name = `${plural}/${object.metadata.name}`;
     if (key !== null && (type === "DELETED" || versions.get(name) !== version)) {
       reconciler.noticeChange(key, { isHidden: watched?.hidden === true });

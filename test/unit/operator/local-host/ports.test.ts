@@ -8,7 +8,7 @@ import { choosePorts, freePorts, isFree } from "../../../../src/operator/local-h
 const NOBODY: ReadonlySet<number> = new Set();
 
 /** A port that another program holds until it is released. */
-async function holdPort(port = 0): Promise<{ port: number; release: () => Promise<void> }> {
+async function claimPort(port = 0): Promise<{ port: number; release: () => Promise<void> }> {
   const server = createServer();
   await new Promise<void>((resolve) => {
     server.listen(port, "127.0.0.1", resolve);
@@ -56,7 +56,7 @@ describe("the ports of a member", () => {
   });
 
   it("leave alone what another program or another cluster has", async () => {
-    const held = await holdPort();
+    const held = await claimPort();
     const free = await choosePorts({ taken: NOBODY, client: null });
 
     expect((await choosePorts({ taken: NOBODY, client: held.port })).client).not.toBe(held.port);
@@ -96,7 +96,7 @@ describe("the ports of a member", () => {
 
   it("move when another program holds one, and come back at a start after it let go", async () => {
     const ports = await choosePorts({ taken: NOBODY, client: null });
-    const held = await holdPort(ports.client);
+    const held = await claimPort(ports.client);
 
     const moved = await freePorts(ports, { taken: NOBODY, mayReturn: true });
     expect(moved).toEqual({
@@ -113,7 +113,7 @@ describe("the ports of a member", () => {
 
   it("keep the one for peers, by which the other members know it", async () => {
     const ports = await choosePorts({ taken: NOBODY, client: null });
-    await holdPort(ports.peer);
+    await claimPort(ports.peer);
 
     expect(await freePorts(ports, { taken: NOBODY, mayReturn: true })).toBe(ports);
   });

@@ -161,7 +161,9 @@ it("reports why the kubelet has evicted the pod of a Job", () => {
     status: { phase: "Failed", reason: "Evicted", message, containerStatuses },
   };
 
-  expect(outcomeOf({ apiVersion: "batch/v1", kind: "Job", metadata }, [pod as Pod])).toMatchObject({
+  expect(
+    outcomeOf({ apiVersion: "batch/v1", kind: "Job", metadata }, [pod as unknown as Pod]),
+  ).toMatchObject({
     state: "retrying",
     problem: `Evicted: ${message}`,
   });

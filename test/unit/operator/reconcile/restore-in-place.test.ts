@@ -352,7 +352,7 @@ describe("a restore in place", () => {
       metadata: { ...metadata, ownerReferences: [{ uid: "job" }] },
       status: { containerStatuses: [{ name: "node", state: { terminated } }] },
     };
-    const outcome = outcomeOf(job, [pod as Pod]);
+    const outcome = outcomeOf(job, [pod as unknown as Pod]);
     assert(outcome.kind === "failed");
     scene.outcome = outcome;
 
