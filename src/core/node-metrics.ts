@@ -86,7 +86,7 @@ export class NodeMetrics {
     "Requests for a read index, which linearizable reads need, by outcome",
     ["outcome"],
   );
-  readonly turnsTotal = this.#set.tallied(
+  readonly turnsTotal = this.#set.tallied<never>(
     "raft_turns_total",
     "Iterations of the Raft loop; calls that arrive together share one iteration",
   );

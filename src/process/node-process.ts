@@ -40,7 +40,8 @@ import { memberHosts } from "./ports/member-hosts.ts";
 import { whyPlanAgain } from "./memory/memory-plan.ts";
 import { newClusterState } from "./identity/new-cluster.ts";
 import type { NodeProcessOptions } from "./options.ts";
-import type { ListeningAddresses, Ports } from "./ports/ports.ts";
+import type { Ports } from "./ports/ports.ts";
+import type { ListeningAddresses } from "./ports/listening-addresses.ts";
 import { type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
 import {
   type Ending,

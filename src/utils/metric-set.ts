@@ -37,7 +37,7 @@ export class MetricSet {
     }
   }
 
-  counter<Label extends string = never>(
+  counter<Label extends string = string>(
     name: string,
     help: string,
     labels?: readonly Label[],
@@ -46,7 +46,7 @@ export class MetricSet {
   }
 
   /** Declares a counter for events that happen on every request. */
-  tallied<Label extends string = never>(
+  tallied<Label extends string = string>(
     name: string,
     help: string,
     labels?: readonly Label[],
@@ -54,7 +54,7 @@ export class MetricSet {
     return this.#add(new TalliedCounter(configuration(name, help, labels)));
   }
 
-  gauge<Label extends string = never>(
+  gauge<Label extends string = string>(
     name: string,
     help: string,
     labels?: readonly Label[],
@@ -67,7 +67,7 @@ export class MetricSet {
     return this.#add(new Gauge({ ...configuration(name, help), collect: refresh }));
   }
 
-  histogram<Label extends string = never>(
+  histogram<Label extends string = string>(
     name: string,
     help: string,
     { buckets, labels }: Buckets<Label>,
@@ -78,7 +78,7 @@ export class MetricSet {
   }
 
   /** Declares a histogram for durations that are measured on every request. */
-  batched<Label extends string = never>(
+  batched<Label extends string = string>(
     name: string,
     help: string,
     { buckets, labels }: Buckets<Label>,
@@ -89,7 +89,7 @@ export class MetricSet {
   }
 
   /** Declares a gauge whose value, or whose series, are read at each scrape. */
-  readGauge<Label extends string = never>(
+  readGauge<Label extends string = string>(
     name: string,
     help: string,
     source: (() => Reading) | Series<Label>,
@@ -105,7 +105,7 @@ export class MetricSet {
   /**
    * Declares a counter whose count, or whose series, are kept elsewhere and read at each scrape.
    */
-  readCounter<Label extends string = never>(
+  readCounter<Label extends string = string>(
     name: string,
     help: string,
     source: (() => Reading) | Series<Label>,

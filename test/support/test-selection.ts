@@ -25,6 +25,7 @@ export const SLOW: readonly string[] = [
   "test/simulation/definition/definition.test.ts",
   "test/simulation/mirror/scenes.test.ts",
   "test/simulation/replacement/replacement.test.ts",
+  "test/simulation/replay.test.ts",
   "test/simulation/restore-in-place.test.ts",
   "test/unit/api/kv/costly-txns.test.ts",
   "test/unit/api/kv/large-deletions.test.ts",

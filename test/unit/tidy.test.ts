@@ -447,13 +447,15 @@ describe("the sources", () => {
 
   it("defines metrics only in files that are named after them", () => {
     const defining = files.filter((file) =>
-      /\bnew (?:Tallied)?(?:Counter|Gauge|Histogram|Summary)\b/.test(
+      /\bnew (?:Tallied)?(?:Counter|Gauge|Histogram|Summary|MetricSet)\b/.test(
         withoutComments(sourceOf(file)),
       ),
     );
 
     expect(defining).toContain("core/node-metrics.ts");
-    expect(defining.filter((file) => !file.endsWith("-metrics.ts"))).toEqual([]);
+    expect(defining.filter((file) => !file.endsWith("-metrics.ts"))).toEqual([
+      "utils/metric-set.ts",
+    ]);
   });
 
   it("has no vague names, such as handleX, XManager, XHelper or XImpl", () => {

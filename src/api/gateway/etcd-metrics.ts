@@ -171,8 +171,8 @@ function registerCalls(registry: Registry, calls: CallMetrics): void {
     "Calls answered on the client port, by status code",
     {
       labels: [...METHOD_LABELS, "grpc_code"],
-      // Like etcd, report codes whose count is 0, too. Started calls minus handled calls is the number of
-      // open streams.
+      // Like etcd, report codes whose count is 0, too. Started calls minus handled calls is the
+      // number of open streams.
       read: () =>
         calls
           .methodsOf("client")

@@ -11,3 +11,4 @@ export {
   RequestContext,
   type ResponseContext,
 } from "@kubernetes/client-node";
+export type * as k8s from "@kubernetes/client-node";

@@ -1,6 +1,6 @@
-import type { V1ObjectMeta } from "@kubernetes/client-node";
 import { isRecord, isTextMap } from "../../utils/json.ts";
 import { HostError } from "../crd/host-error.ts";
+import type { k8s } from "./client-node.ts";
 
 /**
  * The JSON form of a model of the client library: dates are strings, and the field that it calls
@@ -40,7 +40,7 @@ export interface ObjectRef<Stored extends KubeObject = KubeObject> {
   readonly name: string;
 }
 
-export interface KubeMetadata extends Json<V1ObjectMeta> {
+export interface KubeMetadata extends Json<k8s.V1ObjectMeta> {
   readonly name: string;
   readonly uid: string;
   readonly resourceVersion: string;

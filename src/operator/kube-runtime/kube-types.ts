@@ -1,10 +1,10 @@
 // Only the types of the client library are used. Its classes would drop the fields that they do not
 // know, whereas these objects stay the JSON that the API server has sent.
-import type * as k8s from "@kubernetes/client-node";
 import type { RaftBackupSpec, RaftBackupStatus } from "../../gen/raftbackup.d.ts";
 import type { RaftMirrorSpec, RaftMirrorStatus } from "../../gen/raftmirror.d.ts";
 import type { RaftUserSpec, RaftUserStatus } from "../../gen/raftuser.d.ts";
 import type { RaftClusterSpec, RaftClusterStatus } from "../crd/api-types.ts";
+import type { k8s } from "./client-node.ts";
 import type { Json, KubeObject } from "./kube-object.ts";
 
 /** An object that the API server has stored, and has therefore validated. */

@@ -175,7 +175,9 @@ export function isOurs(cluster: RaftCluster, object: KubeObject): boolean {
  */
 export function checkUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
   checkOurs(cluster, ref, found);
-  const isAnothers = (found.metadata.ownerReferences ?? []).some((owner) => owner.kind === KIND);
+  const isAnothers = (found.metadata.ownerReferences ?? []).some(
+    (owner) => (owner.kind ?? KIND) === KIND,
+  );
   if (isAnothers && !isOwned(cluster, found)) {
     throw new HostError(
       `${describeRef(ref)} still belongs to a deleted RaftCluster of this name: waiting for the garbage collector to remove it`,

@@ -15,7 +15,7 @@ import { kindOf } from "../machines/choose-kind.ts";
 import { planMemory } from "../memory/memory-plan.ts";
 import { NodeProcess } from "../node-process.ts";
 import { openStorage } from "../open-storage.ts";
-import type { ListeningAddresses } from "../ports/ports.ts";
+import type { ListeningAddresses } from "../ports/listening-addresses.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { readVersion } from "../version.ts";
 import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
@@ -50,6 +50,9 @@ export class Member {
    */
   readonly ended: Promise<void>;
 
+  /**
+   * @internal The declarations leave this out, because its types are those of the whole process.
+   */
   constructor(parts: {
     readonly process: NodeProcess;
     readonly storage: Storage;

@@ -29,6 +29,7 @@ import type { PortServices } from "../../api/services/port-services.ts";
 import { reflectionServices } from "../../api/services/reflection.ts";
 import type { ReadinessResult } from "../../api/process-control.ts";
 import type { CallMetrics } from "../../grpc/call-metrics.ts";
+import type { ListeningAddresses } from "./listening-addresses.ts";
 
 export interface PortsDependencies {
   readonly services: PortServices;
@@ -87,14 +88,6 @@ export const PEER_WINDOWS: ReceiveWindows = {
 
 /** Besides the client port, there are the ports for peers, administration and probes. */
 const OTHER_PORTS_COUNT = 3;
-
-/** The addresses that the process really listens on, as `host:port`. */
-export interface ListeningAddresses {
-  readonly client: string;
-  readonly http: string;
-  readonly admin: string;
-  readonly peer: string;
-}
 
 /**
  * Owns all listening ports of a node. They are opened together, except the client port, which opens
