@@ -73,13 +73,10 @@ export async function applySettings(
   settings: MemberSettings,
   effects: SettingEffects,
 ): Promise<void> {
-  const given: { [Name in keyof Given]: Given[Name] | null } = settings;
-  const apply = <Name extends keyof Given>(name: Name): void | Promise<void> => {
-    const value: Given[Name] | null = given[name];
-    return value === null ? undefined : effects[name](value);
-  };
-  for (const name of Object.keys(given).filter((key): key is keyof Given => key in effects)) {
-    const pending = apply(name);
+  const apply = <Name extends keyof Given>(name: Name, value: Given[Name] | null) =>
+    value === null ? undefined : effects[name](value);
+  for (const name of Object.keys(settings).filter((key): key is keyof Given => key in effects)) {
+    const pending = apply(name, settings[name]);
     if (pending !== undefined) {
       await pending;
     }
