@@ -59,7 +59,7 @@ import {
 import type { LeaseTable } from "../rows/leases.ts";
 import { runAtOnce } from "../rows/pages.ts";
 import { decodeHead, decodeRecord, referenceTo, toKvRecord } from "../rows/stored-record.ts";
-import { encodeRevision } from "../rows/stored-state.ts";
+import { encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 import {
   BEING_REMOVED,
   DELETE_BYTES_MAX,
@@ -339,8 +339,8 @@ export class KvBatch {
       const value = encodeCompaction(this.#compaction);
       this.#batch.write({ op: "put", key: COMPACTION_KEY, value });
     }
-    const remembers = this.#storesOnce && this.#compaction.next !== this.#compactionBefore.next;
-    if (remembers) {
+    const hasSwept = this.#compaction.next !== this.#compactionBefore.next;
+    if (this.#storesOnce && hasSwept) {
       this.#batch.write({ op: "put", ...this.#forgotten.toRow(this.#compaction) });
     }
     for (const write of this.#leases.finish()) {
@@ -362,9 +362,11 @@ export class KvBatch {
     // The row that holds the current revision also has a format byte, which marks the store as
     // using the newer row layout (each value stored once). That row is written even if the revision
     // is unchanged, because background cleanup may write the first row of the newer layout without
-    // creating a revision.
-    const isNewLayout = this.#storesOnce && (this.#hasChanges || remembers || this.#hasCopied);
-    if (this.revision !== this.#revisionBefore || isNewLayout) {
+    // creating a revision. A store that has never had a key does not have that row yet. It gets the
+    // row in both layouts, because members switch at different entries, and must have equal hashes.
+    const hasWritten = this.#hasChanges || hasSwept || this.#hasCopied;
+    const needsRow = hasWritten && (this.#storesOnce || this.revision === FIRST_REVISION);
+    if (this.revision !== this.#revisionBefore || needsRow) {
       const format = this.#storesOnce ? RECORD_IN_CHANGE : KV_ROW_FORMAT_FIRST;
       const value = encodeRevision(this.revision, format);
       this.#batch.write({ op: "put", key: REVISION_KEY, value });

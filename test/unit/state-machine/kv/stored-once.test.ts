@@ -35,6 +35,21 @@ async function compactAll(kv: KvDriver): Promise<void> {
 }
 
 describe("values that are stored once", () => {
+  it("leave the snapshot of a compacted store without keys as it is in the other layout", async () => {
+    const snapshotOf = async (storesOnce: boolean): Promise<Buffer> => {
+      const kv = new KvDriver({ mayStoreOnce: () => storesOnce });
+      await compactAll(kv);
+      const options = { chunkBytesMax: 1024, signal: new AbortController().signal };
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of kv.machine.createSnapshot(options)) {
+        chunks.push(chunk);
+      }
+      return Buffer.concat(chunks);
+    };
+
+    expect(await snapshotOf(true)).toEqual(await snapshotOf(false));
+  });
+
   it("cost an overwriting put two short rows, and no read of the value", async () => {
     const kv = new KvDriver({ cacheBytesMax: 0, mayStoreOnce: () => true });
     await kv.apply(put("a", LONG));
