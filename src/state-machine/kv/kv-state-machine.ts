@@ -558,7 +558,8 @@ export class KvStateMachine implements StateMachine {
    * Like `createSnapshot`, and also returns the revision and log index of the snapshot's state.
    * They can be one batch of log entries ahead of what was reported as applied.
    *
-   * @throws StateMachineError REJECTED if a client asks for a state that a mirror has half written.
+   * @throws StateMachineError REJECTED if a client asks for a state that a mirror has half written,
+   * or a peer for one with damaged values.
    */
   openSnapshot(options: SnapshotOptions): {
     readonly chunks: AsyncIterableIterator<Uint8Array>;
@@ -566,6 +567,12 @@ export class KvStateMachine implements StateMachine {
     readonly appliedIndex: LogIndex;
   } {
     options.signal.throwIfAborted();
+    if (options.reader?.kind === "peer" && (this.repairs?.unrepairedValues().length ?? 0) > 0) {
+      // The transfer could not be completed, and the peer might give up its own state to make room
+      // for it. That state may have the last good copy.
+      const facts = { code: "REJECTED", rejection: "FAILED_PRECONDITION" } as const;
+      throw new StateMachineError("this member has damaged values that are not repaired", facts);
+    }
     const { view, release } = this.#views.keep();
     if (options.reader?.kind === "client" && hasIncompleteCopy(view)) {
       release();

@@ -14,6 +14,7 @@ const REGRESSIONS: readonly Regression[] = [
   { name: "voters are rolled at once while nobody leads", seed: 34, profile: "operator" },
   { name: "an older history wins by its higher term", seed: 1471, profile: "restored" },
   { name: "a member vouches for entries that it has cut off", seed: 1997, profile: "restored" },
+  { name: "the last good copy makes room for a damaged snapshot", seed: 210930, profile: "damage" },
 ];
 
 describe("a bug that the simulator has found", () => {
