@@ -126,7 +126,8 @@ function visitObject(value: object, search: Search, level: number): Found {
 function visitItems(items: readonly unknown[], search: Search, level: number): Found {
   for (let at = 0; at < items.length; at += 1) {
     search.bytesLeft -= 1;
-    const found = visit(items[at], search, level + 1);
+    const own = search.isPassive ? Object.getOwnPropertyDescriptor(items, at) : undefined;
+    const found = own?.get === undefined ? visit(items[at], search, level + 1) : null;
     if (found !== null) {
       search.path.push(`[${at}]`);
       return found;

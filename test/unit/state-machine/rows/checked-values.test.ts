@@ -103,6 +103,13 @@ describe("a value that would not be read back as it was written", () => {
       a: [{ calls: 1 }],
     });
   });
+
+  it("is not looked for in the getters of an array's items either", async () => {
+    let calls = 0;
+    const counted = Object.defineProperty([], 0, { enumerable: true, get: () => (calls += 1) });
+
+    expect(await call(await driverIn("off", storing(counted)), "store")).toEqual({ a: [[1]] });
+  });
 });
 
 describe.each(MODES)("an input or a key that would change, in the mode %s", (mode) => {
