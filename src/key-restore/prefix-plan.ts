@@ -4,7 +4,9 @@ import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
 import { KV, LEASE } from "../gen/methods.ts";
 import { etcdserverpb as pb } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
+import { KEYSPACE_CLOSED } from "../state-machine/kv/auth/closed-keyspaces.ts";
 import type { Int64 } from "../utils/bytes.ts";
+import { KeyRestoreError } from "./restore-error.ts";
 import { GROUP_BYTES } from "./restore-writes.ts";
 import type { PlannedChange, TenantChange } from "./tenant-difference.ts";
 
@@ -69,8 +71,15 @@ export class PrefixPlan {
     omitted: (change: TenantChange, why: Omission) => void,
   ): Promise<void> {
     const why = await this.#attempt(changes).catch((error: unknown) => {
-      if (failedCall(error)?.error.code === RPC_CODE.NOT_FOUND) {
+      const refusal = failedCall(error)?.error;
+      if (refusal?.code === RPC_CODE.NOT_FOUND) {
         return "skip" as const;
+      }
+      if (refusal?.details === KEYSPACE_CLOSED.message) {
+        throw new KeyRestoreError(
+          "these keys are closed by a mirror or by an unfinished restore: finish or cancel that first",
+          "refused",
+        );
       }
       throw error;
     });

@@ -100,6 +100,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "api/tenants/restore-facts.ts",
     "mirror/entries.ts",
     "mirror/plans.ts",
+    "state-machine/kv/auth/closed-keyspaces.ts",
     "etcd-client",
     "snapshot-files",
     "grpc",

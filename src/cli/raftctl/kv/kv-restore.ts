@@ -11,7 +11,8 @@ import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { resultLine } from "../shell/result.ts";
 import { explaining, restoreRunOf } from "../tenant/restore-reports.ts";
-import { field, kvClient } from "./kv.ts";
+import { explainingSpace, type KvTarget } from "./kv-space.ts";
+import { field, kvTarget } from "./kv.ts";
 import { type PrefixSource, withPrefixSource } from "./prefix-source.ts";
 
 const REMARKS: Readonly<Partial<Record<Action | Omission, string>>> = {
@@ -43,22 +44,23 @@ export async function kvRestore(context: CommandContext): Promise<ExitCode> {
     writes.hasBegun
       ? `${writes.summary}. Run this command again, which writes only what is still missing`
       : "no key was changed";
+  const target = await kvTarget(context);
   // A wrong address or login is reported before the backup is read, which can take long.
-  await withMember(context, (member) => revisionOf(member, prefix));
+  await withMember(target, (member) => revisionOf(member, prefix));
   const work = (): Promise<ExitCode> =>
-    withPrefixSource(context, { prefix, path, run }, (source) =>
-      withMember(context, (member) =>
+    withPrefixSource(context, { prefix, path, run }, async (source) =>
+      withMember(await kvTarget(context), (member) =>
         new RestoreDialogue(context, { prefix, run, source, member, writes }).run(),
       ),
     );
-  return await explaining(run, { work, state });
+  return await explaining(run, { work: () => explainingSpace(context, target, work), state });
 }
 
 async function withMember<T>(
-  context: CommandContext,
+  { client }: KvTarget,
   use: (member: PinnedConnection) => Promise<T>,
 ): Promise<T> {
-  using member = await (await kvClient(context)).open();
+  using member = await client.open();
   return await use(member);
 }
 

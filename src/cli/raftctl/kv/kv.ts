@@ -94,7 +94,7 @@ export async function kvClient(context: CommandContext): Promise<KvClient> {
   return (await kvTarget(context)).client;
 }
 
-async function kvTarget(context: CommandContext): Promise<KvTarget> {
+export async function kvTarget(context: CommandContext): Promise<KvTarget> {
   const { options, cluster } = await clientTarget(context);
   return { client: new KvClient(options), cluster };
 }
