@@ -76,7 +76,8 @@ function keepLibraryTypes(folder) {
         return `${before}"${path}.js"`;
       },
     );
-    writeFileSync(file, types);
+    // A module that is imported only for its effect has no types, and the package has no file of its name.
+    writeFileSync(file, types.replaceAll(/^import "\.[^"]+";\n/gm, ""));
   }
   for (const file of filesOf(folder)) {
     if (file.endsWith(".d.ts") && !reached.has(file)) {
