@@ -256,7 +256,11 @@ describe("a member with 256 MiB and a definition", () => {
 
   // The guard races with the query, so a machine that stalls at the wrong moment can defeat it.
   fullOnly?.it("ends a query that allocates without end (real time)", async () => {
-    const { ask, run } = await startSmallMember("--memory-limit-mb=512");
+    // On a busy machine, the default time limit would end the query before it fills the heap.
+    const { ask, run } = await startSmallMember(
+      "--memory-limit-mb=512",
+      "--query-timeout-seconds=25",
+    );
 
     expect(await ask("grow")).toMatch(refused("the query grow has nearly filled"));
     expect(await ask("grow")).toMatch(refused("the query grow"));
