@@ -96,7 +96,7 @@ export const absolutePath: Parser<string> = ({ text }) => resolve(text ?? ".");
 interface Range {
   readonly min: number;
   readonly max: number;
-  /** Also accept 0, which has a special meaning such as "no limit". */
+  /** The option also accepts 0, which then has a special meaning such as "no limit". */
   readonly orZero?: true;
   /** The value is multiplied by this, for example from seconds to milliseconds. */
   readonly unit?: number;

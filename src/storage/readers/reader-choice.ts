@@ -36,14 +36,14 @@ export function isCritical({
  * as many as are needed for writes to resume. It chooses none if ending readers would not help.
  */
 export function chooseReaders<Holder>(
-  held: readonly PinnedSpace<Holder>[],
+  pinned: readonly PinnedSpace<Holder>[],
   facts: {
     readonly space: Pick<StorageSpace, "freeBytes" | "marginBytes">;
     readonly isSpared: (holder: Holder) => boolean;
   },
 ): ReadonlyMap<Holder, number> {
   const { space, isSpared } = facts;
-  const freeable = held.filter(({ holders }) => holders.length > 0 && !holders.some(isSpared));
+  const freeable = pinned.filter(({ holders }) => holders.length > 0 && !holders.some(isSpared));
   const freedBy = (isEnded: (holder: Holder) => boolean): number =>
     freeable.reduce((sum, { bytes, holders }) => sum + (holders.every(isEnded) ? bytes : 0), 0);
   const missingBytes = resumeBytesOf(space) - space.freeBytes;

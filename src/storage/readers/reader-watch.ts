@@ -106,15 +106,15 @@ export class ReaderWatch {
     if (space.isShort) {
       this.#dependencies.readers.renewCurrent();
     }
-    const held = space.isShort ? this.#pinnedSpace() : [];
-    if (!space.isShort || chooseReaders(held, { space, isSpared: () => false }).size === 0) {
+    const pinned = space.isShort ? this.#pinnedSpace() : [];
+    if (!space.isShort || chooseReaders(pinned, { space, isSpared: () => false }).size === 0) {
       this.#blockedSinceMs = null;
       return;
     }
     this.#blockedSinceMs ??= now;
     if (now - Math.max(this.#blockedSinceMs, this.#endedAtMs) >= PATIENCE_MS) {
       const waitMs = isCritical(space) ? 0 : this.#blockedSinceMs + SPARED_MS_MAX - now;
-      this.#endReaders(held, { space, waitMs });
+      this.#endReaders(pinned, { space, waitMs });
     }
   }
 
@@ -185,11 +185,11 @@ export class ReaderWatch {
    * probably finish within `waitMs`.
    */
   #endReaders(
-    held: readonly PinnedSpace<Reader>[],
+    pinned: readonly PinnedSpace<Reader>[],
     facts: { readonly space: StorageSpace; readonly waitMs: number },
   ): void {
     const { space, waitMs } = facts;
-    const chosen = chooseReaders(held, {
+    const chosen = chooseReaders(pinned, {
       space,
       isSpared: (reader) => {
         const watched = this.#watched.get(reader);
@@ -213,9 +213,9 @@ export class ReaderWatch {
     const files = new Map<number, { readonly bytes: number; readonly holders: Reader[] }>();
     for (const reader of this.#watched.keys()) {
       for (const [file, bytes] of reader.pinnedFiles) {
-        const held = files.get(file) ?? { bytes, holders: [] };
-        held.holders.push(reader);
-        files.set(file, held);
+        const pinned = files.get(file) ?? { bytes, holders: [] };
+        pinned.holders.push(reader);
+        files.set(file, pinned);
       }
     }
     const watched = [...this.#watched];

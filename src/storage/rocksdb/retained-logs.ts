@@ -27,7 +27,7 @@ const RETAINED_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
  * The least number of bytes written between two forced flushes of a column family. With a lower
  * limit, one with small memtables would write files all the time.
  */
-const HELD_BYTES_MIN = 16 * MIB;
+const RETAINED_BYTES_MIN = 16 * MIB;
 
 /**
  * Keeps RocksDB's write-ahead log short by forcing columns to flush.
@@ -72,7 +72,7 @@ export class RetainedLogs {
       if (written.own >= MEMTABLES_PER_FLUSH * memtableBytes) {
         this.#written[column] = { own: 0, all: 0 };
       } else if (
-        written.all >= Math.max(HELD_BYTES_MIN, RETAINED_MEMTABLES_MAX[column] * memtableBytes)
+        written.all >= Math.max(RETAINED_BYTES_MIN, RETAINED_MEMTABLES_MAX[column] * memtableBytes)
       ) {
         due.push(column);
       }

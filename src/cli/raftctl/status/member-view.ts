@@ -12,8 +12,8 @@ export type MemberRole =
   | "-";
 
 /**
- * One row of the table of `raftctl status`: a member, or a node that is not yet or no longer a
- * member. Unknown values are null.
+ * One row of the table of `raftctl status`: a member, or a node outside the configuration. Unknown
+ * values are null.
  */
 export interface MemberView {
   /** The pod's name, or the address if the name is unknown. */
