@@ -127,7 +127,10 @@ function visitItems(items: readonly unknown[], search: Search, level: number): F
   for (let at = 0; at < items.length; at += 1) {
     search.bytesLeft -= 1;
     const own = search.isPassive ? Object.getOwnPropertyDescriptor(items, at) : undefined;
-    const found = own?.get === undefined ? visit(items[at], search, level + 1) : null;
+    // Once V8 has optimized `items[at]` for several kinds of arrays, it converts an array of
+    // numbers into one of boxed numbers, which triples its memory. `Reflect.get` leaves the array
+    // as it is.
+    const found = own?.get === undefined ? visit(Reflect.get(items, at), search, level + 1) : null;
     if (found !== null) {
       search.path.push(`[${at}]`);
       return found;

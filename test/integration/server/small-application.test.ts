@@ -73,7 +73,7 @@ async function startSmallMember(...args: readonly string[]) {
   const outcomeOf = (call: Promise<Buffer>): Promise<string> =>
     Promise.race([
       call.then(String, (error) => `${error.code} ${error.outcome}: ${error.message}`),
-      node.exited.then(({ code }) => `the member has exited with ${code}`),
+      node.exited.then(({ code }) => `the member has exited with ${code}:\n${node.logTail}`),
     ]);
   return {
     node,
