@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { planMemory } from "../../../src/process/memory/memory-plan.ts";
+import { imageEnvironment } from "../../bench/cluster/default-pod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { CODE, type NodeProbe, startProbed } from "../bad-input/bad-input-node.ts";
@@ -51,7 +52,7 @@ async function start(
   return await startProbed(folder, {
     args: [`--memory-limit-mb=${limitMib}`, ...args],
     // What the node advises where Node.js cannot restart itself with a smaller heap.
-    environment: { NODE_OPTIONS: heapFlags(planned.oldSpaceMib).join(" ") },
+    environment: { ...imageEnvironment(), NODE_OPTIONS: heapFlags(planned.oldSpaceMib).join(" ") },
   });
 }
 

@@ -3,6 +3,7 @@ import { etcdserverpb } from "../../../src/gen/proto.js";
 import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { planMemory } from "../../../src/process/memory/memory-plan.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { imageEnvironment } from "../../bench/cluster/default-pod.ts";
 import { memoryMib } from "../../bench/cluster/process-usage.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { newFolder } from "../../support/test-members.ts";
@@ -29,7 +30,8 @@ async function startWithKeys(options: {
   }
   const node = await startProbed(await newFolder(), {
     args: [`--memory-limit-mb=${limitMib}`],
-    environment: { NODE_OPTIONS: heapFlags(planned.oldSpaceMib).join(" ") },
+    // With these flags the member does not restart itself, which would also tune its allocator.
+    environment: { ...imageEnvironment(), NODE_OPTIONS: heapFlags(planned.oldSpaceMib).join(" ") },
   });
   const value = Buffer.alloc(valueBytes);
   const keysPerTxn = valueBytes === 0 ? 5000 : 500;
