@@ -7,6 +7,8 @@ export interface StepResult {
   readonly failure: string | null;
   /** The lines in which the step named what it skipped. */
   readonly skips: readonly string[];
+  /** The first lines in which the step named a failed test or scenario, each with the next line. */
+  readonly named: readonly string[];
   /** The end of the output. */
   readonly tail: string;
 }
@@ -14,6 +16,11 @@ export interface StepResult {
 /** Tests and suites name each thing that they skip in a line with this word. */
 export function isSkip(line: string): boolean {
   return /\bSKIPPED\b/.test(line);
+}
+
+/** Vitest and the suites name each failure in such a line, and give the error in the next one. */
+export function namesFailure(line: string): boolean {
+  return /^( FAIL {2}|FAILED: )/.test(line);
 }
 
 /** The reasons to skip that no installation could remove. Other shards cover the last two. */
@@ -46,6 +53,9 @@ export function summarize(results: readonly StepResult[], minutes: number): stri
     ...failed.map(({ name, tail }) => `== the end of: ${name}\n${tail}`),
     ...(skips.length === 0 ? [] : [`== skipped tests\n${skips.join("\n")}`]),
     `== results, ${minutes.toFixed(1)} min in all\n${results.map(describeResult).join("\n")}`,
+    ...failed
+      .filter(({ named }) => named.length > 0)
+      .map(({ name, named }) => `== what failed in: ${name}\n${named.join("\n")}`),
     `${results.length - failed.length} passed, ${failed.length} failed, ${skips.length} skipped`,
   ].join("\n\n");
 }

@@ -4,11 +4,18 @@ import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
 import { CLUSTER_SCRIPT } from "../../scripts/tools.mjs";
 import { errorCode } from "../../src/utils/thrown.ts";
-import { describeResult, isSkip, type StepResult, whyNotComplete } from "./results.ts";
+import {
+  describeResult,
+  isSkip,
+  namesFailure,
+  type StepResult,
+  whyNotComplete,
+} from "./results.ts";
 import type { Stage, Step } from "./table.ts";
 import { TOOLS_FOLDER, type Tool, type ToolName } from "./tools.ts";
 
 const TAIL_LINES = 100;
+const NAMED_LINES_MAX = 10;
 /** A step hangs after this many times its usual time, plus the time that a new machine builds. */
 const PATIENCE = 3;
 const COLD_MINUTES = 12;
@@ -92,7 +99,7 @@ export class Run {
     if (missing.length > 0) {
       const failure = `${missing.join(" and ")} could not be installed`;
       this.#record(
-        { name, minutes: 0, usualMinutes: minutes, failure, skips: [], tail: "" },
+        { name, minutes: 0, usualMinutes: minutes, failure, skips: [], named: [], tail: "" },
         print,
       );
       return;
@@ -125,14 +132,21 @@ export class Run {
     signal.addEventListener("abort", stop);
     const tail: string[] = [];
     const skips: string[] = [];
+    const named: string[] = [];
     for (const input of [child.stdout, child.stderr]) {
+      let previous = "";
       createInterface({ input }).on("line", (line) => {
         print(line);
         tail.push(line);
         tail.splice(0, tail.length - TAIL_LINES);
-        if (isSkip(stripVTControlCharacters(line))) {
-          skips.push(stripVTControlCharacters(line).trim());
+        const text = stripVTControlCharacters(line);
+        if (isSkip(text)) {
+          skips.push(text.trim());
         }
+        if ([text, previous].some(namesFailure) && named.length < NAMED_LINES_MAX) {
+          named.push(text);
+        }
+        previous = text;
       });
     }
     // A process that the step left behind may hold the pipes open for ever.
@@ -147,7 +161,7 @@ export class Run {
     signal.removeEventListener("abort", stop);
     const failure = signal.aborted ? "interrupted" : describeExit(child, limit);
     const minutes = (performance.now() - startMs) / 60_000;
-    return { name, minutes, usualMinutes, failure, skips, tail: tail.join("\n") };
+    return { name, minutes, usualMinutes, failure, skips, named, tail: tail.join("\n") };
   }
 
   #record(result: StepResult, print: RunOptions["print"]): void {

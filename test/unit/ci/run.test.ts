@@ -87,6 +87,17 @@ describe("a run", () => {
     expect(summary.split("\n").at(-1)).toBe("1 passed, 1 failed, 3 skipped");
   });
 
+  it("ends with the names and errors of what failed, however much was printed after them", async () => {
+    const command = "echo 'FAILED: a restore'; echo '   after 3 s: no pod'; seq 500; exit 1";
+    const { results } = await run([stage([step("scenarios", command)])]);
+
+    expect(summarize(results, 1).split("\n").slice(-5, -2)).toEqual([
+      "== what failed in: scenarios",
+      "FAILED: a restore",
+      "   after 3 s: no pod",
+    ]);
+  });
+
   it("kills what a step leaves behind", async () => {
     const result = await run([stage([step("leaves", "sleep 3600 >/dev/null 2>&1 & echo $!")])]);
     const pid = Number(result.results.at(-1)?.tail);
