@@ -13,7 +13,8 @@ const REPEAT_FACTOR = 100;
 const RETRIES_MAX = 8;
 
 interface Transfer {
-  readonly ends: readonly [SimTransport, SimTransport];
+  /** The sender, and the receiver once the sender has reached it. */
+  readonly ends: SimTransport[];
   readonly abort: AbortController;
 }
 
@@ -67,22 +68,21 @@ export class SnapshotCarrier {
   ): Promise<void> {
     const abort = new AbortController();
     const read: Uint8Array[] = [];
+    const transfer: Transfer = { ends: [sender], abort };
+    this.#transfers.add(transfer);
     try {
       await this.#pass(sender, peer);
+      abort.signal.throwIfAborted();
       const receiver = this.#network.find(sender, peer);
       if (receiver?.receiver === null || receiver === null) {
         throw new Error("nobody is there to receive the snapshot");
       }
-      const transfer: Transfer = { ends: [sender, receiver], abort };
-      this.#transfers.add(transfer);
-      try {
-        const arriving = this.#arriving({ sender, peer, chunks, read, signal: abort.signal });
-        await this.#receive(receiver, { message, chunks: arriving }, abort.signal);
-        abort.signal.throwIfAborted();
-      } finally {
-        this.#transfers.delete(transfer);
-      }
+      transfer.ends.push(receiver);
+      const arriving = this.#arriving({ sender, peer, chunks, read, signal: abort.signal });
+      await this.#receive(receiver, { message, chunks: arriving }, abort.signal);
+      abort.signal.throwIfAborted();
     } finally {
+      this.#transfers.delete(transfer);
       // Not waited for: what a dead sender's state stands for does not answer.
       endChunks(chunks).catch(() => undefined);
     }
