@@ -10,6 +10,8 @@ import { createTempFolder } from "../../support/temp-folder.ts";
 
 const LOG_FILE = /\d+\.log/;
 const CHILD = fileURLToPath(new URL("./writer-child.mjs", import.meta.url));
+/** This may build the sources, which must not count towards the time limit of a mutant's test. */
+const LIBRARY = builtLibrary();
 const ACKNOWLEDGED = 60;
 /** RocksDB begins a new file of its log every fifty entries or so. */
 const ENTRY_BYTES = "80000";
@@ -31,14 +33,7 @@ describe.runIf(hasStrace)("RocksDbStorage under strace (needs strace)", () => {
     async (form) => {
       const trace = join(folder, "trace");
       const args = ["-f", "-yy", "-e", "trace=write,fsync,fdatasync", "-o", trace];
-      const node = [
-        process.execPath,
-        CHILD,
-        builtLibrary(),
-        join(folder, "store"),
-        form,
-        ENTRY_BYTES,
-      ];
+      const node = [process.execPath, CHILD, LIBRARY, join(folder, "store"), form, ENTRY_BYTES];
       const child = spawn("strace", [...args, ...node], {
         stdio: ["ignore", "pipe", "inherit"],
         // A group of its own: whoever is traced ends with its tracer.

@@ -179,7 +179,7 @@ async function examineBaseline(
     tell(
       verdict.kind === "survived"
         ? `the unbroken program passes ${verdict.budget}${profile === null ? "" : ` of profile ${profile}`} (${verdict.seconds.toFixed(1)} s)`
-        : `the unbroken program does not pass: ${JSON.stringify(verdict)}`,
+        : `the unbroken program does not pass ${profile ?? "its suites or seeds"}: ${JSON.stringify(verdict)}`,
     );
   });
   return verdicts;
