@@ -89,6 +89,25 @@ describe("the full run", () => {
   });
 });
 
+describe("the release workflow", () => {
+  const text = readFileSync(".github/workflows/release.yml", "utf8");
+
+  it("runs no action of a third party", () => {
+    expect(text.match(/uses: (?!actions\/|\.\/).*/g)).toBeNull();
+  });
+
+  it("lets only a job sign that runs no code of the repository or its packages", () => {
+    const { permissions, jobs } = parse(text);
+    const signing = Object.values<{ readonly permissions: object }>(jobs).filter(
+      (job) => "id-token" in job.permissions,
+    );
+
+    expect(permissions).toEqual({});
+    expect(signing).toHaveLength(1);
+    expect(JSON.stringify(signing)).not.toMatch(/checkout|npm/);
+  });
+});
+
 describe("the gate", () => {
   it("gives a seed to each suite that would otherwise take one from the clock", () => {
     const random = GATE.flatMap(({ lanes }) => lanes.flat())
