@@ -1,5 +1,5 @@
 /** What runs when. `.ci/run --list` prints this table, and a test checks that it misses nothing. */
-import type { ToolName } from "./tools.ts";
+import { OLDEST, type ToolName } from "./tools.ts";
 
 export interface Step {
   readonly name: string;
@@ -64,6 +64,14 @@ const FOR_TESTS: ToolName[] = [
 const FOR_SCENARIOS: ToolName[] = ["go", "age", "cluster", "python", "s3"];
 const FOR_CLIENTS: ToolName[] = ["go", "curl", "java", "protoc", "python"];
 
+const OLDEST_API_SERVER: Step = step(
+  "CRDs and policies on the oldest Kubernetes",
+  1,
+  `KUBE_APISERVER_BIN="$(${OLDEST} test/cluster/cluster bin)/kube-apiserver" npx vitest run test/integration/operator/deletion-protection.test.ts`,
+  "go",
+  "oldestKubernetes",
+);
+
 /** `.ci/run --quick` needs nothing but Node.js, so it may skip the tests of the chart. */
 export const QUICK: readonly Stage[] = [
   essential(step("npm test", 3, README_TEST)),
@@ -82,6 +90,7 @@ export const GATE: readonly Stage[] = [
     [step("roll from the newest release", 3, withHistory(npm("roll --short --seed 1")))],
     [
       step("durability", 1, npm("durability"), "strace"),
+      OLDEST_API_SERVER,
       step("all features together", 2, npm("chaos --profile together --seconds 45 --seed 1")),
     ],
   ),
@@ -136,6 +145,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   checks: [
     step(CHECKS, 2, npm("check"), "go", "kubernetes"),
     step("workflows", 1, "actionlint -shellcheck= -pyflakes=", "go", "actionlint"),
+    OLDEST_API_SERVER,
   ],
   ...Object.fromEntries(
     Object.entries(TEST_FOLDERS).map(([shard, folders]) => [shard, [tests(folders)]]),
@@ -210,6 +220,16 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   "e2e-manual": [scenarios("manual", 25)],
   "e2e-scaling": [scenarios("scaling", 25)],
   "e2e-failures": [scenarios("failures", 25)],
+  "e2e-zones": [scenarios("zones", 25)],
+  "e2e-oldest": [
+    step(
+      "group smoke",
+      12,
+      `${OLDEST} ${npm("e2e --smoke")}`,
+      ...FOR_SCENARIOS,
+      "oldestKubernetes",
+    ),
+  ],
   "e2e-access": [scenarios("access", 25)],
   "e2e-mirrors": [scenarios("mirrors", 25)],
   "e2e-backups": [scenarios("backups", 25)],

@@ -9,6 +9,8 @@ export interface Tool {
 export const TOOLS_FOLDER = "$HOME/.cache/raftcluster-ci/bin";
 
 const CLUSTER = "test/cluster/cluster";
+/** Before a command, this selects the oldest version of Kubernetes that the chart accepts. */
+export const OLDEST = "KUBERNETES_VERSION=1.30.3";
 
 function apt(packages: string): string {
   const install = `apt-get install -y -qq --no-install-recommends ${packages}`;
@@ -37,6 +39,7 @@ export type ToolName =
   | "iptables"
   | "java"
   | "kubernetes"
+  | "oldestKubernetes"
   | "openssl"
   | "prometheus"
   | "protoc"
@@ -81,6 +84,7 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   iptables: debian("iptables ip", "iptables iproute2"),
   java: debian("javac mvn", "default-jdk-headless maven"),
   kubernetes: { install: `${CLUSTER} build` },
+  oldestKubernetes: { install: `${OLDEST} ${CLUSTER} build` },
   openssl: debian("openssl"),
   prometheus: {
     probe: "hash prometheus promtool",

@@ -1,16 +1,7 @@
 import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
-import {
-  claimName,
-  clientServiceName,
-  podName,
-  podOrdinal,
-  selectorText,
-} from "../../../src/operator/crd/names.ts";
+import { clientServiceName, podName } from "../../../src/operator/crd/names.ts";
 import { conditionOf, isPodReady, isReady, type PodObject, waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
-
-/** A pod whose claim is bound is normally scheduled within a second or two. */
-const SCHEDULER_PATIENCE_MS = 20_000;
 
 export interface ClusterRef {
   readonly namespace: string;
@@ -37,17 +28,10 @@ export async function waitReady(
   timeoutMs = 120_000,
 ): Promise<RaftCluster> {
   let seen: RaftCluster | null = null;
-  let wakeAtMs = performance.now() + SCHEDULER_PATIENCE_MS;
   try {
     return await waitFor(`${cluster.name} to be Ready`, timeoutMs, async () => {
       seen = await context.kubernetes.raftCluster(cluster);
-      if (seen !== null && isReady(seen)) {
-        return seen;
-      }
-      if (performance.now() > wakeAtMs && (await wakeScheduler(context, cluster))) {
-        wakeAtMs = performance.now() + SCHEDULER_PATIENCE_MS;
-      }
-      return null;
+      return seen !== null && isReady(seen) ? seen : null;
     });
   } catch (error) {
     const ready = seen === null ? null : conditionOf(seen, "Ready");
@@ -58,46 +42,19 @@ export async function waitReady(
   }
 }
 
-/**
- * kube-scheduler can miss that a claim was bound while it was examining the claim's pod, and then
- * leaves the pod pending for five minutes (seen once in about thirty pods). A change of the claim
- * makes it look again. Returns false if no pod of the cluster is in that state.
- */
-async function wakeScheduler(
+/** Waits until the resource is as `isThere` wants it. A timeout reports the condition Ready. */
+export function untilCluster(
   { kubernetes }: ScenarioContext,
   cluster: ClusterRef,
-): Promise<boolean> {
-  const { namespace } = cluster;
-  const pods = await kubernetes.list<PodObject>("pods", {
-    namespace,
-    selector: selectorText(cluster.name),
+  what: string,
+  isThere: (seen: RaftCluster) => boolean,
+): Promise<RaftCluster> {
+  return waitFor(what, 300_000, async () => {
+    const seen = await kubernetes.raftCluster(cluster);
+    check(seen !== null, "the cluster is gone");
+    check(isThere(seen), conditionOf(seen, "Ready")?.message ?? "no status");
+    return seen;
   });
-  let woken = false;
-  for (const { metadata, status } of pods) {
-    const scheduled = status.conditions?.find(({ type }) => type === "PodScheduled");
-    if (scheduled?.status !== "False") {
-      continue;
-    }
-    const name = claimName(cluster.name, podOrdinal(cluster.name, metadata.name) ?? 0);
-    const claim = await kubernetes.get("pvc", { namespace, name });
-    if (claim?.status?.["phase"] !== "Bound") {
-      continue;
-    }
-    console.log(
-      `             note: ${metadata.name} is unscheduled though its claim is bound: touching the claim`,
-    );
-    await kubernetes.kubectl([
-      "annotate",
-      "pvc",
-      name,
-      "--namespace",
-      namespace,
-      `raft-e2e/touched=${Date.now()}`,
-      "--overwrite",
-    ]);
-    woken = true;
-  }
-  return woken;
 }
 
 /** Waits until the message of a condition has this text, and returns the message. */

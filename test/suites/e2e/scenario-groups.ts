@@ -78,6 +78,7 @@ import { VOLUME_GROWTH } from "./scenarios/volume-growth.ts";
 import { WATCHED_NAMESPACES } from "./scenarios/watched-namespaces.ts";
 import { WHOLE_LIFE } from "./scenarios/whole-life.ts";
 import { WRONG_DELETE } from "./scenarios/wrong-delete.ts";
+import { ZONE_SCENARIOS } from "./scenarios/zones.ts";
 
 /**
  * Every scenario is in one group, and each group is a shard of `.ci/run --full`. The gate runs
@@ -123,12 +124,12 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     RECOVERY_TO_THE_END,
     LOSSES,
     DAMAGED_MEMBER,
-    ...OTHER_REPLACEMENTS,
     DEAD_MACHINE,
     MUTE_FOLLOWER,
     EXIT_REASONS,
     DNS_OUTAGE,
   ],
+  zones: [...ZONE_SCENARIOS, ...OTHER_REPLACEMENTS],
   access: [TLS, USERS, TENANTS, TENANT_REVOCATION, CREDENTIAL_ROTATION, TENANT_BACKUPS],
   mirrors: [MIRROR_MIGRATION, MIRROR_STANDBY, MIRROR_TENANT, MIRROR_MISTAKES, MIRROR_CRASHES],
   backups: [

@@ -1,5 +1,6 @@
 import { podHost } from "../../../../src/operator/crd/names.ts";
-import { raftCluster, runInPod, waitReady } from "../clients.ts";
+import { runInPod, waitReady } from "../clients.ts";
+import { zonalCluster } from "../placement.ts";
 import { rollAllPods } from "../roll.ts";
 import { check, type Scenario } from "../scenario.ts";
 
@@ -12,7 +13,7 @@ export const CLIENT_ROLL: Scenario = {
     const { step } = context;
     const cluster = { namespace: await context.createNamespace("client"), name: "rolled" };
     await step("three members", async () => {
-      await context.kubernetes.apply(raftCluster(cluster, { replicas: MEMBERS.length }));
+      await context.kubernetes.apply(zonalCluster(context, cluster, { replicas: MEMBERS.length }));
       await waitReady(context, cluster);
     });
     await step("every pod replaced while 50 clients write for a minute", async () => {

@@ -1,6 +1,7 @@
 import { claimName, podName } from "../../../../src/operator/crd/names.ts";
 import { DATA_PATH } from "../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
-import { type ClusterRef, expectValue, raftCluster, replacePod, waitReady } from "../clients.ts";
+import { type ClusterRef, expectValue, replacePod, waitReady } from "../clients.ts";
+import { zonalCluster } from "../placement.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { connectToLeader, manyKey, writeManyKeys } from "../many-keys.ts";
 import { checkConfigurations } from "../membership-watch.ts";
@@ -33,7 +34,7 @@ export const DAMAGED_MEMBER: Scenario = {
     const cluster = { namespace: await context.createNamespace("damaged"), name: "damaged" };
     await step("three members that check their data every minute", async () => {
       await kubernetes.apply(
-        raftCluster(cluster, { replicas: 3, integrityChecks: { intervalSeconds: 60 } }),
+        zonalCluster(context, cluster, { replicas: 3, integrityChecks: { intervalSeconds: 60 } }),
       );
       await waitReady(context, cluster, PATIENCE_MS);
       using client = await connectToLeader(context, cluster);

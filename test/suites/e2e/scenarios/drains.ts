@@ -1,5 +1,6 @@
 import { podDisruptionBudgetName } from "../../../../src/operator/crd/names.ts";
-import { raftCluster, waitReady, type ClusterRef } from "../clients.ts";
+import { waitReady, type ClusterRef } from "../clients.ts";
+import { zonalCluster } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
@@ -21,7 +22,7 @@ export const DRAINS: Scenario = {
     const writer = await step(
       "three members on three machines, and a pod that writes",
       async () => {
-        await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+        await kubernetes.apply(zonalCluster(context, cluster, { replicas: 3 }));
         await waitReady(context, cluster);
         return Writer.start(context, cluster, { machine: machines[0] ?? "" });
       },

@@ -1,5 +1,6 @@
 import { selectorText } from "../../../../src/operator/crd/names.ts";
-import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
+import { type ClusterRef, patchSpec, waitReady } from "../clients.ts";
+import { zonalCluster } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";
 import { PodWatch } from "../pod-watch.ts";
@@ -27,7 +28,7 @@ export const EVICTIONS: Scenario = {
     const cluster = { namespace: await context.createNamespace("evictions"), name: "shared" };
     const machines = (await kubernetes.list("nodes", {})).map(({ metadata }) => metadata.name);
     const writer = await step("three members, and a pod that writes", async () => {
-      await kubernetes.apply(raftCluster(cluster, { replicas: MEMBERS }));
+      await kubernetes.apply(zonalCluster(context, cluster, { replicas: MEMBERS }));
       await waitReady(context, cluster);
       return Writer.start(context, cluster, { machine: machines[0] ?? "" });
     });

@@ -1,5 +1,6 @@
 import { claimName, podName, selectorText } from "../../../../src/operator/crd/names.ts";
-import { raftCluster, waitReady, type ClusterRef } from "../clients.ts";
+import { waitReady, type ClusterRef } from "../clients.ts";
+import { zonalCluster } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";
 import { rollAllPods, untilAllPodsAreNew } from "../roll.ts";
@@ -17,7 +18,7 @@ export const LOSSES: Scenario = {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("losses"), name: "losses" };
     await step("three members", async () => {
-      await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+      await kubernetes.apply(zonalCluster(context, cluster, { replicas: 3 }));
       await waitReady(context, cluster);
     });
     const [machine = ""] = await machines(context);

@@ -1,5 +1,6 @@
 import { claimName, podName } from "../../../../src/operator/crd/names.ts";
-import { expectValue, put, raftCluster, waitReady } from "../clients.ts";
+import { expectValue, put, waitReady } from "../clients.ts";
+import { zonalCluster, checkSpread } from "../placement.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario } from "../scenario.ts";
 
@@ -13,7 +14,7 @@ export const LOST_QUORUM: Scenario = {
     const namespace = await context.createNamespace("quorum");
     const cluster = { namespace, name: "lost" };
     const before = await step("three members with a value", async () => {
-      await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+      await kubernetes.apply(zonalCluster(context, cluster, { replicas: 3 }));
       const { status } = await waitReady(context, cluster);
       await put(context, cluster, PAIR);
       return status?.clusterID;
@@ -40,6 +41,7 @@ export const LOST_QUORUM: Scenario = {
       const { status } = await waitReady(context, cluster, 300_000);
       check(status?.clusterID !== before, "it still has the id of the lost cluster");
       check(status?.quorum?.voters === 3, `${status?.quorum?.voters} voters, not 3`);
+      await checkSpread(context, cluster, "1+1+1");
       await expectValue(context, cluster, PAIR);
     });
   },

@@ -1,5 +1,6 @@
 import { claimName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, waitReady } from "../clients.ts";
+import { sharedStorage } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario } from "../scenario.ts";
@@ -26,7 +27,9 @@ export const MAINTENANCE: Scenario = {
     await kubernetes.kubectl(["cordon", last]);
     try {
       await step("three members on two machines: the status says what that means", async () => {
-        await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+        await kubernetes.apply(
+          raftCluster(cluster, { replicas: 3, storage: sharedStorage(context) }),
+        );
         const { status } = await waitReady(context, cluster);
         const tolerance = status?.quorum?.machineFaultTolerance;
         check(tolerance === 0, `machineFaultTolerance is ${tolerance ?? "unknown"}, not 0`);

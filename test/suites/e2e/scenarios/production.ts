@@ -4,19 +4,17 @@ import { join } from "node:path";
 import { GetObjectCommand } from "@aws-sdk/client-s3";
 import { parseAllDocuments } from "yaml";
 import { selectorText } from "../../../../src/operator/crd/names.ts";
-import { textAt } from "../../../../src/utils/json.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
 import { backupWith, BUCKET, hasEnded, unableToReachS3, withS3Server } from "../backups.ts";
 import type { ClusterRef } from "../clients.ts";
+import { checkSpread, ZONE } from "../placement.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
 import { PAGES } from "../manual-pages.ts";
-import { withSchedulerAwake } from "../manual-reader.ts";
 import { commandsOf, inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { checkConfined } from "../user-secrets.ts";
 
 const [PAGE] = PAGES.production;
-const ZONE = "topology.kubernetes.io/zone";
 const WAIT_MAX_MS = 180_000;
 
 export const PRODUCTION: Scenario = {
@@ -27,12 +25,11 @@ export const PRODUCTION: Scenario = {
       : "the page needs age, which is not installed",
   run: async (context) => {
     try {
-      await setZones(context, ["a", "b", "c"]);
       await withS3Server((server) =>
         inManualFolder(context, (folder) => followPage(context, server, folder)),
       );
     } finally {
-      await context.kubernetes.kubectl(["label", "nodes", "--all", `${ZONE}-`]);
+      await setZones(context, ["a", "b", "c"]);
     }
   },
 };
@@ -54,7 +51,7 @@ async function followPage(
       ([name, value]) => `${name}=${value}\n`,
     );
     const script = [...variables, ...commandsOf(context, PAGE, namespace)].join("");
-    const printed = await withSchedulerAwake(context, namespace, () => run(script));
+    const printed = await run(script);
     check(
       /restore:.*backup-key/s.test(printed),
       `there is no manifest for a restore in ${printed}`,
@@ -64,12 +61,7 @@ async function followPage(
     const { stderr } = await context.kubernetes.try(["delete", "raft/prod", "-n", namespace]);
     check(stderr.includes("spec.deletionProtection"), `kubectl printed ${stderr}`);
   });
-  await step("each zone has one member", async () => {
-    const pods = await membersOf(context, cluster);
-    const machines = pods.map((pod) => textAt(pod, "spec", "nodeName"));
-    // Each of the three Kubernetes nodes is a zone.
-    check(pods.length === 3 && new Set(machines).size === 3, `they run on ${machines.join()}`);
-  });
+  await step("each zone has one member", () => checkSpread(context, cluster, "1+1+1"));
   await step("other keys and anonymous clients are refused", () =>
     checkConfined(context, cluster, "app"),
   );

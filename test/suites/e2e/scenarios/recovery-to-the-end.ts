@@ -9,6 +9,7 @@ import {
   raftCluster,
   waitReady,
 } from "../clients.ts";
+import { sharedStorage } from "../placement.ts";
 import { conditionOf, isReady, waitFor } from "../kubernetes.ts";
 import { moveOperatorOff } from "../machines.ts";
 import { PAGES } from "../manual-pages.ts";
@@ -41,7 +42,7 @@ async function followRecovery(context: ScenarioContext, folder: string): Promise
 
   await step("the operator on the machine that stays", () => moveOperatorOff(context, away));
   const old = await step("three members on three machines", async () => {
-    await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+    await kubernetes.apply(raftCluster(cluster, { replicas: 3, storage: sharedStorage(context) }));
     await waitSpread(context, cluster);
     await put(context, cluster, PAIR);
     return podsOf(context, cluster);

@@ -1,11 +1,13 @@
 import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
 import { podName, selectorText } from "../../../../src/operator/crd/names.ts";
 import { DATA_PATH } from "../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
-import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
+import { type ClusterRef, patchSpec, untilCluster, waitReady } from "../clients.ts";
+import { zonalCluster, checkSpread } from "../placement.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { moveOperatorOff } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { checkConfigurations, checkUntouched, podsOf } from "../membership-watch.ts";
+import { rollAllPods } from "../roll.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
 
@@ -49,18 +51,18 @@ export const OTHER_REPLACEMENTS: readonly Scenario[] = [
     await step("a class that does not exist: no member is touched", async () => {
       const before = await podsOf(context, cluster);
       await patchSpec(context, cluster, { storage: { storageClassName: "missing" } });
-      await until(context, cluster, "the reason in the condition Ready", (seen) =>
+      await untilCluster(context, cluster, "the reason in the condition Ready", (seen) =>
         /Unschedulable.*StorageClass missing/.test(conditionOf(seen, "Ready")?.message ?? ""),
       );
       checkUntouched(before, await podsOf(context, cluster));
     });
     const metadata = { name: namespace };
-    const provisioner = "kubernetes.io/host-path";
     await kubernetes.apply({
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",
       metadata,
-      provisioner,
+      provisioner: "test-cluster/zonal",
+      volumeBindingMode: "WaitForFirstConsumer",
     });
     try {
       await step("a class that exists, with a larger size: all members move", async () => {
@@ -78,7 +80,9 @@ export const OTHER_REPLACEMENTS: readonly Scenario[] = [
           );
           return true;
         });
+        await checkSpread(context, cluster, "1+1+1");
       });
+      await step("each pod can be restarted in its zone", () => rollAllPods(context, cluster));
     } finally {
       await kubernetes.kubectl(["delete", "storageclass", metadata.name]);
     }
@@ -94,13 +98,23 @@ export const OTHER_REPLACEMENTS: readonly Scenario[] = [
     await patchSpec(context, cluster, {
       membership: { autoReplace: { unreachableAfterSeconds: 60 } },
     });
-    try {
-      await step("the machine cut: its member is replaced, although its pod never ends", () =>
-        expectReplaced(context, cluster, Number(pods[0]?.name.at(-1)), () => testCluster.cut(DEAD)),
-      );
-    } finally {
-      await testCluster.mend(DEAD);
-    }
+    const ordinal = Number(pods[0]?.name.at(-1));
+    await step("the machine cut: its member is removed, and replaced when its zone is back", () =>
+      expectReplaced(context, cluster, ordinal, async () => {
+        await testCluster.cut(DEAD);
+        try {
+          await untilCluster(
+            context,
+            cluster,
+            "a new pod, although the old one never ends",
+            (seen) =>
+              /Unschedulable.*topology spread/.test(conditionOf(seen, "Ready")?.message ?? ""),
+          );
+        } finally {
+          await testCluster.mend(DEAD);
+        }
+      }),
+    );
   }),
 ];
 
@@ -118,7 +132,7 @@ function underWrites(
       const cluster = { namespace: await context.createNamespace(`replace-${name}`), name };
       const writer = await step("three members, and a pod that writes", async () => {
         await kubernetes.apply(
-          raftCluster(cluster, { replicas: 3, terminationGracePeriodSeconds: 10 }),
+          zonalCluster(context, cluster, { replicas: 3, terminationGracePeriodSeconds: 10 }),
         );
         await waitReady(context, cluster, PATIENCE_MS);
         const [first] = await kubernetes.list("nodes", {});
@@ -148,21 +162,8 @@ async function expectReplaced(
 
   await cause();
 
-  await until(context, cluster, "a new member", (seen) => changedIn(seen).length > 0);
+  await untilCluster(context, cluster, "a new member", (seen) => changedIn(seen).length > 0);
   const changed = changedIn(await waitReady(context, cluster, PATIENCE_MS)).join();
   check(changed === String(ordinal), `the members at ordinals ${changed} were replaced`);
-}
-
-async function until(
-  { kubernetes }: ScenarioContext,
-  cluster: ClusterRef,
-  what: string,
-  isThere: (seen: RaftCluster) => boolean,
-): Promise<void> {
-  await waitFor(what, PATIENCE_MS, async () => {
-    const seen = await kubernetes.raftCluster(cluster);
-    check(seen !== null, "the cluster is gone");
-    check(isThere(seen), conditionOf(seen, "Ready")?.message ?? "no status");
-    return true;
-  });
+  await checkSpread(context, cluster, "1+1+1");
 }

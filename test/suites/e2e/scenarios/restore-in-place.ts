@@ -13,7 +13,8 @@ import {
   unableToReachS3,
   withS3Server,
 } from "../backups.ts";
-import { type ClusterRef, raftCluster, waitReady } from "../clients.ts";
+import { type ClusterRef, waitReady } from "../clients.ts";
+import { zonalCluster, checkSpread } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
@@ -48,7 +49,9 @@ export const RESTORE_IN_PLACE: Scenario = {
         await createKeys(context, server, { namespace, name: KEYS });
         const backup = { schedule: "0 3 1 1 *", continuous: {}, destination: { s3 } };
         const auth = { mode: "Allow" };
-        await context.kubernetes.apply(raftCluster(cluster, { replicas: 3, backup, auth }));
+        await context.kubernetes.apply(
+          zonalCluster(context, cluster, { replicas: 3, backup, auth }),
+        );
         await context.kubernetes.apply({
           apiVersion: "raft.crabmq.io/v1alpha1",
           kind: "RaftUser",
@@ -121,6 +124,7 @@ async function restoreTwice(scene: Scene): Promise<void> {
     );
     check(!found.has(acknowledged[0]?.name ?? ""), "a write after the backup is still there");
     check(members.map(({ ordinal }) => ordinal).join() === "3,4,5", JSON.stringify(members));
+    await checkSpread(context, cluster, "1+1+1");
     check(abandoned?.volumes.length === 3, `kept are ${JSON.stringify(abandoned)}`);
   });
   await context.step("the old cluster's archive has its writes, and can be restored", async () => {

@@ -1,7 +1,8 @@
 import { clientServiceName, podName } from "../../../../src/operator/crd/names.ts";
 import { H2Connection } from "../../../support/h2-client.ts";
 import { putKey } from "../../../support/raft-node-process.ts";
-import { type ClusterRef, etcdctl, raftCluster, waitReady } from "../clients.ts";
+import { type ClusterRef, etcdctl, waitReady } from "../clients.ts";
+import { zonalCluster, checkSpread } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
 import { moveOperatorOff } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
@@ -57,7 +58,7 @@ export const RETURNING_MEMBERS: Scenario = {
 
     await step("the operator on the machine that stays", () => moveOperatorOff(context, away));
     const old = await step("three members on three machines", async () => {
-      await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+      await kubernetes.apply(zonalCluster(context, cluster, { replicas: 3 }));
       await waitReady(context, cluster);
       const pods = await podsOf(context, cluster);
       const places = new Set(pods.map(({ machine }) => machine));
@@ -118,6 +119,7 @@ export const RETURNING_MEMBERS: Scenario = {
         const { status } = await waitReady(context, cluster, 300_000);
         return status?.quorum?.voters === 3 ? true : null;
       });
+      await checkSpread(context, cluster, "1+1+1");
     });
   },
 };

@@ -1,4 +1,5 @@
-import { raftCluster, scale, waitReady, type ClusterRef } from "../clients.ts";
+import { scale, waitReady, type ClusterRef } from "../clients.ts";
+import { zonalCluster } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
 import {
   checkConfigurations,
@@ -46,7 +47,7 @@ async function underWrites(
 ): Promise<void> {
   const { kubernetes, step } = context;
   await step("three members", async () => {
-    await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+    await kubernetes.apply(zonalCluster(context, cluster, { replicas: 3 }));
     await waitReady(context, cluster);
   });
   const watch = new MembershipWatch(context, cluster);

@@ -2,7 +2,6 @@ import { dirname } from "node:path";
 import { raftCluster, waitReady } from "../clients.ts";
 import { clusterProgram } from "../control-plane.ts";
 import { PAGES } from "../manual-pages.ts";
-import { withSchedulerAwake } from "../manual-reader.ts";
 import { answering, commandsOf } from "../manual-shell.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { runInShell } from "../shell.ts";
@@ -17,9 +16,7 @@ export const USERS_PAGE: Scenario = {
     const namespace = await context.createNamespace("password");
     const script = commandsOf(context, PAGE, namespace).join("");
     await context.step(PAGE, () =>
-      withSchedulerAwake(context, namespace, () =>
-        runInShell(context, { script, folder: context.root, namespace }),
-      ),
+      runInShell(context, { script, folder: context.root, namespace }),
     );
     await context.step("other keys and anonymous clients are refused", () =>
       checkConfined(context, { namespace, name: "store" }, "shop"),

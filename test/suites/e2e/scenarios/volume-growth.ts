@@ -1,5 +1,6 @@
 import { claimName, podName } from "../../../../src/operator/crd/names.ts";
 import { patchSpec, raftCluster, waitReady } from "../clients.ts";
+import { sharedStorage } from "../placement.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
@@ -70,7 +71,7 @@ export const VOLUME_GROWTH: Scenario = {
     const cluster = { namespace: await context.createNamespace("growth"), name: "full" };
     await step("three small volumes, filled until writes are refused", async () => {
       await kubernetes.apply(
-        raftCluster(cluster, { replicas: REPLICAS, storage: { size: SMALL } }),
+        raftCluster(cluster, { replicas: REPLICAS, storage: sharedStorage(context, SMALL) }),
       );
       await waitReady(context, cluster);
       const why = await runInMember(context, cluster, FILL);
@@ -87,7 +88,7 @@ export const VOLUME_GROWTH: Scenario = {
     });
     await step("once it can, the volumes grow, and writes are accepted again", async () => {
       const allow = JSON.stringify({ allowVolumeExpansion: true });
-      await kubernetes.kubectl(["patch", "storageclass", "standard", "--patch", allow]);
+      await kubernetes.kubectl(["patch", "storageclass", "shared", "--patch", allow]);
       await growAsAsked(context, cluster);
       await waitFor("a write to be accepted", 120_000, async () => {
         const refusal = await runInMember(context, cluster, PUT_ONE);
