@@ -1,4 +1,4 @@
-# The admission policies, including deletion protection, for Kubernetes 1.30 or newer.
+# The admission policies, including deletion protection.
 # docs/operating/installing.md#without-helm has the commands to install the operator.
 # Generated from charts/raft-operator by scripts/render-install.mjs; change the chart, not this file.
 # Generated from src/operator/crd/raftcluster.yaml and src/operator/crd/deletion-protection.yaml by scripts/gen-definition.mjs: change that and run npm run gen.
@@ -177,6 +177,38 @@ spec:
       message: deletion protection is enforced
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: cluster-deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups:
+          - raft.crabmq.io
+        apiVersions:
+          - v1alpha1
+        resources:
+          - raftclusters
+        operations:
+          - DELETE
+        scope: "*"
+  variables:
+    - name: cluster
+      expression: string(dyn(oldObject).metadata.name)
+  validations:
+    - expression: dyn(oldObject).?spec.?deletionProtection.orValue(false) != true
+      reason: Forbidden
+      messageExpression: "'the RaftCluster ' + variables.cluster + ' has spec.deletionProtection. To lift the protection, run: kubectl patch raft ' + variables.cluster + ' --namespace ' + string(dyn(oldObject).metadata.namespace) + ' --type=merge --patch \\'{\"spec\": {\"deletionProtection\": false}}\\''"
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: raftclusters.raft.crabmq.io
@@ -202,5 +234,18 @@ spec:
   paramRef:
     selector: {}
     parameterNotFoundAction: Allow
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: cluster-deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  policyName: cluster-deletion-protection.raft.crabmq.io
   validationActions:
     - Deny

@@ -1038,7 +1038,7 @@ spec:
                           description: Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked.
                           type: boolean
                 deletionProtection:
-                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. It needs Kubernetes 1.30 or newer, and the condition DeletionProtected says whether it is enforced.
+                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. The condition DeletionProtected says whether it is enforced.
                   type: boolean
                 paused:
                   description: Pauses the operator for this cluster. Only the status is updated.
@@ -3545,6 +3545,38 @@ spec:
       message: deletion protection is enforced
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: cluster-deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups:
+          - raft.crabmq.io
+        apiVersions:
+          - v1alpha1
+        resources:
+          - raftclusters
+        operations:
+          - DELETE
+        scope: "*"
+  variables:
+    - name: cluster
+      expression: string(dyn(oldObject).metadata.name)
+  validations:
+    - expression: dyn(oldObject).?spec.?deletionProtection.orValue(false) != true
+      reason: Forbidden
+      messageExpression: "'the RaftCluster ' + variables.cluster + ' has spec.deletionProtection. To lift the protection, run: kubectl patch raft ' + variables.cluster + ' --namespace ' + string(dyn(oldObject).metadata.namespace) + ' --type=merge --patch \\'{\"spec\": {\"deletionProtection\": false}}\\''"
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: raftclusters.raft.crabmq.io
@@ -3570,5 +3602,18 @@ spec:
   paramRef:
     selector: {}
     parameterNotFoundAction: Allow
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: cluster-deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  policyName: cluster-deletion-protection.raft.crabmq.io
   validationActions:
     - Deny

@@ -4,7 +4,7 @@
 // mirrors also no schema. With `--check` it fails if a committed file is out of date.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parse, stringify } from "yaml";
+import { parseAllDocuments, stringify } from "yaml";
 import { codeOf, specCodeOf, typesOf } from "./definition/code.mjs";
 import { policyOf, protectionOf } from "./definition/policy.mjs";
 import { readDefinition } from "./definition/read.mjs";
@@ -27,8 +27,10 @@ const user = readDefinition(join(root, USER_SOURCE));
 const mirror = readDefinition(join(root, MIRROR_SOURCE));
 const { js, dts } = codeOf(read);
 const userCode = specCodeOf(user.definition, USER_SOURCE);
-const protection = parse(readFileSync(join(root, PROTECTION_SOURCE), "utf8"));
-const policyText = [...policyOf(read.definition), ...protectionOf(read.definition, protection)]
+const protection = parseAllDocuments(readFileSync(join(root, PROTECTION_SOURCE), "utf8")).flatMap(
+  (policy) => protectionOf(read.definition, policy.toJS()),
+);
+const policyText = [...policyOf(read.definition), ...protection]
   .map((document) => stringify(document, { aliasDuplicateObjects: false, lineWidth: 0 }))
   .join("---\n");
 const outputs = {

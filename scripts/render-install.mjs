@@ -30,9 +30,9 @@ const MONITORING_HEADER = `# Scrape jobs, alerts and a dashboard, for the Promet
 const CRD_KINDS = ["CustomResourceDefinition"];
 const POLICY_KINDS = ["ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"];
 /**
- * These files split install.yaml, so that the operator can be deleted on its own, and so that
- * Kubernetes 1.29 can do without the policies. None of them contains the Namespace, because
- * deleting it would also delete the clusters, volumes and Secrets that users have put there.
+ * These files split install.yaml, so that each part can be applied and deleted on its own. None of
+ * them contains the Namespace, because deleting it would also delete the clusters, volumes and
+ * Secrets that users have put there.
  */
 const PARTS = [
   {
@@ -42,7 +42,7 @@ const PARTS = [
   },
   {
     path: "manifests/admission-policies.yaml",
-    about: "The admission policies, including deletion protection, for Kubernetes 1.30 or newer.",
+    about: "The admission policies, including deletion protection.",
     includes: (kind) => POLICY_KINDS.includes(kind),
   },
   {

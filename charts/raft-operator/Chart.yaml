@@ -5,5 +5,5 @@ type: application
 version: 0.6.0
 appVersion: 0.6.0
 # The rules in the CRDs (CEL with quantity and isQuantity) are generally available from here on.
-kubeVersion: ">=1.29.0-0"
+kubeVersion: ">=1.30.0-0"
 keywords: [raft, etcd, consensus, operator]

@@ -79,7 +79,7 @@ export function policyOf({ metadata, spec }) {
   return [policy, binding];
 }
 
-/** The policy behind `spec.deletionProtection`, and a binding that passes it each RaftCluster. */
+/** A policy behind `spec.deletionProtection`, and its binding, which passes any parameters. */
 export function protectionOf({ metadata: { annotations } }, { name, spec }) {
   const apiVersion = "admissionregistration.k8s.io/v1";
   const metadata = { name, annotations };
@@ -91,7 +91,7 @@ export function protectionOf({ metadata: { annotations } }, { name, spec }) {
       apiVersion,
       kind: "ValidatingAdmissionPolicyBinding",
       metadata,
-      spec: { policyName: name, paramRef, validationActions: ["Deny"] },
+      spec: { policyName: name, ...(spec.paramKind && { paramRef }), validationActions: ["Deny"] },
     },
   ];
 }

@@ -566,7 +566,7 @@ export interface SpecFields {
       readonly skipHashCheck?: boolean;
     };
   };
-  /** If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. It needs Kubernetes 1.30 or newer, and the condition DeletionProtected says whether it is enforced. */
+  /** If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. The condition DeletionProtected says whether it is enforced. */
   readonly deletionProtection?: boolean;
   /** Pauses the operator for this cluster. Only the status is updated. */
   readonly paused: boolean;

@@ -201,3 +201,48 @@ spec:
     parameterNotFoundAction: Allow
   validationActions:
     - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: cluster-deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups:
+          - raft.crabmq.io
+        apiVersions:
+          - v1alpha1
+        resources:
+          - raftclusters
+        operations:
+          - DELETE
+        scope: "*"
+  variables:
+    - name: cluster
+      expression: string(dyn(oldObject).metadata.name)
+  validations:
+    - expression: dyn(oldObject).?spec.?deletionProtection.orValue(false) != true
+      reason: Forbidden
+      messageExpression: "'the RaftCluster ' + variables.cluster + ' has spec.deletionProtection. To lift the protection, run: kubectl patch raft ' + variables.cluster + ' --namespace ' + string(dyn(oldObject).metadata.namespace) + ' --type=merge --patch \\'{\"spec\": {\"deletionProtection\": false}}\\''"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: cluster-deletion-protection.raft.crabmq.io
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  policyName: cluster-deletion-protection.raft.crabmq.io
+  validationActions:
+    - Deny

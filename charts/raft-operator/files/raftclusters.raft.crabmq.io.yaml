@@ -1017,7 +1017,7 @@ spec:
                           description: Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked.
                           type: boolean
                 deletionProtection:
-                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. It needs Kubernetes 1.30 or newer, and the condition DeletionProtected says whether it is enforced.
+                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. The condition DeletionProtected says whether it is enforced.
                   type: boolean
                 paused:
                   description: Pauses the operator for this cluster. Only the status is updated.

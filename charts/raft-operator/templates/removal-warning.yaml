@@ -1,5 +1,5 @@
 {{- /* A warning for users who delete the operator, for example with `helm uninstall`. It refuses nothing. */}}
-{{- if and .Values.crds.install (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
+{{- if .Values.crds.install }}
 {{- $name := include "raft-operator.fullname" . }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -1,8 +1,8 @@
-# The policy behind spec.deletionProtection. scripts/gen-definition.mjs adds it to
-# crds/raftclusters-policy.yaml, with a binding and the annotations of the CRD.
+# The policies behind spec.deletionProtection. scripts/gen-definition.mjs adds them to
+# crds/raftclusters-policy.yaml, with their bindings and the annotations of the CRD.
 #
-# The API server evaluates it once for each RaftCluster in the namespace of the request, which is
-# then `params`. So it needs no operator, and a change of the spec takes effect at once.
+# The API server evaluates the first one once for each RaftCluster in the namespace of the request,
+# which is then `params`. So it needs no operator, and a change of the spec takes effect at once.
 name: deletion-protection.raft.crabmq.io
 spec:
   # With Fail, nobody could delete any Secret, claim or namespace while the CRD is missing.
@@ -84,3 +84,29 @@ spec:
         && 'raft.crabmq.io/protection-probe' in dyn(object).metadata.?annotations.orValue({}))
       reason: Forbidden
       message: deletion protection is enforced
+---
+# A restarted API server needs up to half a minute to find the kind of the first policy's parameters,
+# and ignores that policy meanwhile. This one has no parameters, so it works from the first request.
+name: cluster-deletion-protection.raft.crabmq.io
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups: [raft.crabmq.io]
+        apiVersions: [v1alpha1]
+        resources: [raftclusters]
+        operations: [DELETE]
+        scope: "*"
+  variables:
+    - name: cluster
+      expression: string(dyn(oldObject).metadata.name)
+  validations:
+    - expression: dyn(oldObject).?spec.?deletionProtection.orValue(false) != true
+      reason: Forbidden
+      messageExpression: >-
+        'the RaftCluster ' + variables.cluster + ' has spec.deletionProtection. To lift the protection, run: kubectl patch raft '
+        + variables.cluster + ' --namespace ' + string(dyn(oldObject).metadata.namespace)
+        + ' --type=merge --patch \'{"spec": {"deletionProtection": false}}\''

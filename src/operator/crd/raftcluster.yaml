@@ -2,8 +2,8 @@
 # and types in src/gen/, and docs/reference/raftcluster.md.
 #
 # `admissionRules` are about values without a type, which the API server does not show to the rules
-# of a CRD. They become a policy beside it, in crds/ too. Kubernetes 1.29 has no such
-# policies; there the operator checks these rules before it writes the StatefulSet.
+# of a CRD. They become a policy beside it, in crds/ too. That policy may be missing, so the
+# operator checks these rules too, before it writes the StatefulSet.
 #
 # The first YAML document of this file is only used by this repository:
 #   phrases   expressions that several rules share; each is inserted into the rules that call it
@@ -11,13 +11,12 @@
 #
 # Values that a StatefulSet would refuse are refused here already. These rules begin with
 # `unchanged()`, so that a resource which was stored with such a value can still be corrected and
-# deleted, and still gets its status. Kubernetes 1.29 has no `optionalOldSelf`; it checks these rules
-# when a value is changed, not when a resource is created. Do not add a `pattern`, or a rule without
+# deleted, and still gets its status. Do not add a `pattern`, or a rule without
 # `unchanged()`, to a field that accepted more values before: stored resources could then not be
 # written any more.
 phrases:
-  # `oldSelf` is an optional value, but on Kubernetes 1.29 the value itself: dyn() lets both be
-  # written.
+  # `oldSelf` is an optional value, or the value itself where the API server's feature gate
+  # CRDValidationRatcheting is off. dyn() lets both be written.
   unchanged(): (self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])
   dnsName($name): $name.size() <= 253 && $name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
   # At most 63 characters after a DNS name of at most 253 and a slash.
@@ -1102,7 +1101,7 @@ spec:
                           description: Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked.
                           type: boolean
                 deletionProtection:
-                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. It needs Kubernetes 1.30 or newer, and the condition DeletionProtected says whether it is enforced.
+                  description: If true, Kubernetes refuses to delete this resource, its namespace, its members' volume claims, and the Secrets with its CAs and admin token. The operator can still scale the cluster and replace members. The condition DeletionProtected says whether it is enforced.
                   type: boolean
                 paused:
                   description: Pauses the operator for this cluster. Only the status is updated.

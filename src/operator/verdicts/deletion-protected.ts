@@ -18,7 +18,7 @@ export function deletionProtectedVerdict({
     case "notEnforced":
       return no(
         "ProtectionNotEnforced",
-        "spec.deletionProtection is not enforced: it needs Kubernetes 1.30 or newer, and the ValidatingAdmissionPolicy deletion-protection.raft.crabmq.io with its binding, from crds/raftclusters-policy.yaml",
+        "spec.deletionProtection is not enforced: it needs the ValidatingAdmissionPolicy deletion-protection.raft.crabmq.io with its binding, from crds/raftclusters-policy.yaml",
       );
     case "unknown":
       return unknown(

@@ -132,7 +132,10 @@ describe.skipIf(!existsSync(PROGRAM))("deletion protection (needs kube-apiserver
 
   beforeAll(async () => {
     await start();
-    await create(DEFINITIONS, documentsOf("crds/raftclusters.raft.crabmq.io.yaml")[0]!);
+    // The gate also runs this file with the oldest promised API server, which must accept them all.
+    for (const definition of documentsOf("manifests/crds.yaml")) {
+      await create(DEFINITIONS, definition);
+    }
     await create("/api/v1/namespaces", { metadata: { name: "data" } });
     await createCluster("demo", { deletionProtection: true });
     await createCluster("other", {});
@@ -153,7 +156,7 @@ describe.skipIf(!existsSync(PROGRAM))("deletion protection (needs kube-apiserver
     expect(await check()).toBe("notEnforced");
     expect((await client.get(DEMO, SIGNAL))?.metadata.annotations).toBeUndefined();
 
-    for (const object of documentsOf("crds/raftclusters-policy.yaml")) {
+    for (const object of documentsOf("manifests/admission-policies.yaml")) {
       const plural = `${object.kind.toLowerCase()}s`.replace(/ys$/, "ies");
       await create(`/apis/admissionregistration.k8s.io/v1/${plural}`, object);
     }
@@ -209,6 +212,21 @@ describe.skipIf(!existsSync(PROGRAM))("deletion protection (needs kube-apiserver
     }
 
     expect(await refused(claims(1, 2))).toEqual(claims(1));
+  });
+
+  it("protects the cluster itself while the API server ignores the policy with parameters", async () => {
+    const name = "deletion-protection.raft.crabmq.io";
+    const bindings = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings";
+    await server.call("DELETE", `${bindings}/${name}`);
+    await eventually(async () => expect(await refused([NAMESPACE])).toEqual([]));
+
+    expect(await refused([`${CLUSTERS}/demo`, `${CLUSTERS}/other`])).toEqual([`${CLUSTERS}/demo`]);
+
+    const binding = documentsOf("manifests/admission-policies.yaml").find(
+      (one) => one.kind.endsWith("Binding") && textAt(one, "metadata", "name") === name,
+    );
+    await create(bindings, binding!);
+    await eventually(async () => expect(await refused([NAMESPACE])).toEqual([NAMESPACE]));
   });
 
   it("is lifted by the spec alone", async () => {

@@ -151,7 +151,6 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
   });
 
   it.each([
-    ["1.29.15", {}, false],
     ["1.30.0-gke.1", {}, true],
     ["1.34.0", {}, true],
     ["1.34.0", { crds: { install: false } }, false],
@@ -159,8 +158,12 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
     const kinds = render(values, { kubernetes }).map(({ kind }) => kind);
 
     expect(kinds.filter((kind) => kind.startsWith("Validating")).toSorted()).toEqual(
-      has ? POLICY_KINDS.flatMap((kind) => [kind, kind, kind]) : [],
+      has ? POLICY_KINDS.flatMap((kind) => [kind, kind, kind, kind]) : [],
     );
+  });
+
+  it("refuses Kubernetes 1.29, which cannot store the CRDs", () => {
+    expect(() => render({}, { kubernetes: "1.29.15" })).toThrow("requires kubeVersion: >=1.30");
   });
 
   it("warns whoever deletes the operator, and refuses nothing", () => {

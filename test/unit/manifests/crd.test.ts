@@ -489,7 +489,7 @@ describe("the definition of RaftCluster", () => {
   });
 
   /**
-   * Kubernetes 1.29 checks the whole resource at each write of its status: a further rule here
+   * The API server may check the whole resource at each write of its status, so a further rule here
    * would shut out those that were stored with what it refuses. It begins with `unchanged()`
    * instead.
    */

@@ -188,7 +188,7 @@ describe("the separate manifests", () => {
     ]);
   });
 
-  it("keep the kinds that Kubernetes 1.29 lacks in their own file", () => {
+  it("keep the CRDs and the policies in files of their own", () => {
     expect(kindsOf(crds)).toEqual(["CustomResourceDefinition"]);
     expect(kindsOf(policies)).toEqual([
       "ValidatingAdmissionPolicy",
