@@ -137,6 +137,10 @@ const ReplacementRefused: ReasonText = [
   "A member is due to be replaced, but that would be unsafe, the spec forbids it, or an earlier replacement has not helped.",
   "Do what the message says. [Replacing members](../operating/replacing-members.md#when-a-replacement-is-refused) lists the causes.",
 ];
+const MajorityInOneZone: ReasonText = [
+  "A change of the volumes keeps its extra member, because one zone would otherwise hold a majority of the voters.",
+  "[Move a member to another zone](../operating/production.md#zones), or accept the spread. The message has both commands.",
+];
 const StaleVolume: ReasonText = [
   "The pod of a new member has the volume of a member that was removed earlier.",
   "Delete the PersistentVolumeClaim that the message names, and then its pod if there is one. With `spec.storage.retentionPolicy.whenScaled: Delete`, scaling in leaves no such volumes.",
@@ -211,6 +215,11 @@ export const CLUSTER_CONDITIONS: {
         JoinTimeout,
         StaleVolume,
         ReplacementRefused,
+        MajorityInOneZone,
+        RestartWouldStrandPod: [
+          "A rolling update leaves a pod alone, because its successor could not be scheduled where its volume is.",
+          "Do what the message says. [Zones](../operating/production.md#zones) has the details.",
+        ],
       },
       False: {
         NotStalled: "nothing",
@@ -260,6 +269,7 @@ export const CLUSTER_CONDITIONS: {
         JoinTimeout,
         StaleVolume,
         ReplacementRefused,
+        MajorityInOneZone,
         PodStuckTerminating,
         MemberDiverged,
         MemberDamaged,
@@ -571,8 +581,8 @@ export const CLUSTER_CONDITIONS: {
       True: { ProtectionEnforced: ["The API server has refused the operator's test request."] },
       False: {
         ProtectionNotEnforced: [
-          "Kubernetes is older than 1.30, or the admission policy or its binding is missing. A new installation can also have this reason for about a minute.",
-          "On Kubernetes 1.30 or newer, apply `crds/raftclusters-policy.yaml`.",
+          "The admission policy or its binding is missing. A cluster can also have this reason for about a minute after the installation, or after a restart of kube-apiserver.",
+          "Apply `crds/raftclusters-policy.yaml`.",
         ],
       },
       Unknown: {

@@ -4,6 +4,8 @@ import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
 import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
 import { buildPodTemplate, DATA_PATH } from "../kubernetes-host/manifests/pod-template.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { quantityValue } from "../crd/schema.ts";
+import type { Resources } from "../raftctl-pods/pod-resources.ts";
 import { hashOf } from "../crd/template-hash.ts";
 import { JOB_RESOURCES, jobLabels, podMetadata } from "../raftctl-pods/raftctl-pod.ts";
 import { ATTEMPTS, buildDestinationPod, locationIn } from "./destination-pod.ts";
@@ -113,7 +115,11 @@ export function buildRestoreJob(
             ],
             encryption,
             resources: {
-              defaults: IS_STREAMED.test(path) ? [JOB_RESOURCES] : [JOB_RESOURCES, SPOOL_RESOURCES],
+              defaults: [
+                JOB_RESOURCES,
+                ...(IS_STREAMED.test(path) ? [] : [SPOOL_RESOURCES]),
+                ...(inPlace === undefined ? [] : [roomForMember(cluster)]),
+              ],
             },
             env: [
               { name: "TMPDIR", value: SPOOL_PATH },
@@ -142,12 +148,24 @@ export function buildRestoreJob(
 
 /**
  * A volume may be bound to the Kubernetes node or zone of the first pod that uses it. The Job must
- * therefore run where the new member may run beside the old ones.
+ * therefore run where the new member may run. Neither of them is spread against the old members,
+ * which are marked as uncounted until then.
  */
 function placementOfMembers(cluster: RaftCluster, image: string): Partial<PodSpec> {
   const { spec } = buildPodTemplate(cluster, image);
   const fields = ["affinity", "topologySpreadConstraints"];
   return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.includes(field)));
+}
+
+/** Returns the member's requests that exceed a Job's, so that the member fits where the Job ran. */
+function roomForMember({ spec }: RaftCluster): Resources {
+  // Kubernetes takes a limit for the request if none is given.
+  const asked = { ...spec.resources.limits, ...spec.resources.requests };
+  const larger = Object.entries(asked).filter(
+    ([name, quantity]) =>
+      (quantityValue(quantity) ?? 0) > (quantityValue(JOB_RESOURCES.requests?.[name]) ?? Infinity),
+  );
+  return { requests: Object.fromEntries(larger) };
 }
 
 /** Whether `spec.auxiliaryPods` has changed since this restore Job was created. */

@@ -34,6 +34,7 @@ export const LASTING_BLOCK_REASONS = [
   "StaleVolume",
   "MemberDamaged",
   "ReplacementRefused",
+  "MajorityInOneZone",
   "PodStuckTerminating",
 ] as const;
 export type LastingBlockReason = (typeof LASTING_BLOCK_REASONS)[number];
@@ -124,6 +125,7 @@ export interface ClusterReasons {
       | Exclude<DegradedReason, "AuthNotEnforced" | "MembersUnhealthy">
       | LastingBlockReason
       | "PodRefused"
+      | "RestartWouldStrandPod"
       | "VolumesNotGrowing";
     False: "NotStalled" | "Deleting" | "Suspended";
   };

@@ -115,6 +115,16 @@ export interface PodObservation {
    * volume. It is null if the host did not search for one.
    */
   readonly hasBetterMachine: boolean | null;
+  /**
+   * Whether the scheduler counts this pod when it spreads new ones over zones. It is absent in a
+   * local cluster, which has no scheduler.
+   */
+  readonly isCounted?: boolean;
+  /**
+   * Why this pod's successor could not be scheduled where its volume is, and what helps. It is only
+   * determined for a pod that a change of the spec has made outdated.
+   */
+  readonly whyStrandedByRestart?: string;
   /** The `host:port` at which the operator reaches the pod's admin port. */
   readonly adminAddress: string;
   /** The `host:port` at which the other members reach the pod's peer port. */
@@ -258,6 +268,17 @@ export interface Zones {
   readonly ofMachine: ReadonlyMap<string, string>;
   /** The zones that run a pod of the cluster, or have a Kubernetes node that would accept one. */
   readonly usable: ReadonlySet<string>;
+  /**
+   * The zones with a Kubernetes node that would accept a new pod. They are only determined while
+   * the members change, and if the operator could list all Kubernetes nodes.
+   */
+  readonly open?: ReadonlySet<string>;
+}
+
+/** Says whether the scheduler should count a pod when it spreads new ones. */
+export interface PodCounting {
+  readonly ordinal: number;
+  readonly isCounted: boolean;
 }
 
 export interface WorkloadRequest {
@@ -376,6 +397,11 @@ export interface Host {
    * @throws HostError EVICTION_REFUSED if the disruption budget allows no further eviction.
    */
   deletePod(cluster: RaftCluster, pod: PodRemoval, signal: AbortSignal): Promise<void>;
+  /**
+   * Changes a pod's `isCounted`, without restarting it. Only a host that reports that field has
+   * this method. If the change hits the pod's successor, the next round corrects that.
+   */
+  setCounted?(cluster: RaftCluster, pod: PodCounting, signal: AbortSignal): Promise<void>;
   /**
    * Replaces the status of exactly this version of the resource and returns the stored resource.
    * @throws HostError CONFLICT if the resource has changed since it was read. Nothing is written

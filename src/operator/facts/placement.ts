@@ -1,3 +1,5 @@
+import type { PodObservation } from "./host.ts";
+
 /**
  * Returns how many Kubernetes nodes may fail, in the worst case, without losing the quorum.
  * `machines` has the Kubernetes node of each healthy voter. Returns undefined if any of these is
@@ -31,6 +33,11 @@ export function countByMachine<T>(machines: readonly T[]): ReadonlyMap<T, number
   return counts;
 }
 
+/** Returns the zone that more than half of these voters are known to be in, or null. */
+export function zoneWithMajority(zones: readonly (string | undefined)[]): string | null {
+  return [...countByMachine(zones)].find(([, count]) => count > zones.length / 2)?.[0] ?? null;
+}
+
 /** Explains that a pod's Kubernetes node is not ready, or returns null if that is not known. */
 export function silentMachineSentence(
   { silentMachines }: { readonly silentMachines?: ReadonlySet<string> },
@@ -39,4 +46,16 @@ export function silentMachineSentence(
   return machine !== null && silentMachines?.has(machine) === true
     ? `its Kubernetes node ${machine} is not ready, and may be dead or cut off`
     : null;
+}
+
+/** Explains why a rolling update leaves a pod alone, or returns null if it has no such reason. */
+export function strandingSentence({
+  pods,
+}: {
+  readonly pods: readonly { readonly pod: PodObservation }[];
+}): string | null {
+  const pod = pods.findLast((one) => one.pod.whyStrandedByRestart !== undefined)?.pod;
+  return pod === undefined
+    ? null
+    : `${pod.name} is not restarted, because it could not be scheduled again: ${pod.whyStrandedByRestart}, or give the member a new volume with ${pod.rescue.replace}`;
 }

@@ -5,6 +5,8 @@ import type {
   CompleteBackup,
   Host,
   HostObservation,
+  PodCounting,
+  PodObservation,
   PodRemoval,
   SharedFiles,
   VolumeObservation,
@@ -23,6 +25,7 @@ import {
   podOrdinal,
   selectorText,
   statefulSetName,
+  UNCOUNTED_LABEL,
 } from "../crd/names.ts";
 import { auxiliaryPolicyName, networkPolicyName } from "./manifests/network-policy.ts";
 import type { PodDisruptionBudgetManifest } from "./manifests/pod-disruption-budget.ts";
@@ -194,6 +197,11 @@ export class KubernetesHost implements Host {
       nodeStates,
       mustRemount,
     };
+    const observed = pods.items
+      .flatMap((pod) => observePod({ ...facts, pod }))
+      .sort((left, right) => left.ordinal - right.ordinal);
+    const { operation, replacements } = cluster.status ?? {};
+    const isChanging = (operation ?? replacements?.volumeChange) !== undefined;
     return {
       cluster,
       orphaned: await this.#isOrphaned(cluster, signal),
@@ -204,7 +212,7 @@ export class KubernetesHost implements Host {
       ),
       isCurrent: better?.isCurrent ?? null,
       workload,
-      zones: await this.#kubernetesNodes.zonesOf(pods.items, signal),
+      zones: await this.#kubernetesNodes.zonesOf({ pods: pods.items, isChanging }, signal),
       silentMachines: new Set(
         [...nodeStates.keys()].filter((name) => nodeStates.get(name) === "silent"),
       ),
@@ -213,11 +221,33 @@ export class KubernetesHost implements Host {
       setsVolumesAside: false,
       scaleCommand: `kubectl scale raft ${key.name} --namespace ${key.namespace} --replicas=N`,
       authCommand: `kubectl patch raft ${key.name} --namespace ${key.namespace} --type=merge --patch '{"spec": {"auth": {"mode": "MODE"}}}'`,
-      pods: pods.items
-        .flatMap((pod) => observePod({ ...facts, pod }))
-        .sort((left, right) => left.ordinal - right.ordinal),
+      pods: await this.#withStranding(observed, { pods: pods.items, claims, statefulSet }, signal),
       volumes: await this.#volumesOf(key.name, claims, signal),
     };
+  }
+
+  /** Adds to each pod that is due to be restarted why its successor could not be scheduled. */
+  async #withStranding(
+    observed: readonly PodObservation[],
+    facts: {
+      readonly pods: readonly Pod[];
+      readonly claims: readonly Claim[];
+      readonly statefulSet: StatefulSet | null;
+    },
+    signal: AbortSignal,
+  ): Promise<readonly PodObservation[]> {
+    const { pods, claims, statefulSet } = facts;
+    const template = statefulSet?.spec?.template;
+    const result: PodObservation[] = [];
+    for (const one of observed) {
+      const pod = pods.find(({ metadata }) => metadata.uid === one.uid);
+      const why =
+        pod === undefined || template === undefined || one.outdatedBy !== "spec" || one.terminating
+          ? null
+          : await this.#kubernetesNodes.whyStranded({ pod, template, pods, claims }, signal);
+      result.push(why === null ? one : { ...one, whyStrandedByRestart: why });
+    }
+    return result;
   }
 
   async #volumesOf(
@@ -472,6 +502,22 @@ export class KubernetesHost implements Host {
       }
     }
     await this.#deleteExactly(ref, uid, signal);
+  }
+
+  async setCounted(
+    { metadata: { namespace, name } }: RaftCluster,
+    { ordinal, isCounted }: PodCounting,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const ref = { kind: PODS, namespace, name: podName(name, ordinal) };
+    const labels = { [UNCOUNTED_LABEL]: isCounted ? null : "true" };
+    try {
+      await this.#client.mergePatch(ref, { metadata: { labels } }, signal);
+    } catch (error) {
+      if (!(error instanceof HostError && error.code === "NOT_FOUND")) {
+        throw error;
+      }
+    }
   }
 
   async writeStatus(

@@ -12,14 +12,8 @@ import {
 import { matchesTerms } from "../kube-runtime/selectors.ts";
 import { isReady, isRunning } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";
-import type {
-  Claim,
-  KubeNode,
-  NodeSelector,
-  Pod,
-  Taint,
-  Toleration,
-} from "../kube-runtime/kube-types.ts";
+import { accepts, isUsable, type PodPlacement, whyStranded } from "./scheduling.ts";
+import type { Claim, KubeNode, NodeSelector, Pod } from "../kube-runtime/kube-types.ts";
 
 /** How long the list of Kubernetes nodes is cached. All clusters share the cache. */
 const NODES_MS = 60_000;
@@ -29,6 +23,8 @@ const NODES_MS = 60_000;
  * uncordoned a moment ago, and the cluster must not be reported as Ready just before such a move.
  */
 const NODES_OF_MOVE_MS = 1000;
+/** How long the list is cached during a rolling update, which a new cordon should hold up soon. */
+const NODES_OF_ROLL_MS = 10_000;
 /**
  * For this long after a member's pod was scheduled, it counts as just placed. During that time the
  * operator refreshes its list of Kubernetes nodes more often, and does not wait for a pod that it
@@ -36,18 +32,21 @@ const NODES_OF_MOVE_MS = 1000;
  */
 const JUST_PLACED_MS = 60_000;
 /**
- * When the operator looks for a Kubernetes node to move a member's pod to, it lists only this many
- * nodes (one page). If the pod fits on none of them, it stays where it is.
+ * The operator lists only this many Kubernetes nodes (one page). A pod that fits on none of them is
+ * not moved, and nothing is refused because of a list that may be incomplete.
  */
 const NODES_MAX = 500;
 const VOLUMES_MAX = 10_000;
 const ZONE_LABEL = "topology.kubernetes.io/zone";
-/** How long zones are cached. They rarely change, and only a warning depends on them. */
+/** How long zones are cached. They rarely change. */
 const ZONES_MS = 600_000;
 
 interface KubernetesNodeList {
   readonly readMs: number;
+  /** The Kubernetes nodes that take new pods. */
   readonly items: readonly KubeNode[];
+  /** Every Kubernetes node, or null if there are too many or they cannot be read. */
+  readonly all: readonly KubeNode[] | null;
   /**
    * The names, labels and taints of the Kubernetes nodes, which decide where a pod may run, as a
    * string for comparison.
@@ -70,8 +69,8 @@ export interface BetterNodes {
 }
 
 /**
- * Finds out whether a member's pod could run on another Kubernetes node or in another zone. It only
- * lists all Kubernetes nodes if a Raft cluster has several pods on one of them, or in one zone.
+ * Finds out where a member's pod could run. It only lists all Kubernetes nodes if a Raft cluster
+ * has several pods on one of them or in one zone, and while its members change or restart.
  */
 export class KubernetesNodes {
   readonly #client: KubeClient;
@@ -135,7 +134,7 @@ export class KubernetesNodes {
     const found = new Set<string>();
     const isSteady = move === undefined && !pods.some((pod) => this.#isJustPlaced(pod));
     const ageMsMax = isSteady ? NODES_MS : NODES_OF_MOVE_MS;
-    const { items, text } = await this.#list(ageMsMax, signal);
+    const { items, all, text } = await this.#list(ageMsMax, signal);
     for (const pod of pods) {
       const here = counts.get(pod.spec?.nodeName) ?? 0;
       const nodes = items.filter(
@@ -143,7 +142,9 @@ export class KubernetesNodes {
       );
       if (nodes.length > 0) {
         const terms = await this.#termsOfVolumes(pod, claims, signal);
-        if (nodes.some((node) => terms.every((one) => matchesTerms(node, one)))) {
+        const restart = { pod, template: pod, pods: facts.pods, terms, nodes: all ?? [] };
+        const canFollow = nodes.some((node) => terms.every((one) => matchesTerms(node, one)));
+        if (canFollow && whyStranded(restart) === null) {
           found.add(pod.metadata.name);
         }
       }
@@ -177,8 +178,29 @@ export class KubernetesNodes {
     return states;
   }
 
+  /** Explains why the pod's successor could not be scheduled. Returns null if nothing says so. */
+  async whyStranded(
+    facts: {
+      readonly pod: Pod;
+      readonly template: PodPlacement;
+      readonly pods: readonly Pod[];
+      readonly claims: readonly Claim[];
+    },
+    signal: AbortSignal,
+  ): Promise<string | null> {
+    const terms = await this.#termsOfVolumes(facts.pod, facts.claims, signal);
+    if (terms.every((one) => one === undefined) || terms.includes(NOWHERE)) {
+      return null;
+    }
+    const { all } = await this.#list(NODES_OF_ROLL_MS, signal);
+    return whyStranded({ ...facts, terms, nodes: all ?? [] });
+  }
+
   /** Returns undefined for fewer than three scheduled pods, or if the zone of one is unknown. */
-  async zonesOf(pods: readonly Pod[], signal: AbortSignal): Promise<Zones | undefined> {
+  async zonesOf(
+    { pods, isChanging }: { readonly pods: readonly Pod[]; readonly isChanging: boolean },
+    signal: AbortSignal,
+  ): Promise<Zones | undefined> {
     const machines = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
     if (machines.length < 3) {
       return undefined;
@@ -191,14 +213,18 @@ export class KubernetesNodes {
       }
       ofMachine.set(machine, zone);
     }
-    const usable = new Set(ofMachine.values());
-    for (const node of usable.size < 3 ? (await this.#list(ZONES_MS, signal)).items : []) {
-      const zone = node.metadata.labels?.[ZONE_LABEL];
-      if (zone !== undefined && pods.some((pod) => accepts(node, pod))) {
-        usable.add(zone);
-      }
+    const used = new Set(ofMachine.values());
+    if (used.size >= 3 && !isChanging) {
+      return { ofMachine, usable: used };
     }
-    return { ofMachine, usable };
+    const { items, all } = await this.#list(isChanging ? NODES_MS : ZONES_MS, signal);
+    const open = new Set(
+      items
+        .filter((node) => pods.some((pod) => accepts(node, pod)))
+        .flatMap(({ metadata }) => metadata.labels?.[ZONE_LABEL] ?? []),
+    );
+    const usable = new Set([...used, ...open]);
+    return isChanging && all !== null ? { ofMachine, usable, open } : { ofMachine, usable };
   }
 
   async #zoneOf(name: string, signal: AbortSignal): Promise<string | null> {
@@ -224,12 +250,13 @@ export class KubernetesNodes {
       this.#kubernetesNodes === null ||
       this.#nowMs() - this.#kubernetesNodes.readMs >= ageMsMax
     ) {
-      const all = (await this.#read(NODES, { itemsMax: NODES_MAX }, signal)) ?? [];
-      const items = all.filter(isUsable);
+      const found = await this.#read(NODES, { itemsMax: NODES_MAX }, signal);
+      const items = found?.filter(isUsable) ?? [];
+      const all = found !== null && found.length < NODES_MAX ? found : null;
       const text = JSON.stringify(
         items.map((node) => [node.metadata.name, node.metadata.labels, node.spec?.taints ?? []]),
       );
-      this.#kubernetesNodes = { readMs: this.#nowMs(), items, text };
+      this.#kubernetesNodes = { readMs: this.#nowMs(), items, all, text };
     }
     return this.#kubernetesNodes;
   }
@@ -292,8 +319,7 @@ export class KubernetesNodes {
       return (await this.#client.list(kind, { namespace: null, ...scope }, signal)).items;
     } catch (error) {
       // Kubernetes nodes and PersistentVolumes are only read to improve the placement of pods and
-      // to explain stuck pods. If listing them fails, no member is moved to another Kubernetes
-      // node, and the rest of the reconcile continues.
+      // to explain stuck pods. If listing them fails, the reconcile continues without that.
       if (error instanceof HostError) {
         return null;
       }
@@ -307,44 +333,4 @@ const NOWHERE = { nodeSelectorTerms: [] };
 
 function stateOf(node: KubeNode | undefined): KubernetesNodeState {
   return node === undefined ? "gone" : isReady(node) ? "working" : "silent";
-}
-
-function isUsable(node: KubeNode): boolean {
-  return (
-    node.metadata.deletionTimestamp === undefined &&
-    node.spec?.unschedulable !== true &&
-    isReady(node)
-  );
-}
-
-/**
- * Whether the pod's node selector, node affinity and tolerations allow it to be scheduled on this
- * Kubernetes node.
- */
-function accepts(node: KubeNode, pod: Pod): boolean {
-  const { labels = {} } = node.metadata;
-  const selector = pod.spec?.nodeSelector ?? {};
-  const required = pod.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  const tolerations = pod.spec?.tolerations ?? [];
-  return (
-    Object.entries(selector).every(([label, value]) => labels[label] === value) &&
-    matchesTerms(node, required) &&
-    (node.spec?.taints ?? []).every(
-      (taint) =>
-        taint.effect === "PreferNoSchedule" ||
-        tolerations.some((toleration) => tolerates(toleration, taint)),
-    )
-  );
-}
-
-function tolerates(
-  { key = "", effect = "", operator, value = "" }: Toleration,
-  taint: Taint,
-): boolean {
-  const isAnyValue = operator === "Exists";
-  return (
-    (effect === "" || effect === taint.effect) &&
-    (key === "" ? isAnyValue : key === taint.key) &&
-    (isAnyValue || value === (taint.value ?? ""))
-  );
 }

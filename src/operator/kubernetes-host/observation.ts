@@ -15,6 +15,7 @@ import {
   TOKEN_KEY,
   TOKEN_PATH,
   tlsSecretName,
+  UNCOUNTED_LABEL,
 } from "../crd/names.ts";
 import { formatHostPort } from "../../utils/host-port.ts";
 import { readImageRecord } from "../crd/node-images.ts";
@@ -146,6 +147,7 @@ export function observePod(facts: {
       runsSince: runsSince(pod),
       machine,
       hasBetterMachine: facts.withBetterNode?.has(name) ?? null,
+      isCounted: pod.metadata.labels?.[UNCOUNTED_LABEL] === undefined,
       problem: podProblem(pod),
       adminAddress: adminAddressOf(facts, ordinal),
       peerAddress: peerAddress(cluster.metadata, ordinal),

@@ -11,7 +11,7 @@ import { MEMBERS_MAX } from "../crd/api-types.ts";
 import type { AssignedNodeStatus, NodeMember, NodeStatus } from "../facts/admin-client.ts";
 import { assess, isHealthy, isSelf } from "./assess.ts";
 import type { Assessment } from "./assess.ts";
-import type { PodObservation, VolumeObservation } from "../facts/host.ts";
+import type { PodObservation, VolumeObservation, Zones } from "../facts/host.ts";
 import { assignedPods } from "./identity.ts";
 import type { AssignedPod } from "./identity.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
@@ -92,6 +92,7 @@ export class MembershipView {
   readonly voters: readonly ViewMember[];
   readonly learners: readonly ViewMember[];
   readonly volumes: readonly VolumeObservation[];
+  readonly zones: Zones | undefined;
   /** The ordinals that the members should have, in ascending order. */
   readonly wantedOrdinals: readonly number[];
   readonly #lowestNeededOrdinal: number;
@@ -131,6 +132,7 @@ export class MembershipView {
     this.leader = leader.node;
     this.leaderTarget = { podName: leader.pod.name, adminAddress: leader.pod.adminAddress };
     this.volumes = volumes;
+    this.zones = facts.observation.zones;
     const extra = this.volumeChange?.needsExtraMember === true ? [extraOrdinal(facts)] : [];
     this.wantedOrdinals = [...wantedOrdinals(facts), ...extra];
     this.#lowestNeededOrdinal = lowestNeededOrdinal(facts);

@@ -12,6 +12,7 @@ import {
 } from "./replace.ts";
 import { continueRemoval, startRemoval, victimOf } from "./scale-in.ts";
 import { continueAddition, resumeAddition, startAddition } from "./scale-out.ts";
+import { whyExtraMemberStays } from "./spread.ts";
 
 /**
  * Decides the next step of changing the members. Only one membership change runs at a time: the
@@ -96,7 +97,10 @@ function startNextChange(view: MembershipView): MembershipDecision {
     return replacement;
   }
   // A replacement that is blocked does not hold up scaling, which may be what it is waiting for.
-  const scaling = victim === null ? startGrowth(view) : startRemoval(view, victim);
+  const scaling =
+    victim === null
+      ? startGrowth(view)
+      : (whyExtraMemberStays(view, victim) ?? startRemoval(view, victim));
   return scaling.kind === "act" ? scaling : (replacement ?? scaling);
 }
 

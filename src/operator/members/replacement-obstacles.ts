@@ -1,6 +1,7 @@
 import { type Blocked, blockedBy } from "./decision.ts";
 import { majorityOf, type MembershipView, namesOf, type ViewMember } from "./membership-view.ts";
 import { becauseOf, isSurplus, type Replacement } from "./replacement-cause.ts";
+import { closedZoneOf } from "./spread.ts";
 import { isNewerThan } from "./volume-change.ts";
 
 interface Obstacle {
@@ -25,7 +26,8 @@ export function obstacleToReplacing(
     whyNotBySpec(view, replacement) ??
     whyNotHealthy(view, replacement) ??
     (acceptsDataLoss ? null : whyNotProven(view, member)) ??
-    whyNotAgain(view, replacement);
+    whyNotAgain(view, replacement) ??
+    whyNotInItsZone(view, replacement);
   if (obstacle === null) {
     return null;
   }
@@ -152,6 +154,16 @@ function whyNotAgain(view: MembershipView, { member, cause }: Replacement): Obst
         `it took the place of a member with a failing disk, and its own disk fails too: repair the storage, and then run ${commandFor(view, member)}`,
       )
     : null;
+}
+
+/** A planned change of volumes can wait, instead of moving a member out of its zone for good. */
+function whyNotInItsZone(view: MembershipView, { member, cause }: Replacement): Obstacle | null {
+  const zone = cause === "VolumeChange" ? closedZoneOf(view, member) : null;
+  return zone === null
+    ? null
+    : refusal(
+        `no Kubernetes node in its zone ${zone} accepts a new pod: add or uncordon one, or let the member leave that zone with ${commandFor(view, member)}`,
+      );
 }
 
 /**

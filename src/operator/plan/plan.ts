@@ -28,6 +28,7 @@ import { activeRestore } from "../crd/restore.ts";
 import { decideRestore } from "./restore.ts";
 import { planRoll } from "./roll.ts";
 import { transferFrom } from "../members/scale-in.ts";
+import { miscountedPods } from "../members/spread.ts";
 import { volumeChangeOf } from "../members/volume-change.ts";
 import type { MembershipIntent } from "../members/intent.ts";
 import type { Step, StepKind, WaitReason, WorkloadTarget } from "./step.ts";
@@ -221,6 +222,11 @@ function decide(facts: Facts): Step {
     return suspensionStep(facts);
   }
   const roll = (): Step | null => (isSkipped("deletePod") ? null : planRoll(facts));
+  // The marks come before every step that makes the scheduler place a new volume.
+  const miscounted = isSkipped("setCounted") ? [] : miscountedPods(facts);
+  if (miscounted.length > 0) {
+    return { kind: "setCounted", pods: miscounted };
+  }
   return (
     ensureStep(facts) ??
     restoreStep(facts) ??

@@ -111,6 +111,7 @@ function reserve(
 }
 
 const FILLING = "writing the backup to a new volume";
+const NO_PLACE = "the new member cannot be placed on any Kubernetes node";
 
 function whyNotRestorable({ observation, assessment: { identity } }: PlanFacts): string | null {
   const closed = closedNow(observation);
@@ -147,9 +148,17 @@ function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | n
     }
     case "running": {
       const problem = filling.problem === null ? "" : `: ${filling.problem}`;
-      return !filling.hasStarted && isLate(facts)
-        ? fail(facts, `the pod that reads the backup did not start${problem}`)
-        : waitWith(facts, `${FILLING}${problem}`);
+      // The pod that reads the backup needs what the new member needs, so it finds a place only if
+      // the member would.
+      const hasNoPlace = filling.problem?.startsWith("Unschedulable") === true;
+      if (!filling.hasStarted && isLate(facts)) {
+        const what = hasNoPlace ? NO_PLACE : "the pod that reads the backup did not start";
+        return fail(facts, `${what}${problem}`);
+      }
+      const what = hasNoPlace
+        ? `waiting before anything is restored, because ${NO_PLACE}`
+        : FILLING;
+      return waitWith(facts, `${what}${problem}`);
     }
     case "failed":
       return fail(facts, `the backup cannot be restored: ${filling.message}`);

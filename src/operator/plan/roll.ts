@@ -44,6 +44,7 @@ interface Voters {
  * - A ready voter is restarted only while every other member is ready and no membership change is
  *   in progress. The leader is last, after it has handed leadership over.
  * - A single voter is restarted too: whoever changes the spec accepts the short outage.
+ * - A pod that can vote is left alone if its successor could not be scheduled.
  *
  * Only a ready voter is evicted instead of deleted, and only where the quorum can spare one.
  * Disruption budgets refuse the eviction of unready pods while others are unready too, and the new
@@ -79,6 +80,7 @@ export function planRoll(facts: PlanFacts): Step | null {
     .map(({ pod, report }) => ({ pod, ownReason: restartReasonOf(report) }))
     .filter(({ pod, ownReason }) => !pod.terminating && (isOutdated(pod) || ownReason !== ""))
     .map((due) => ({ ...due, standing: standingOf(due.pod) }))
+    .filter(({ pod, standing }) => standing === "idle" || pod.whyStrandedByRestart === undefined)
     .sort((left, right) => STANDINGS.indexOf(left.standing) - STANDINGS.indexOf(right.standing));
   if (next === undefined || !mayGo(next, voters, facts)) {
     return null;

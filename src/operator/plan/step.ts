@@ -1,6 +1,6 @@
 import type { RaftClusterStatus, ClusterEvent, RestoreStatus } from "../crd/api-types.ts";
 import type { BootstrapCall, RecoverCall } from "../facts/admin-client.ts";
-import type { PodRemoval } from "../facts/host.ts";
+import type { PodCounting, PodRemoval } from "../facts/host.ts";
 import type { AccessChoices } from "../facts/node-access.ts";
 import type { FillOrder } from "../facts/restore-host.ts";
 import type {
@@ -168,6 +168,8 @@ export type Step =
       /** Why the node is restarted. The text appears in the Kubernetes event. */
       readonly because: string;
     }
+  /** Changes which pods the scheduler counts when it spreads new ones over zones. */
+  | { readonly kind: "setCounted"; readonly pods: readonly PodCounting[] }
   | { readonly kind: "deleteWorkload" }
   | {
       readonly kind: "resizeVolume";

@@ -174,6 +174,11 @@ async function execute(
           message: `restarting ${step.node.podName} in its container: ${step.because}`,
         },
       ]);
+    case "setCounted":
+      for (const pod of step.pods) {
+        await host.setCounted?.(cluster, pod, signal);
+      }
+      return;
     case "deleteWorkload":
       return host.deleteWorkload(cluster, signal);
     case "startScrub":

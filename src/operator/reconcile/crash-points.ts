@@ -34,6 +34,7 @@ const ACTING_KINDS = [
   "moveRestoredVolume",
   "deletePod",
   "restartNode",
+  "setCounted",
   "resizeVolume",
   "deleteWorkload",
   "startScrub",

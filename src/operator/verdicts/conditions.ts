@@ -1,4 +1,5 @@
 import { type Condition, type ConditionType, isSuspended } from "../crd/api-types.ts";
+import { strandingSentence } from "../facts/placement.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { copied } from "../crd/reasons.ts";
 import { closedVerdict } from "./closed.ts";
@@ -171,7 +172,9 @@ function upToDateVerdict(facts: ConditionFacts): VerdictOf<"UpToDate"> {
       .join(", ");
   const bySpec = behind("spec");
   if (bySpec !== "") {
-    return no("RollingUpdate", `still on an older spec: ${bySpec}`);
+    const stranding = strandingSentence(observation);
+    const held = stranding === null ? "" : `; ${stranding}`;
+    return no("RollingUpdate", `still on an older spec: ${bySpec}${held}`);
   }
   const volumeChange = volumeChangeVerdict(facts);
   if (volumeChange !== null) {

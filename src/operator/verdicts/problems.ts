@@ -1,3 +1,4 @@
+import { strandingSentence } from "../facts/placement.ts";
 import { findProblems } from "./degraded.ts";
 import { hadDiverged } from "../crd/retention.ts";
 import { LASTING_BLOCK_REASONS } from "../crd/reasons.ts";
@@ -93,6 +94,10 @@ export function stalledVerdict({
   const growth = volumeGrowth(facts.observation);
   if (growth?.needsPerson === true) {
     return yes("VolumesNotGrowing", growth.message);
+  }
+  const stranding = strandingSentence(facts.observation);
+  if (stranding !== null) {
+    return yes("RestartWouldStrandPod", stranding);
   }
   const lasting = LASTING_BLOCK_REASONS.find((reason) => reason === scaleBlocked.reason);
   return scaleBlocked.status === "True" && lasting !== undefined

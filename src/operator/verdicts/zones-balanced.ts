@@ -1,4 +1,4 @@
-import { countByMachine } from "../facts/placement.ts";
+import { zoneWithMajority } from "../facts/placement.ts";
 import { type ConditionFacts, conditionOf, kept, no, type VerdictOf, yes } from "./verdict.ts";
 
 /**
@@ -7,7 +7,7 @@ import { type ConditionFacts, conditionOf, kept, no, type VerdictOf, yes } from 
  */
 export function zonesBalancedVerdict({
   observation: { cluster, zones },
-  assessment: { members, quorum },
+  assessment: { members },
 }: ConditionFacts): VerdictOf<"ZonesBalanced"> | null {
   const voters = members.filter(({ role }) => role === "Voter");
   if (voters.length < 3 || (zones !== undefined && zones.usable.size < 3)) {
@@ -23,8 +23,8 @@ export function zonesBalancedVerdict({
     const before = conditionOf(cluster, "ZonesBalanced");
     return before === undefined ? null : kept(before);
   }
-  const [zone] = [...countByMachine(places)].find(([, count]) => count >= quorum.required) ?? [];
-  if (zone === undefined) {
+  const zone = zoneWithMajority(places);
+  if (zone === null) {
     return yes("NoZoneHasMajority", "no zone holds a majority of the voters");
   }
   const crowded = voters.filter((_, at) => places[at] === zone).map(({ podName }) => podName);

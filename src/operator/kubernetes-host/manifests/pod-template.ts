@@ -18,6 +18,7 @@ import {
   TOKEN_KEY,
   TOKEN_PATH,
   tokenSecretName,
+  UNCOUNTED_LABEL,
 } from "../../crd/names.ts";
 import { nodeArguments, specArguments, STOP_DELAY_SECONDS } from "../../crd/node-arguments.ts";
 import { hashOf } from "../../crd/template-hash.ts";
@@ -115,7 +116,9 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
       priorityClassName: scheduling?.priorityClassName,
     }),
     ...(nodes.affinity && { affinity: nodes.affinity }),
-    topologySpreadConstraints: scheduling?.topologySpreadConstraints ?? [spreadOverZones(name)],
+    topologySpreadConstraints: (
+      scheduling?.topologySpreadConstraints ?? [spreadOverZones(name)]
+    ).map(withoutUncountedPods),
     containers: [nodeContainer(cluster, image)],
     volumes: [
       {
@@ -274,4 +277,17 @@ function spreadOverZones(clusterName: string): TopologySpreadConstraint {
     whenUnsatisfiable: "ScheduleAnyway",
     labelSelector: { matchLabels: selectorLabels(clusterName) },
   };
+}
+
+/** Makes a constraint ignore the pods that the operator has marked because they will not stay. */
+function withoutUncountedPods(constraint: TopologySpreadConstraint): TopologySpreadConstraint {
+  const { labelSelector } = constraint;
+  const matchExpressions = [
+    ...(labelSelector?.matchExpressions ?? []),
+    { key: UNCOUNTED_LABEL, operator: "DoesNotExist" },
+  ];
+  // A constraint without a selector counts no pod at all.
+  return labelSelector === undefined
+    ? constraint
+    : { ...constraint, labelSelector: { ...labelSelector, matchExpressions } };
 }

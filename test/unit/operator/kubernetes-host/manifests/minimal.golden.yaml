@@ -153,7 +153,7 @@ spec:
         app.kubernetes.io/managed-by: raft-operator
         raft.crabmq.io/cluster: demo
       annotations:
-        raft.crabmq.io/template-hash: 7d01e99569ae8371
+        raft.crabmq.io/template-hash: 907c7aebeae32b48
         raft.crabmq.io/template-input-hash: b511436ba9a3d7da
     spec:
       serviceAccountName: demo-node
@@ -187,6 +187,9 @@ spec:
           labelSelector:
             matchLabels:
               raft.crabmq.io/cluster: demo
+            matchExpressions:
+              - key: raft.crabmq.io/uncounted
+                operator: DoesNotExist
       containers:
         - name: node
           image: localhost/raftcluster:1

@@ -1,0 +1,135 @@
+/** The parts of the scheduler's rules that the operator needs to foresee where a pod can run. */
+import type {
+  KubeNode,
+  NodeSelector,
+  Pod,
+  Taint,
+  Toleration,
+  TopologySpreadConstraint,
+} from "../kube-runtime/kube-types.ts";
+import { matchesLabels, matchesTerms } from "../kube-runtime/selectors.ts";
+import { isReady } from "./pod-problem.ts";
+
+/** What a pod or its template says about where the pod may run. */
+export interface PodPlacement {
+  readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
+  readonly spec?: Pod["spec"];
+}
+
+export interface Restart {
+  readonly pod: Pod;
+  /** What the pod's successor is created from. */
+  readonly template: PodPlacement;
+  /** All pods of the Raft cluster. */
+  readonly pods: readonly Pod[];
+  /** The node affinity of each of the pod's volumes. */
+  readonly terms: readonly (NodeSelector | undefined)[];
+  /** All Kubernetes nodes, including those that take no pods now. */
+  readonly nodes: readonly KubeNode[];
+}
+
+/**
+ * Explains why a pod's successor could not be scheduled where its volumes are, or returns null.
+ *
+ * It only reports obstacles that follow from the place of the volumes. A selector or a request for
+ * memory that no Kubernetes node meets is not one, because an autoscaler may add such a node as
+ * soon as a pod waits for it.
+ */
+export function whyStranded(restart: Restart): string | null {
+  const { pod, template, terms, nodes } = restart;
+  const reachable = nodes.filter((node) => terms.every((one) => matchesTerms(node, one)));
+  if (!reachable.some(({ metadata }) => metadata.name === pod.spec?.nodeName)) {
+    // The pod has no place yet, or its volumes are not known.
+    return null;
+  }
+  if (!reachable.some(isUsable)) {
+    return "all Kubernetes nodes that can use its volume are cordoned or not ready; make one of them available";
+  }
+  for (const constraint of template.spec?.topologySpreadConstraints ?? []) {
+    const { topologyKey: key, whenUnsatisfiable, maxSkew } = constraint;
+    const [domain, ...others] = new Set(reachable.map(({ metadata }) => metadata.labels?.[key]));
+    const isTied = domain !== undefined && others.length === 0;
+    if (isTied && whenUnsatisfiable === "DoNotSchedule") {
+      const skew = skewIn(domain, constraint, restart);
+      if (skew > maxSkew) {
+        return `its volume ties it to ${key}=${domain}, where it would cause a skew of ${skew}, and the topology spread constraint allows ${maxSkew}; relax the constraint`;
+      }
+    }
+  }
+  return null;
+}
+
+/** Returns by how many pods a domain would exceed the emptiest one, with the successor in it. */
+function skewIn(
+  domain: string,
+  constraint: TopologySpreadConstraint,
+  { pod, template, pods, nodes }: Restart,
+): number {
+  const { topologyKey, labelSelector, minDomains = 1, matchLabelKeys = [] } = constraint;
+  // With matchLabelKeys, the count depends on labels that only the successor itself will have.
+  if (labelSelector === undefined || matchLabelKeys.length > 0) {
+    return 0;
+  }
+  const isSelected = ({ metadata }: PodPlacement): boolean =>
+    matchesLabels(metadata?.labels ?? {}, labelSelector);
+  const counted = pods.filter(
+    (one) => one !== pod && one.metadata.deletionTimestamp === undefined && isSelected(one),
+  );
+  const counts = new Map<string, number>();
+  for (const node of nodes) {
+    const value = node.metadata.labels?.[topologyKey];
+    const isEligible =
+      (constraint.nodeAffinityPolicy === "Ignore" || isSelectedBy(template, node)) &&
+      (constraint.nodeTaintsPolicy !== "Honor" || isToleratedBy(template, node));
+    if (value !== undefined && isEligible) {
+      const here = counted.filter(({ spec }) => spec?.nodeName === node.metadata.name);
+      counts.set(value, (counts.get(value) ?? 0) + here.length);
+    }
+  }
+  const least = counts.size < minDomains ? 0 : Math.min(...counts.values());
+  return (counts.get(domain) ?? 0) + Number(isSelected(template)) - least;
+}
+
+export function isUsable(node: KubeNode): boolean {
+  return (
+    node.metadata.deletionTimestamp === undefined &&
+    node.spec?.unschedulable !== true &&
+    isReady(node)
+  );
+}
+
+/**
+ * Whether the pod's node selector, node affinity and tolerations allow it to be scheduled on this
+ * Kubernetes node.
+ */
+export function accepts(node: KubeNode, pod: PodPlacement): boolean {
+  return isSelectedBy(pod, node) && isToleratedBy(pod, node);
+}
+
+function isSelectedBy({ spec }: PodPlacement, node: KubeNode): boolean {
+  const required = spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  return (
+    matchesLabels(node.metadata.labels ?? {}, { matchLabels: spec?.nodeSelector ?? {} }) &&
+    matchesTerms(node, required)
+  );
+}
+
+function isToleratedBy({ spec }: PodPlacement, node: KubeNode): boolean {
+  return (node.spec?.taints ?? []).every(
+    (taint) =>
+      taint.effect === "PreferNoSchedule" ||
+      (spec?.tolerations ?? []).some((toleration) => tolerates(toleration, taint)),
+  );
+}
+
+function tolerates(
+  { key = "", effect = "", operator, value = "" }: Toleration,
+  taint: Taint,
+): boolean {
+  const isAnyValue = operator === "Exists";
+  return (
+    (effect === "" || effect === taint.effect) &&
+    (key === "" ? isAnyValue : key === taint.key) &&
+    (isAnyValue || value === (taint.value ?? ""))
+  );
+}
