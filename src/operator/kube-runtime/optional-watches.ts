@@ -38,7 +38,12 @@ export function watchByLabel(kind: ResourceKind, label: string): WatchedKind {
   });
 }
 
-/** A `versionOf` that ignores the status, for resources whose status only the operator writes. */
+/**
+ * A `versionOf` that ignores the status, for resources whose status only the operator writes. It
+ * includes the annotations of our API group, because they hold requests such as that for a restore.
+ */
 export function versionWithoutStatus({ metadata }: KubeObject): string {
-  return JSON.stringify([metadata.generation, metadata.deletionTimestamp, metadata.finalizers]);
+  const { generation, deletionTimestamp, finalizers, annotations = {} } = metadata;
+  const ours = Object.entries(annotations).filter(([key]) => key.startsWith("raft.crabmq.io/"));
+  return JSON.stringify([generation, deletionTimestamp, finalizers, ours]);
 }

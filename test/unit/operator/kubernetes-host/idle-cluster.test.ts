@@ -106,6 +106,21 @@ it("reads the owner's TLS Secret every minute, although no watch reports its cha
   expect(requests.filter((request) => request.endsWith("/secrets/cas"))).toHaveLength(5);
 });
 
+it("notices a request in an annotation at once", async () => {
+  await using world = await startWorld();
+  using _controllers = new FakeStatefulSets({ server: world.server });
+  const idle = await startIdle(world);
+
+  const annotations = { "raft.crabmq.io/recover-from": "demo-0/store" };
+  world.server.change("raftclusters", KEY.name, { metadata: { annotations } });
+  await idle.run(1);
+
+  // The cluster has a leader, so the operator refuses the recovery and removes the request.
+  expect(world.server.get("raftclusters", KEY.name)?.metadata.annotations).not.toMatchObject(
+    annotations,
+  );
+});
+
 it("is looked at closely as soon as something changes, or while nobody would tell", async () => {
   await using world = await startWorld();
   using _controllers = new FakeStatefulSets({ server: world.server });
