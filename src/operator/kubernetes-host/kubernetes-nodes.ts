@@ -40,6 +40,11 @@ const VOLUMES_MAX = 10_000;
 const ZONE_LABEL = "topology.kubernetes.io/zone";
 /** How long zones are cached. They rarely change. */
 const ZONES_MS = 600_000;
+/**
+ * For this long, a failed read fails the reconcile, so that one lost request cannot switch off the
+ * care for zones. Afterwards the reconcile goes on, because it may have to repair the cluster.
+ */
+const RETRY_MS = 30_000;
 
 interface KubernetesNodeList {
   readonly readMs: number;
@@ -84,6 +89,8 @@ export class KubernetesNodes {
   readonly #volumeTerms = new Map<string, NodeSelector | undefined>();
   /** The zone of each Kubernetes node that was read since `sinceMs`, or null if it is unknown. */
   #zones = { sinceMs: -Infinity, byName: new Map<string, string | null>() };
+  /** Since when all reads have failed, or null if the last one has succeeded. */
+  #failingSinceMs: number | null = null;
 
   constructor(dependencies: {
     readonly client: KubeClient;
@@ -307,8 +314,8 @@ export class KubernetesNodes {
   }
 
   /**
-   * Lists cluster-scoped objects. Returns null if that fails, for example because the operator only
-   * has roles in some namespaces.
+   * Lists cluster-scoped objects. Returns null if that keeps failing, or if the operator only has
+   * roles in some namespaces.
    */
   async #read<Stored extends KubeObject>(
     kind: ResourceKind<Stored>,
@@ -316,14 +323,20 @@ export class KubernetesNodes {
     signal: AbortSignal,
   ): Promise<readonly Stored[] | null> {
     try {
-      return (await this.#client.list(kind, { namespace: null, ...scope }, signal)).items;
+      const { items } = await this.#client.list(kind, { namespace: null, ...scope }, signal);
+      this.#failingSinceMs = null;
+      return items;
     } catch (error) {
-      // Kubernetes nodes and PersistentVolumes are only read to improve the placement of pods and
-      // to explain stuck pods. If listing them fails, the reconcile continues without that.
-      if (error instanceof HostError) {
-        return null;
+      if (!(error instanceof HostError)) {
+        throw error;
       }
-      throw error;
+      if (error.code === "UNAVAILABLE") {
+        this.#failingSinceMs ??= this.#nowMs();
+        if (this.#nowMs() - this.#failingSinceMs < RETRY_MS) {
+          throw error;
+        }
+      }
+      return null;
     }
   }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { PODS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
 import { KubernetesNodes } from "../../../../src/operator/kubernetes-host/kubernetes-nodes.ts";
 import { eventually } from "../../../support/eventually.ts";
 import type { FakeInput } from "../../../support/fake-api-server.ts";
@@ -101,6 +102,20 @@ describe("whether a pod could run on another machine", () => {
     makeMachine(world, "c1");
 
     expect(await withRoom(world)).toEqual([]);
+  });
+
+  it("is asked again after a failed read, but does not hold up the cluster for long", async () => {
+    await using world = await startCrowded();
+    let nowMs = 0;
+    const clocks = { nowMs: () => nowMs, unixMs: () => nowMs };
+    const nodes = new KubernetesNodes({ client: world.api.client, ...clocks });
+    const { items: pods } = await world.api.client.list(PODS, { namespace: "default" }, SIGNAL);
+    world.server.fail(({ path }) => path.endsWith("/nodes"), { kind: "status", status: 500 });
+    const read = () => nodes.zonesOf({ pods, isChanging: true }, SIGNAL);
+
+    await expect(read()).rejects.toMatchObject({ code: "UNAVAILABLE" });
+    nowMs += 30_000;
+    expect(await read()).toBeUndefined();
   });
 
   it("is so where volume and pod allow the machine", async () => {
