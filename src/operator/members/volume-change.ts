@@ -44,9 +44,11 @@ export function volumeChangeOf(facts: OrdinalFacts): VolumeChange | null {
     ...(size === undefined ? {} : { size }),
   };
   const isSameGoal = before?.storageClassName === storageClassName && before?.size === size;
-  // The next member may start on a claim that was created just before the spec changed.
-  const secondNextID = String(Number(status.nextNodeID ?? 1) + 1);
-  const firstNodeID = (isSameGoal ? before?.firstNodeID : undefined) ?? secondNextID;
+  // The next members may start on claims that were created just before the spec changed. There is
+  // one such claim for an addition, or one for each volume that the cluster can lose at once.
+  const earlyClaims = Math.max(1, Math.floor((spec.replicas - 1) / 2));
+  const firstLaterID = String(Number(status.nextNodeID ?? 1) + earlyClaims);
+  const firstNodeID = (isSameGoal ? before?.firstNodeID : undefined) ?? firstLaterID;
   const record = { ...goal, firstNodeID };
   const wanted = wantedOrdinals(facts);
   const ordinals = facts.assessment.members.map(({ ordinal }) => ordinal);
