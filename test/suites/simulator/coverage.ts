@@ -14,6 +14,8 @@ export const COUNTERS = [
   "operatorSeeds",
   "volumesGrown",
   "volumesReplaced",
+  "extraMembersKept",
+  "restartsHeld",
   "lostQuorums",
   "recoveries",
   "restores",

@@ -90,6 +90,14 @@ export interface SimOptions {
   readonly replacesMembers?: boolean;
   /** What causes replacements in place of people's requests. It needs `replacesMembers`. */
   readonly replacesFor?: "storageClass" | "failingDisk";
+  /** The zones of machines and volumes. Without them, every volume fits every machine. */
+  readonly zones?: {
+    readonly count: number;
+    /** From when on the spec has a spread constraint that the scheduler must obey. */
+    readonly strict: "always" | "later" | "never";
+    /** Whether people leave `spec.replicas` alone, so that the longer operations can end. */
+    readonly keepsSize: boolean;
+  };
   readonly tickMs: number;
   /** Percent that a node's clock may run fast or slow. */
   readonly clockDriftPercent: number;

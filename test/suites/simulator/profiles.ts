@@ -24,6 +24,8 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  *   seed draws it.
  * - `storage`: the operator replaces members for another StorageClass, or because a disk fails. No
  *   seed draws it.
+ * - `zones`: volumes belong to zones, while the StorageClass changes, a backup is restored in place
+ *   or a quorum is lost. No seed draws it.
  */
 export const PROFILES = [
   "any",
@@ -40,6 +42,7 @@ export const PROFILES = [
   "damage",
   "replacements",
   "storage",
+  "zones",
 ] as const;
 
 export type Profile = (typeof PROFILES)[number];
@@ -80,6 +83,8 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       const cluster = { operator: true, operatorAdopts: true, voters: 3 };
       return { ...options, ...cluster, replacesMembers: true, replacesFor };
     }
+    case "zones":
+      return useZones(options, random);
     case "administrator":
       // Half of them without a check of the quorum: then the leader alone must know whom it has
       // heard from lately.
@@ -115,6 +120,22 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
     default:
       return assertNever(profile);
   }
+}
+
+function useZones(options: SimOptions, random: Random): SimOptions {
+  const zones = {
+    count: random.pick([3, 3, 3, 4]),
+    strict: random.pick(["always", "later", "never"] as const),
+    keepsSize: random.chance(70),
+  };
+  const replacing = { replacesMembers: true, replacesFor: "storageClass" } as const;
+  const operation = random.weighted<Partial<SimOptions>>([
+    [4, { ...replacing, voters: 3 }],
+    [2, { ...replacing, voters: 5 }],
+    [1, { restoresInPlace: true, voters: 3 }],
+    [2, { replacesMembers: true, voters: 3 }],
+  ]);
+  return { ...options, operator: true, operatorAdopts: true, zones, ...operation };
 }
 
 /** Nobody comes or goes. */

@@ -163,7 +163,11 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
   });
 
   it("refuses Kubernetes 1.29, which cannot store the CRDs", () => {
-    expect(() => render({}, { kubernetes: "1.29.15" })).toThrow("requires kubeVersion: >=1.30");
+    const args = ["template", CHART, "--kube-version=1.29.15"];
+
+    expect(spawnSync(HELM ?? "helm", args, { encoding: "utf8" }).stderr).toContain(
+      "requires kubeVersion: >=1.30",
+    );
   });
 
   it("warns whoever deletes the operator, and refuses nothing", () => {

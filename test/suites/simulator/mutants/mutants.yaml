@@ -1512,6 +1512,30 @@ mutants:
           hidesHistory: true,
         after: |-
           hidesHistory: false,
+  - name: change-ends-with-a-majority-in-one-zone
+    group: operator
+    rule: "a change of volumes keeps its extra member rather than give one zone a majority"
+    source: "docs/operating/production.md"
+    killedBy: sim
+    profile: zones
+    edits:
+      - file: src/operator/members/membership.ts
+        before: |-
+          : (whyExtraMemberStays(view, victim) ?? startRemoval(view, victim));
+        after: |-
+          : startRemoval(view, victim);
+  - name: roll-strands-a-pod
+    group: operator
+    rule: "a rolling update restarts no pod that could not be scheduled again"
+    source: "docs/operating/production.md"
+    killedBy: sim
+    profile: zones
+    edits:
+      - file: src/operator/kubernetes-host/scheduling.ts
+        before: |-
+          if (skew > maxSkew) {
+        after: |-
+          if (skew > maxSkew + 1) {
   - name: restore-drops-a-fence
     group: operator
     rule: "a tenant that is fenced stays fenced after a restore in place"

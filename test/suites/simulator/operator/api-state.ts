@@ -1,4 +1,5 @@
 import type { RaftCluster, RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
+import type { TopologySpreadConstraint } from "../../../../src/operator/kube-runtime/kube-types.ts";
 import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
 import type { Json } from "../../../support/fake-api-objects.ts";
 import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
@@ -31,6 +32,12 @@ export interface StoredPod {
   readonly uid: string;
   readonly template: string;
   readonly annotations: Readonly<Record<string, string>>;
+  /** The spread constraints of the template that it was made from. */
+  readonly constraints: readonly TopologySpreadConstraint[];
+  /** Whether the operator has told the scheduler not to count it. */
+  readonly isUncounted?: boolean;
+  /** The zone that the scheduler has chosen, if the simulation has zones. */
+  readonly zone?: string;
   readonly createdUs: number;
   /** When its process was started; null before that. */
   readonly startedUs: number | null;
@@ -57,6 +64,8 @@ export interface StoredClaim {
   /** What its volume has. */
   readonly bytes: number;
   readonly storageClassName?: string | undefined;
+  /** The zone of its first pod, if the simulation has zones. */
+  readonly zone?: string;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
@@ -92,13 +101,19 @@ export function storageClassOf(set: Pick<StoredSet, "manifest"> | null): string 
 }
 
 /** Two pods with the same one were made alike. */
-export function templateText(image: string, logLevel: string): string {
-  return `${image} ${logLevel}`;
+export function templateText(image: string, logLevel: string, constraints: unknown): string {
+  return `${image} ${logLevel} ${JSON.stringify(constraints ?? []).includes("DoNotSchedule")}`;
 }
 
 /** Of the pods that the spec asks for. */
-export function templateOf(cluster: RaftCluster, image: string): string {
-  return templateText(image, cluster.spec.logLevel);
+export function templateOf({ spec }: RaftCluster, image: string): string {
+  return templateText(image, spec.logLevel, spec.podTemplate?.spec?.topologySpreadConstraints);
+}
+
+/** The spread constraints of the pods that a StatefulSet creates. */
+export function constraintsOf(manifest: Json): readonly TopologySpreadConstraint[] {
+  const path = ["spec", "template", "spec", "topologySpreadConstraints"];
+  return listAt(manifest, ...path) as readonly TopologySpreadConstraint[];
 }
 
 export function makeSpec(

@@ -98,6 +98,7 @@ function toObject(claim: StoredClaim): FakeObject {
     },
     spec: {
       ...(storageClassName === undefined ? {} : { storageClassName }),
+      ...(claim.zone === undefined ? {} : { volumeName: claim.zone }),
       resources: { requests: { storage: String(requestedBytes) } },
     },
     status: { phase: "Bound", capacity: { storage: String(bytes) } },

@@ -6,8 +6,13 @@ import {
   notFound,
 } from "../../../support/fake-api-objects.ts";
 import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
-import { CONTAINER_NAME, podOrdinal, selectorLabels } from "../../../../src/operator/crd/names.ts";
-import { integerAt, textAt } from "../../../../src/utils/json.ts";
+import {
+  claimName,
+  CONTAINER_NAME,
+  podOrdinal,
+  UNCOUNTED_LABEL,
+} from "../../../../src/operator/crd/names.ts";
+import { integerAt, textAt, valueAt } from "../../../../src/utils/json.ts";
 import { KEY, type StoredPod } from "./api-state.ts";
 import {
   checkUid,
@@ -18,20 +23,26 @@ import {
   tell,
   uidToDelete,
 } from "./kube-request.ts";
-import type { OperatorClock } from "./operator-clock.ts";
+import { labelsOf, machineName } from "./scheduler.ts";
 
 /** The members' pods, and in lists also those of Jobs, which are among `objects`. */
 export function answerPods(call: KubeCall, parts: KubeParts, objects: FakeApiObjects): FakeAnswer {
   const { pods } = parts.api.state;
   const { request, kind, name } = call;
   if (name === null && request.method === "GET") {
-    const members = [...pods.values()].map((pod) => toObject(pod, parts.clock));
+    const members = [...pods.values()].map((pod) => toObject(pod, parts));
     const items = [...members, ...objects.list(kind, KEY.namespace)].filter(selectionOf(request));
     return { status: 200, body: { metadata: { resourceVersion: "1" }, items } };
   }
   const pod = pods.get(podOrdinal(KEY.name, name ?? "") ?? -1);
   if (pod === undefined) {
     throw notFound({ kind, namespace: KEY.namespace, name: name ?? "" });
+  }
+  const mark = valueAt(request.body, "metadata", "labels", UNCOUNTED_LABEL);
+  if (request.method === "PATCH" && mark !== undefined) {
+    tell(parts, call.caller, `has ${pod.name} ${mark === null ? "counted" : "uncounted"}`);
+    parts.api.putPod({ ...pod, isUncounted: mark !== null });
+    return { status: 200, body: toObject(pod, parts) };
   }
   if (request.method !== "DELETE") {
     throw notSimulated(call);
@@ -41,7 +52,7 @@ export function answerPods(call: KubeCall, parts: KubeParts, objects: FakeApiObj
   if (integerAt(request.body, "gracePeriodSeconds") === 0) {
     parts.pods.deleteByForce(pod.ordinal);
   }
-  return { status: 200, body: toObject(pod, parts.clock) };
+  return { status: 200, body: toObject(pod, parts) };
 }
 
 /** Counts in the disruption budget, as of Kubernetes 1.34, whose status is never behind here. */
@@ -98,7 +109,8 @@ function remove(pod: StoredPod, { caller }: KubeCall, parts: KubeParts): void {
 }
 
 /** Each ordinal has a Kubernetes node of its own. */
-function toObject(pod: StoredPod, clock: OperatorClock): FakeObject {
+function toObject(pod: StoredPod, { clock, simulation }: KubeParts): FakeObject {
+  const isWaiting = simulation.options.zones !== undefined && pod.zone === undefined;
   const { name, ordinal, uid, annotations, createdUs, startedUs, terminationDueUs } = pod;
   const state: Json =
     pod.hasFailingDisk === true
@@ -116,13 +128,16 @@ function toObject(pod: StoredPod, clock: OperatorClock): FakeObject {
       resourceVersion: "1",
       generation: 1,
       creationTimestamp: clock.timeAt(createdUs),
-      labels: { ...selectorLabels(KEY.name) },
+      labels: labelsOf(pod),
       annotations: { ...annotations },
       ...(terminationDueUs === null
         ? {}
         : { deletionTimestamp: clock.timeAt(terminationDueUs), deletionGracePeriodSeconds: 60 }),
     },
-    spec: { nodeName: `machine-${ordinal}` },
+    spec: {
+      ...(isWaiting ? {} : { nodeName: machineName(ordinal, pod.zone) }),
+      volumes: [{ persistentVolumeClaim: { claimName: claimName(KEY.name, ordinal) } }],
+    },
     status: {
       phase: pod.phase === "running" ? "Running" : "Pending",
       conditions: [{ type: "Ready", status: pod.isReady ? "True" : "False" }],

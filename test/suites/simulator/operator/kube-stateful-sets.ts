@@ -7,7 +7,7 @@ import {
 import { CONTAINER_NAME } from "../../../../src/operator/crd/names.ts";
 import { quantityValue } from "../../../../src/operator/crd/schema.ts";
 import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
-import { KEY, storageClassOf, type StoredSet, templateText } from "./api-state.ts";
+import { constraintsOf, KEY, storageClassOf, type StoredSet, templateText } from "./api-state.ts";
 import {
   type AnswerKind,
   checkUid,
@@ -116,7 +116,7 @@ function toStored(asked: Json): Omit<StoredSet, "uid" | "version"> {
     ownerUid: textAt(listAt(asked, "metadata", "ownerReferences")[0], "uid") ?? "",
     size: integerAt(asked, "spec", "replicas") ?? 1,
     image,
-    template: templateText(image, String(level).replace("--log-level=", "")),
+    template: templateText(image, String(level).replace("--log-level=", ""), constraintsOf(asked)),
     claimBytes: quantityValue(textAt(claim, "spec", "resources", "requests", "storage")) ?? 0,
     manifest,
     manifestText: JSON.stringify(manifest),

@@ -12,6 +12,7 @@ import { type StoredClaim, type StoredPod, templateOf } from "./api-state.ts";
 import { InPlaceChecks } from "./in-place-checks.ts";
 import { RecoveryChecks } from "./recovery-checks.ts";
 import { RestoreChecks } from "./restore-checks.ts";
+import { ZoneChecks } from "./zone-checks.ts";
 
 interface Assigned {
   readonly clusterId: string;
@@ -42,6 +43,7 @@ export class OperatorChecks implements Check {
   readonly recovery: RecoveryChecks;
   readonly restore: RestoreChecks;
   readonly inPlace: InPlaceChecks;
+  readonly zones: ZoneChecks;
   #bootstrapped: string | null = null;
   /**
    * Ordinals whose pods operators have deleted: which pod that was, and which life of which
@@ -58,6 +60,7 @@ export class OperatorChecks implements Check {
     this.recovery = new RecoveryChecks(dependencies);
     this.restore = new RestoreChecks(dependencies);
     this.inPlace = new InPlaceChecks(dependencies);
+    this.zones = new ZoneChecks(dependencies);
   }
 
   /** There is a cluster before any operator. */
@@ -171,6 +174,7 @@ export class OperatorChecks implements Check {
   writingStatus(before: RaftClusterStatus | undefined, after: RaftClusterStatus): void {
     this.restore.writingStatus(after);
     this.inPlace.writingStatus(before, after);
+    this.zones.writingStatus(before, after);
     const isSame = before?.clusterID === after.clusterID;
     if (isSame && Number(after.nextNodeID ?? 0) < Number(before?.nextNodeID ?? 0)) {
       this.#violate(
@@ -208,6 +212,7 @@ export class OperatorChecks implements Check {
         `${by} deletes ${pod.name}, which runs what the spec asks for`,
       );
     }
+    this.zones.rolling(pod, seen);
     // One that is not ready, or does not run, serves nobody: the plan lets it go at once, for its
     // new template may be what it waits for.
     if (pod.isReady && this.#simulation.process(pod.ordinal).life !== null) {

@@ -19,12 +19,17 @@ import { Replacements } from "./replacements.ts";
 import { Restoration } from "./restoration.ts";
 import { User } from "./user.ts";
 import { VolumeGrowth } from "./volume-growth.ts";
+import { Zones } from "./zones.ts";
 
 /** The old and the new cluster need places side by side, and only one of them succeeds another. */
 const FOR_RESTORES = { replicasMax: 3, quorumLossTicks: Infinity } as const;
 /** A lost status would forget a change of the StorageClass, which the run expects to end. */
 function forStorage({ userWeights }: OperatorOptions): Partial<OperatorOptions> {
   return { ...FOR_RESTORES, userWeights: { ...userWeights, recreate: 0, wipeStatus: 0 } };
+}
+
+function withoutScaling({ userWeights, replicas }: OperatorOptions): Partial<OperatorOptions> {
+  return { replicasMax: replicas, userWeights: { ...userWeights, scale: 0, roll: 4 } };
 }
 
 /**
@@ -54,6 +59,7 @@ export class OperatorDriver implements MembershipDriver {
   readonly #inPlace: InPlaceRestore;
   readonly #kube: KubeApi;
   readonly #jobs: Jobs;
+  readonly #zones: Zones;
   #isGoingOn = false;
 
   constructor(
@@ -63,12 +69,13 @@ export class OperatorDriver implements MembershipDriver {
     const { simulation } = dependencies;
     const random = simulation.world.random("operator-options");
     const drawn = drawOperatorOptions(random, simulation.options.voters);
-    this.options = {
+    const options = {
       ...drawn,
       ...(simulation.options.restoresInPlace === true && FOR_RESTORES),
       ...(simulation.options.replacesFor !== undefined && forStorage(drawn)),
-      ...overrides,
     };
+    const keepsSize = simulation.options.zones?.keepsSize === true;
+    this.options = { ...options, ...(keepsSize && withoutScaling(options)), ...overrides };
     this.#simulation = simulation;
     // The members of a larger cluster would find no places in a row beside its abandoned volumes.
     const membersMax = Math.max(this.options.replicas, this.options.replicasMax);
@@ -103,6 +110,7 @@ export class OperatorDriver implements MembershipDriver {
       restoration: this.#restoration,
     });
     this.#growth = new VolumeGrowth(parts);
+    this.#zones = new Zones(parts);
   }
 
   begin(): void {
@@ -115,6 +123,7 @@ export class OperatorDriver implements MembershipDriver {
     }
     checks.add(this.#checks);
     this.pods.start();
+    this.#zones.start();
     if (options.operatorAdopts) {
       this.#makeOldCluster();
     } else if (this.options.restores) {
@@ -144,6 +153,7 @@ export class OperatorDriver implements MembershipDriver {
     this.#user.rest();
     this.#replacements?.rest();
     this.#growth.rest();
+    this.#zones.rest();
     this.#quorumLoss.rest();
     this.#restoration.rest();
     this.#backups.rest();
@@ -161,6 +171,7 @@ export class OperatorDriver implements MembershipDriver {
       this.#isGoingOn = true;
       this.pods.goOn();
       this.#user.goOn();
+      this.#zones.goOn();
       this.#quorumLoss.goOn();
       this.#restoration.goOn();
       this.#backups.goOn();

@@ -6,6 +6,7 @@ import { PLACES_MAX } from "../options.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import {
+  constraintsOf,
   FIRST_CLAIM_BYTES,
   firstOrdinalOf,
   KEY,
@@ -15,6 +16,7 @@ import {
 } from "./api-state.ts";
 import { NodeControl } from "./node-control.ts";
 import type { OperatorChecks } from "./operator-checks.ts";
+import { Scheduler } from "./scheduler.ts";
 
 /**
  * The StatefulSet controller (Parallel, OnDelete), the garbage collector and the kubelets: what
@@ -26,6 +28,8 @@ export class Pods {
   readonly unreachable: Set<number> = new Set();
   /** The uid of the claim on which every process exits with an I/O error. */
   failingClaimUid: string | null = null;
+  /** Null unless the simulation has zones. */
+  readonly scheduler: Scheduler | null;
   readonly #api: ApiServer;
   readonly #simulation: Simulation;
   readonly #checks: OperatorChecks;
@@ -51,6 +55,11 @@ export class Pods {
     this.#checks = dependencies.checks;
     this.#random = dependencies.simulation.world.random("operator-pods");
     this.#tickUs = dependencies.simulation.options.tickMs * 1000;
+    const { zones } = dependencies.simulation.options;
+    this.scheduler =
+      zones === undefined
+        ? null
+        : new Scheduler(zones.count, { api: this.#api, random: this.#random.fork("scheduler") });
   }
 
   start(): void {
@@ -204,7 +213,8 @@ export class Pods {
     }
     for (const claim of this.#api.state.claims.values()) {
       // A pod that waits for its volume does not use it yet.
-      if (claim.isTerminating && this.#api.state.pods.get(claim.ordinal)?.claimUid !== claim.uid) {
+      const pod = this.#api.state.pods.get(claim.ordinal);
+      if (claim.isTerminating && pod?.claimUid !== claim.uid && pod?.zone === undefined) {
         this.#stopProcess(claim.ordinal, "its volume is deleted");
         const process = this.#simulation.process(claim.ordinal);
         // The checks know from the start on which stores the first cluster begins.
@@ -236,6 +246,7 @@ export class Pods {
         uid: this.#api.newUid("pod"),
         template,
         annotations: annotationsOf(manifest),
+        constraints: constraintsOf(manifest),
         createdUs: this.#simulation.world.nowUs,
         startedUs: null,
         phase: "pending",
@@ -259,7 +270,11 @@ export class Pods {
       return;
     }
     const claim = this.#api.state.claims.get(pod.ordinal);
-    if (pod.phase === "pending" && claim?.isTerminating === false) {
+    if (this.scheduler !== null && pod.zone === undefined) {
+      if (claim?.isTerminating === false) {
+        this.scheduler.place(pod);
+      }
+    } else if (pod.phase === "pending" && claim?.isTerminating === false) {
       this.#busy.add(pod.uid);
       world.schedule(this.#random.exponential(this.#tickUs), () =>
         this.#begin(pod.uid, pod.ordinal),

@@ -9,6 +9,7 @@ import type { OperatorChecks } from "./operator-checks.ts";
 import type { Pods } from "./pods.ts";
 import type { QuorumLoss } from "./quorum-loss.ts";
 import type { Restoration } from "./restoration.ts";
+import { STRICT_PLACEMENT } from "./zones.ts";
 
 export interface UserDependencies {
   readonly simulation: Simulation;
@@ -94,6 +95,7 @@ export class User {
     const { replicas, whenScaled, joinTimeoutSeconds, promotionMaxLagEntries } = this.#options;
     const spec = makeSpec({
       replicas,
+      ...(this.#simulation.options.zones?.strict === "always" && { podTemplate: STRICT_PLACEMENT }),
       storage: { size: "1Gi", retentionPolicy: { whenDeleted: "Retain", whenScaled } },
       membership: {
         promotionMaxLagEntries,

@@ -66,6 +66,7 @@ describe("what an operator must never do", () => {
       uid: `pod-${ordinal}`,
       template,
       annotations: {},
+      constraints: [],
       createdUs: 0,
       startedUs: 0,
       phase: "running",

@@ -1,0 +1,73 @@
+import { expect, it } from "vitest";
+import type { KubeNode, Pod } from "../../../../src/operator/kube-runtime/kube-types.ts";
+import { whyStranded } from "../../../../src/operator/kubernetes-host/scheduling.ts";
+
+const LABELS = { app: "demo" };
+const STRICT = {
+  topologyKey: "zone",
+  maxSkew: 1,
+  whenUnsatisfiable: "DoNotSchedule",
+  labelSelector: { matchLabels: LABELS },
+};
+
+interface Case {
+  /** The machines of the pods. A machine's zone is its first letter. The first pod restarts. */
+  readonly pods: string;
+  readonly constraint?: object;
+  readonly nodeSelector?: Readonly<Record<string, string>>;
+  readonly cordoned?: string;
+  readonly isVolumeFree?: boolean;
+}
+
+function why({ pods: places, constraint, nodeSelector = {}, cordoned = "", isVolumeFree }: Case) {
+  const nodes = ["a1", "a2", "b1", "c1"].map((name) => ({
+    metadata: { name, labels: { zone: name.charAt(0), pool: name === "c1" ? "other" : "db" } },
+    spec: { unschedulable: cordoned.includes(name) },
+    status: { conditions: [{ type: "Ready", status: "True" }] },
+  })) as unknown as KubeNode[];
+  const pods = places
+    .split(" ")
+    .map((nodeName) => ({ metadata: { labels: LABELS }, spec: { nodeName } })) as unknown as Pod[];
+  const zone = { key: "zone", operator: "In", values: [places.charAt(0)] };
+  const terms = [isVolumeFree ? undefined : { nodeSelectorTerms: [{ matchExpressions: [zone] }] }];
+  const topologySpreadConstraints = [{ ...STRICT, ...constraint }];
+  const template = {
+    metadata: { labels: LABELS },
+    spec: { containers: [], nodeSelector, topologySpreadConstraints },
+  };
+  return whyStranded({ pod: pods[0]!, template, pods, terms, nodes });
+}
+
+it.each<[string, Case]>([
+  ["each zone has one", { pods: "a1 b1 c1" }],
+  ["five are spread", { pods: "a1 a2 b1 b1 c1" }],
+  ["it is alone in its zone", { pods: "b1 a1 a2" }],
+  [
+    "the spread is a preference",
+    { pods: "a1 a2 b1", constraint: { whenUnsatisfiable: "ScheduleAnyway" } },
+  ],
+  ["the allowed skew is 2", { pods: "a1 a2 b1", constraint: { maxSkew: 2 } }],
+  ["its volume can go to the empty zone", { pods: "a1 a2 b1", isVolumeFree: true }],
+  ["the empty zone is not selected", { pods: "a1 a2 b1", nodeSelector: { pool: "db" } }],
+  ["only its own machine is cordoned", { pods: "a1 b1 c1", cordoned: "a1" }],
+  ["an autoscaler may add its pool", { pods: "a1 b1 c1", nodeSelector: { pool: "new" } }],
+])("lets a pod restart if %s", (_when, given) => {
+  expect(why(given)).toBeNull();
+});
+
+it.each<[string, Case, string]>([
+  [
+    "it shares its zone while one is empty",
+    { pods: "a1 a2 b1" },
+    "zone=a, where it would cause a skew of 2",
+  ],
+  ["the empty zone is cordoned", { pods: "a1 a2 b1", cordoned: "c1" }, "a skew of 2"],
+  [
+    "there are fewer zones than minDomains",
+    { pods: "a1 a2 b1", nodeSelector: { pool: "db" }, constraint: { minDomains: 3 } },
+    "a skew of 2",
+  ],
+  ["its whole zone is cordoned", { pods: "a1 b1 c1", cordoned: "a1 a2" }, "cordoned or not ready"],
+])("foresees that a pod is stranded if %s", (_when, given, text) => {
+  expect(why(given)).toContain(text);
+});
