@@ -178,7 +178,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   simulator: [
     step(
       "new seeds for every profile",
-      20,
+      30,
       npm('sim --every-profile --seeds-from "$(git rev-parse HEAD)" --count 500 --jobs 2'),
     ),
   ],

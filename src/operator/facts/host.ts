@@ -266,7 +266,9 @@ export interface HostObservation {
 export interface Zones {
   /** The zone of each Kubernetes node that runs a pod of the cluster. */
   readonly ofMachine: ReadonlyMap<string, string>;
-  /** The zones that run a pod of the cluster, or have a Kubernetes node that would accept one. */
+  /**
+   * The zones that run a pod of the cluster, or would accept one apart from cordons and outages.
+   */
   readonly usable: ReadonlySet<string>;
   /**
    * The zones with a Kubernetes node that would accept a new pod. They are only determined while

@@ -57,5 +57,5 @@ export function strandingSentence({
   const pod = pods.findLast((one) => one.pod.whyStrandedByRestart !== undefined)?.pod;
   return pod === undefined
     ? null
-    : `${pod.name} is not restarted, because it could not be scheduled again: ${pod.whyStrandedByRestart}, or give the member a new volume with ${pod.rescue.replace}`;
+    : `${pod.name} is not restarted, because it could not be scheduled again: ${pod.whyStrandedByRestart}`;
 }

@@ -200,8 +200,6 @@ export class KubernetesHost implements Host {
     const observed = pods.items
       .flatMap((pod) => observePod({ ...facts, pod }))
       .sort((left, right) => left.ordinal - right.ordinal);
-    const { operation, replacements } = cluster.status ?? {};
-    const isChanging = (operation ?? replacements?.volumeChange) !== undefined;
     return {
       cluster,
       orphaned: await this.#isOrphaned(cluster, signal),
@@ -212,7 +210,10 @@ export class KubernetesHost implements Host {
       ),
       isCurrent: better?.isCurrent ?? null,
       workload,
-      zones: await this.#kubernetesNodes.zonesOf({ pods: pods.items, isChanging }, signal),
+      zones: await this.#kubernetesNodes.zonesOf(
+        { pods: pods.items, status: cluster.status },
+        signal,
+      ),
       silentMachines: new Set(
         [...nodeStates.keys()].filter((name) => nodeStates.get(name) === "silent"),
       ),
@@ -241,11 +242,14 @@ export class KubernetesHost implements Host {
     const result: PodObservation[] = [];
     for (const one of observed) {
       const pod = pods.find(({ metadata }) => metadata.uid === one.uid);
-      const why =
+      const found =
         pod === undefined || template === undefined || one.outdatedBy !== "spec" || one.terminating
           ? null
           : await this.#kubernetesNodes.whyStranded({ pod, template, pods, claims }, signal);
-      result.push(why === null ? one : { ...one, whyStrandedByRestart: why });
+      const replace = found?.isCuredByNewVolume
+        ? `, or give the member a new volume with ${one.rescue.replace}`
+        : "";
+      result.push(found === null ? one : { ...one, whyStrandedByRestart: found.why + replace });
     }
     return result;
   }

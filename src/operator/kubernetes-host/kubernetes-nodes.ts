@@ -12,19 +12,26 @@ import {
 import { matchesTerms } from "../kube-runtime/selectors.ts";
 import { isReady, isRunning } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";
-import { accepts, isUsable, type PodPlacement, whyStranded } from "./scheduling.ts";
+import {
+  accepts,
+  isUsable,
+  type PodPlacement,
+  type Stranding,
+  usuallyAccepts,
+  whyStranded,
+} from "./scheduling.ts";
 import type { Claim, KubeNode, NodeSelector, Pod } from "../kube-runtime/kube-types.ts";
 
 /** How long the list of Kubernetes nodes is cached. All clusters share the cache. */
 const NODES_MS = 60_000;
 /**
  * How long the list of Kubernetes nodes is cached while a member's pod is being moved to another
- * Kubernetes node or has just been scheduled. A Kubernetes node may have been cordoned or
- * uncordoned a moment ago, and the cluster must not be reported as Ready just before such a move.
+ * Kubernetes node, has just been scheduled, or is about to get a new volume. These decisions depend
+ * on whether a Kubernetes node was cordoned or uncordoned a moment ago.
  */
 const NODES_OF_MOVE_MS = 1000;
-/** How long the list is cached during a rolling update, which a new cordon should hold up soon. */
-const NODES_OF_ROLL_MS = 10_000;
+/** How long the list is cached during a rolling update, which may run in hundreds of clusters. */
+const NODES_OF_ROLL_MS = 5000;
 /**
  * For this long after a member's pod was scheduled, it counts as just placed. During that time the
  * operator refreshes its list of Kubernetes nodes more often, and does not wait for a pod that it
@@ -194,7 +201,7 @@ export class KubernetesNodes {
       readonly claims: readonly Claim[];
     },
     signal: AbortSignal,
-  ): Promise<string | null> {
+  ): Promise<Stranding | null> {
     const terms = await this.#termsOfVolumes(facts.pod, facts.claims, signal);
     if (terms.every((one) => one === undefined) || terms.includes(NOWHERE)) {
       return null;
@@ -205,7 +212,10 @@ export class KubernetesNodes {
 
   /** Returns undefined for fewer than three scheduled pods, or if the zone of one is unknown. */
   async zonesOf(
-    { pods, isChanging }: { readonly pods: readonly Pod[]; readonly isChanging: boolean },
+    {
+      pods,
+      status,
+    }: { readonly pods: readonly Pod[]; readonly status: RaftClusterStatus | undefined },
     signal: AbortSignal,
   ): Promise<Zones | undefined> {
     const machines = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
@@ -221,17 +231,23 @@ export class KubernetesNodes {
       ofMachine.set(machine, zone);
     }
     const used = new Set(ofMachine.values());
+    const { operation, replacements } = status ?? {};
+    const isChanging = (operation ?? replacements?.volumeChange) !== undefined;
     if (used.size >= 3 && !isChanging) {
       return { ofMachine, usable: used };
     }
-    const { items, all } = await this.#list(isChanging ? NODES_MS : ZONES_MS, signal);
-    const open = new Set(
-      items
-        .filter((node) => pods.some((pod) => accepts(node, pod)))
-        .flatMap(({ metadata }) => metadata.labels?.[ZONE_LABEL] ?? []),
-    );
-    const usable = new Set([...used, ...open]);
-    return isChanging && all !== null ? { ofMachine, usable, open } : { ofMachine, usable };
+    // A member's volume is about to be deleted, on the assumption that its zone takes a new one.
+    const isRemoving = operation?.type === "RemoveMember" && operation.cause === "VolumeChange";
+    const ageMsMax = isRemoving ? NODES_OF_MOVE_MS : isChanging ? NODES_MS : ZONES_MS;
+    const { items, all } = await this.#list(ageMsMax, signal);
+    const zonesWith = (nodes: readonly KubeNode[], fits: typeof accepts): readonly string[] =>
+      nodes
+        .filter((node) => pods.some((pod) => fits(node, pod)))
+        .flatMap(({ metadata }) => metadata.labels?.[ZONE_LABEL] ?? []);
+    const usable = new Set([...used, ...zonesWith(all ?? items, usuallyAccepts)]);
+    return isChanging && all !== null
+      ? { ofMachine, usable, open: new Set(zonesWith(items, accepts)) }
+      : { ofMachine, usable };
   }
 
   async #zoneOf(name: string, signal: AbortSignal): Promise<string | null> {

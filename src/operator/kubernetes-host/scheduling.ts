@@ -28,35 +28,74 @@ export interface Restart {
   readonly nodes: readonly KubeNode[];
 }
 
+export interface Stranding {
+  /** Why the pod's successor could not be scheduled, and what would let it. */
+  readonly why: string;
+  /** Whether a member with a new volume would find a place instead. */
+  readonly isCuredByNewVolume: boolean;
+}
+
 /**
- * Explains why a pod's successor could not be scheduled where its volumes are, or returns null.
+ * Finds out why a pod's successor could not be scheduled where its volumes are, or returns null.
  *
- * It only reports obstacles that follow from the place of the volumes. A selector or a request for
- * memory that no Kubernetes node meets is not one, because an autoscaler may add such a node as
- * soon as a pod waits for it.
+ * A lack of memory, or a selector for a pool that has no Kubernetes nodes there yet, is no such
+ * reason, because an autoscaler may add a node as soon as a pod waits for it.
  */
-export function whyStranded(restart: Restart): string | null {
+export function whyStranded(restart: Restart): Stranding | null {
   const { pod, template, terms, nodes } = restart;
   const reachable = nodes.filter((node) => terms.every((one) => matchesTerms(node, one)));
-  if (!reachable.some(({ metadata }) => metadata.name === pod.spec?.nodeName)) {
+  const own = reachable.find(({ metadata }) => metadata.name === pod.spec?.nodeName);
+  if (own === undefined) {
     // The pod has no place yet, or its volumes are not known.
     return null;
   }
-  if (!reachable.some(isUsable)) {
-    return "all Kubernetes nodes that can use its volume are cordoned or not ready; make one of them available";
+  const isOpen = (node: KubeNode): boolean => isUsable(node) && accepts(node, template);
+  const selected = reachable.filter((node) => isSelectedBy(template, node));
+  if (selected.length > 0 && !selected.some(isOpen)) {
+    const why =
+      "all Kubernetes nodes that can use its volume are cordoned, tainted or not ready; make one of them available";
+    return { why, isCuredByNewVolume: false };
+  }
+  if (selected.length === 0 && excludesPlaceOf(own, restart)) {
+    const why = "its nodeSelector or node affinity excludes the place of its volume; change that";
+    return { why, isCuredByNewVolume: nodes.some(isOpen) };
   }
   for (const constraint of template.spec?.topologySpreadConstraints ?? []) {
     const { topologyKey: key, whenUnsatisfiable, maxSkew } = constraint;
     const [domain, ...others] = new Set(reachable.map(({ metadata }) => metadata.labels?.[key]));
     const isTied = domain !== undefined && others.length === 0;
-    if (isTied && whenUnsatisfiable === "DoNotSchedule") {
-      const skew = skewIn(domain, constraint, restart);
-      if (skew > maxSkew) {
-        return `its volume ties it to ${key}=${domain}, where it would cause a skew of ${skew}, and the topology spread constraint allows ${maxSkew}; relax the constraint`;
-      }
+    const skew = isTied ? skewIn(domain, constraint, restart) : 0;
+    if (whenUnsatisfiable === "DoNotSchedule" && skew > maxSkew) {
+      const open = new Set(
+        nodes.filter(isOpen).flatMap((node) => node.metadata.labels?.[key] ?? []),
+      );
+      return {
+        why: `its volume ties it to ${key}=${domain}, where it would cause a skew of ${skew}, and the topology spread constraint allows ${maxSkew}; relax the constraint`,
+        isCuredByNewVolume: [...open].some((one) => skewIn(one, constraint, restart) <= maxSkew),
+      };
     }
   }
   return null;
+}
+
+/** Whether not even a new Kubernetes node could both be selected and use the pod's volumes. */
+function excludesPlaceOf(own: KubeNode, { template, terms, nodes }: Restart): boolean {
+  const keys = terms
+    .flatMap((one) => one?.nodeSelectorTerms ?? [])
+    .flatMap(({ matchExpressions = [] }) => matchExpressions.map(({ key }) => key));
+  const place = Object.entries(own.metadata.labels ?? {}).filter(([key]) => keys.includes(key));
+  const movedThere = (node: KubeNode): KubeNode => ({
+    ...node,
+    metadata: {
+      ...node.metadata,
+      labels: { ...node.metadata.labels, ...Object.fromEntries(place) },
+    },
+  });
+  const elsewhere = nodes.filter((node) => isSelectedBy(template, node));
+  return (
+    keys.includes("kubernetes.io/hostname") ||
+    (elsewhere.length > 0 && !elsewhere.some((node) => isSelectedBy(template, movedThere(node))))
+  );
 }
 
 /** Returns by how many pods a domain would exceed the emptiest one, with the successor in it. */
@@ -104,6 +143,12 @@ export function isUsable(node: KubeNode): boolean {
  */
 export function accepts(node: KubeNode, pod: PodPlacement): boolean {
   return isSelectedBy(pod, node) && isToleratedBy(pod, node);
+}
+
+/** Like `accepts`, but disregards the taints by which Kubernetes marks a cordon or an outage. */
+export function usuallyAccepts(node: KubeNode, pod: PodPlacement): boolean {
+  const taints = node.spec?.taints?.filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
+  return accepts({ ...node, spec: { taints: taints ?? [] } }, pod);
 }
 
 function isSelectedBy({ spec }: PodPlacement, node: KubeNode): boolean {

@@ -162,7 +162,7 @@ function whyNotInItsZone(view: MembershipView, { member, cause }: Replacement): 
   return zone === null
     ? null
     : refusal(
-        `no Kubernetes node in its zone ${zone} accepts a new pod: add or uncordon one, or let the member leave that zone with ${commandFor(view, member)}`,
+        `no Kubernetes node in its zone ${zone} accepts a new pod: add or uncordon one; if that zone is gone for good, allow the member another zone in spec.podTemplate, and then run ${commandFor(view, member)}`,
       );
 }
 

@@ -18,7 +18,8 @@ export function zonesBalancedVerdict({
   if (
     zones === undefined ||
     places.includes(undefined) ||
-    cluster.status?.operation !== undefined
+    cluster.status?.operation !== undefined ||
+    cluster.status?.replacements?.volumeChange !== undefined
   ) {
     const before = conditionOf(cluster, "ZonesBalanced");
     return before === undefined ? null : kept(before);

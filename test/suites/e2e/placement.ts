@@ -18,7 +18,7 @@ export function zonalCluster(
 ): unknown {
   const sample = readFileSync(join(root, "manifests/samples/production.yaml"), "utf8");
   const [production] = parseAllDocuments(sample.replaceAll(/: prod\b/g, `: ${cluster.name}`));
-  const { podTemplate } = production?.toJS().spec;
+  const podTemplate: unknown = production?.toJS().spec.podTemplate;
   return raftCluster(cluster, testCluster === null ? spec : { podTemplate, ...spec });
 }
 

@@ -1533,9 +1533,9 @@ mutants:
     edits:
       - file: src/operator/kubernetes-host/scheduling.ts
         before: |-
-          if (skew > maxSkew) {
+          if (whenUnsatisfiable === "DoNotSchedule" && skew > maxSkew) {
         after: |-
-          if (skew > maxSkew + 1) {
+          if (whenUnsatisfiable === "DoNotSchedule" && skew > maxSkew + 1) {
   - name: restore-drops-a-fence
     group: operator
     rule: "a tenant that is fenced stays fenced after a restore in place"

@@ -111,11 +111,33 @@ describe("whether a pod could run on another machine", () => {
     const nodes = new KubernetesNodes({ client: world.api.client, ...clocks });
     const { items: pods } = await world.api.client.list(PODS, { namespace: "default" }, SIGNAL);
     world.server.fail(({ path }) => path.endsWith("/nodes"), { kind: "status", status: 500 });
-    const read = () => nodes.zonesOf({ pods, isChanging: true }, SIGNAL);
+    const read = () => nodes.zonesOf({ pods, status: undefined }, SIGNAL);
 
     await expect(read()).rejects.toMatchObject({ code: "UNAVAILABLE" });
     nowMs += 30_000;
     expect(await read()).toBeUndefined();
+  });
+
+  it("is read afresh before a change of volumes removes a member", async () => {
+    await using world = await startWorld();
+    for (const [ordinal, zone] of ["a", "b", "c"].entries()) {
+      const metadata = { name: zone, labels: { "topology.kubernetes.io/zone": zone } };
+      makeMachine(world, zone, { metadata });
+      place(world, ordinal, { machine: zone });
+    }
+    let nowMs = 0;
+    const clocks = { nowMs: () => nowMs, unixMs: () => nowMs };
+    const nodes = new KubernetesNodes({ client: world.api.client, ...clocks });
+    const { items: pods } = await world.api.client.list(PODS, { namespace: "default" }, SIGNAL);
+    const member = { nodeID: "1", ordinal: 0, storeID: "store", startedAt: "" };
+    const operation = { type: "RemoveMember", cause: "VolumeChange", ...member } as const;
+    const read = async () => (await nodes.zonesOf({ pods, status: { operation } }, SIGNAL))?.open;
+    expect(await read()).toEqual(new Set("abc"));
+
+    world.server.change("nodes", "c", { spec: { unschedulable: true } });
+    nowMs += 1000;
+
+    expect(await read()).toEqual(new Set("ab"));
   });
 
   it("is so where volume and pod allow the machine", async () => {

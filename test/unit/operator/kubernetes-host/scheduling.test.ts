@@ -16,13 +16,24 @@ interface Case {
   readonly constraint?: object;
   readonly nodeSelector?: Readonly<Record<string, string>>;
   readonly cordoned?: string;
+  readonly tainted?: string;
   readonly isVolumeFree?: boolean;
 }
 
-function why({ pods: places, constraint, nodeSelector = {}, cordoned = "", isVolumeFree }: Case) {
+function why({
+  pods: places,
+  constraint,
+  nodeSelector = {},
+  cordoned = "",
+  tainted = "",
+  isVolumeFree,
+}: Case) {
   const nodes = ["a1", "a2", "b1", "c1"].map((name) => ({
     metadata: { name, labels: { zone: name.charAt(0), pool: name === "c1" ? "other" : "db" } },
-    spec: { unschedulable: cordoned.includes(name) },
+    spec: {
+      unschedulable: cordoned.includes(name),
+      taints: tainted.includes(name) ? [{ key: "maintenance", effect: "NoSchedule" }] : [],
+    },
     status: { conditions: [{ type: "Ready", status: "True" }] },
   })) as unknown as KubeNode[];
   const pods = places
@@ -51,6 +62,7 @@ it.each<[string, Case]>([
   ["the empty zone is not selected", { pods: "a1 a2 b1", nodeSelector: { pool: "db" } }],
   ["only its own machine is cordoned", { pods: "a1 b1 c1", cordoned: "a1" }],
   ["an autoscaler may add its pool", { pods: "a1 b1 c1", nodeSelector: { pool: "new" } }],
+  ["its pool has machines only elsewhere", { pods: "a1 b1 c1", nodeSelector: { pool: "other" } }],
 ])("lets a pod restart if %s", (_when, given) => {
   expect(why(given)).toBeNull();
 });
@@ -67,7 +79,17 @@ it.each<[string, Case, string]>([
     { pods: "a1 a2 b1", nodeSelector: { pool: "db" }, constraint: { minDomains: 3 } },
     "a skew of 2",
   ],
-  ["its whole zone is cordoned", { pods: "a1 b1 c1", cordoned: "a1 a2" }, "cordoned or not ready"],
+  ["its whole zone is cordoned", { pods: "a1 b1 c1", cordoned: "a1 a2" }, "cordoned, tainted"],
+  ["its whole zone is tainted", { pods: "a1 b1 c1", tainted: "a1 a2" }, "cordoned, tainted"],
+  ["another zone is selected", { pods: "a1 b1 c1", nodeSelector: { zone: "b" } }, "excludes the"],
 ])("foresees that a pod is stranded if %s", (_when, given, text) => {
-  expect(why(given)).toContain(text);
+  expect(why(given)?.why).toContain(text);
+});
+
+it.each<[Case, boolean]>([
+  [{ pods: "a1 a2 b1" }, true],
+  [{ pods: "a1 a2 b1", cordoned: "c1" }, false],
+  [{ pods: "a1 b1 c1", cordoned: "a1 a2" }, false],
+])("knows whether a new volume would find a place for %j", (given, isCured) => {
+  expect(why(given)?.isCuredByNewVolume).toBe(isCured);
 });

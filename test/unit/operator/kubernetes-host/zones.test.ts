@@ -8,6 +8,10 @@ import { observe, startCluster } from "../reconcile/scaling-world.ts";
 import { LABELS, startWorld } from "./kubernetes-world.ts";
 
 const READY = { conditions: [{ type: "Ready", status: "True" }] };
+const CORDONED = {
+  unschedulable: true,
+  taints: [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }],
+};
 const TAINTED = { taints: [{ key: "gpu", effect: "NoSchedule" }] };
 
 /** A machine's zone is the first letter of its name. `third` is the spec of the machine c1. */
@@ -32,6 +36,7 @@ async function zonesOf(machines: readonly string[], third: object): Promise<Zone
 
 it.each([
   ["a third zone is free", ["a1", "a2", "b1"], {}, "MajorityInOneZone"],
+  ["the third zone is only cordoned", ["a1", "a2", "b1"], CORDONED, "MajorityInOneZone"],
   ["each member has its zone", ["a1", "b1", "c1"], {}, "NoZoneHasMajority"],
   [
     "a member's machine is cordoned",

@@ -95,6 +95,7 @@ describe("a change of volumes in three zones", () => {
 
     expect(world.voterIds.filter((id) => before.includes(id))).toEqual([]);
     expect([world.spread, world.condition("Ready")]).toEqual([spread, "True/MembersReady"]);
+    expect(world.events.filter(({ type }) => type === "Warning")).toEqual([]);
     expect([...world.pods.values()].filter(({ uid }) => world.uncounted.has(uid))).toEqual([]);
     expect(everyViolation(world)).toEqual([]);
   });

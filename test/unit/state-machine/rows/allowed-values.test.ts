@@ -5,7 +5,7 @@ const MODULE = new URL("../../../../src/state-machine/rows/allowed-values.ts", i
 
 it("leaves an array of numbers unboxed, after V8 has optimized the search for objects", () => {
   const script = `
-    const { findForbidden } = await import("${MODULE}");
+    const { findForbidden } = await import("${MODULE.href}");
     const options = { bytesMax: 4 * 1024 * 1024, isPassive: false };
     const objects = Array.from({ length: 1000 }, () => ({}));
     for (let round = 0; round < 1000; round += 1) findForbidden(objects, options);
