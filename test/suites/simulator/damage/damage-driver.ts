@@ -126,7 +126,7 @@ export class DamageDriver {
     if (row !== null) {
       return {
         row,
-        entry: entries.find(({ data }) => asBuffer(data).includes(asBuffer(row.tail))) ?? null,
+        entry: entries.find((one) => isIn(one, row)) ?? null,
       };
     }
     const unapplied = entries.filter(({ index }) => index > image.state.applied.index);
@@ -140,7 +140,10 @@ export class DamageDriver {
       [...volume.damage.flips].some(
         (flip) =>
           (row !== null && isSame(flip.row?.tail, row.tail)) ||
-          (entry !== null && flip.entry?.index === entry.index),
+          (entry !== null && flip.entry?.index === entry.index) ||
+          // One member may have the value only in its log, and another one only in its row.
+          isIn(flip.entry, row) ||
+          isIn(entry, flip.row),
       );
     const others = this.#members.filter((other) => other !== process);
     const hasGoodCopy = (other: SimProcess): boolean => {
@@ -177,6 +180,10 @@ export class DamageDriver {
       }
     }
   }
+}
+
+function isIn(entry: Flip["entry"], row: Flip["row"]): boolean {
+  return entry !== null && row !== null && asBuffer(entry.data).includes(asBuffer(row.tail));
 }
 
 function isDamaged({ volume }: SimProcess): boolean {

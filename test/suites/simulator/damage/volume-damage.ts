@@ -100,7 +100,9 @@ export function holdsEntry({ entries, state }: MemoryImage, { index, term }: Ent
 
 /** Members store a value in different rows, but each written value occurs only once in a run. */
 export function holdsValue({ rows }: MemoryImage, tail: Uint8Array): boolean {
-  return rows.scan(ALL_ROWS).some(({ value }) => isSame(value.subarray(-tail.length), tail));
+  // A session's stored response may quote a value, but no member looks for a copy there.
+  const keyValueRows = { ...ALL_ROWS, end: Uint8Array.of(0xff) };
+  return rows.scan(keyValueRows).some(({ value }) => isSame(value.subarray(-tail.length), tail));
 }
 
 export function isSame(left: Uint8Array | null | undefined, right: Uint8Array): boolean {
