@@ -37,10 +37,30 @@ function countingRule(facts: PlanFacts): (ordinal: number) => boolean {
   }
   const wanted = wantedOrdinals(facts);
   const givingWay = restore === null ? voterGivingWay(facts, wanted) : null;
+  const inTheWay = emptyPodsInTheWay(facts);
   return (ordinal) =>
     ordinal !== restore?.ordinal &&
+    !inTheWay.includes(ordinal) &&
     ordinal !== givingWay?.ordinal &&
     (wanted.includes(ordinal) || !isMemberless(ordinal, facts));
+}
+
+/**
+ * Returns the ordinals of the pods on empty volumes, while a member's pod finds no place. If all
+ * pods start at once, a lost volume may be created anew in the zone of a member whose pod comes a
+ * moment later. That member cannot go elsewhere, and the quorum may depend on it.
+ */
+function emptyPodsInTheWay(facts: PlanFacts): readonly number[] {
+  const { pods, volumes } = facts.observation;
+  const isKeptOut = pods.some(
+    ({ pod }) =>
+      pod.problem?.startsWith("Unschedulable") === true &&
+      !isMemberless(pod.ordinal, facts) &&
+      volumes.some(({ ordinal, claim }) => ordinal === pod.ordinal && claim?.isUnused === false),
+  );
+  return pods
+    .filter(({ report }) => report.kind === "answered" && report.status.state === "Unassigned")
+    .flatMap(({ pod }) => (isKeptOut ? [pod.ordinal] : []));
 }
 
 /**

@@ -188,6 +188,21 @@ it("finishes scaling in, and warns, if the remaining members share a zone", asyn
   expect(world.condition("ZonesBalanced")).toBe("False/MajorityInOneZone");
 });
 
+it("stops counting a pod on an empty volume while a member's pod finds no place", async () => {
+  const world = await ZonalWorld.inZones(3);
+  world.loseVolume(0);
+  world.starting.add(1);
+  world.problems.set(1, "Unschedulable: 1 node(s) didn't match pod topology spread constraints");
+
+  await settle(world);
+  expect([...world.uncounted]).toEqual([world.pods.get(0)?.uid]);
+
+  world.starting.clear();
+  world.problems.clear();
+  await settle(world);
+  expect([world.uncounted.size, world.condition("Ready")]).toEqual([0, "True/MembersReady"]);
+});
+
 it("ends a recovery with a member in each zone, although the old pods still exist", async () => {
   const world = await ZonalWorld.inZones(3);
   world.choose = (zones) => zones.at(-1);
