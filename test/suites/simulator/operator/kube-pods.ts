@@ -140,7 +140,10 @@ function toObject(pod: StoredPod, { clock, simulation }: KubeParts): FakeObject 
     },
     status: {
       phase: pod.phase === "running" ? "Running" : "Pending",
-      conditions: [{ type: "Ready", status: pod.isReady ? "True" : "False" }],
+      conditions: [
+        { type: "Ready", status: pod.isReady ? "True" : "False" },
+        ...(isWaiting ? [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] : []),
+      ],
       containerStatuses: [{ name: CONTAINER_NAME, restartCount: pod.restarts, state }],
     },
   };

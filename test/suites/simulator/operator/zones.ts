@@ -57,7 +57,8 @@ export class Zones {
       for (let place = 0; place < PLACES_MAX; place += 1) {
         const name = machineName(place, zone);
         const status = { conditions: [{ type: "Ready", status: "True" }] };
-        kube.create("nodes", { metadata: { name, labels: { [ZONE]: zone } }, status });
+        const labels = { [ZONE]: zone, "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" };
+        kube.create("nodes", { metadata: { name, labels }, status });
       }
       // All claims of a zone name this volume, of which the operator reads only the affinity.
       const nodeSelectorTerms = [
@@ -118,8 +119,8 @@ export class Zones {
   }
 
   /**
-   * Scaling in, or a constraint that came later, can leave more members in a zone than it allows. A
-   * cluster that has always had the constraint and its size must settle without this help.
+   * Scaling in, a lost volume or a constraint that came later can leave more members in a zone than
+   * the constraint allows. Every other cluster must settle without this help.
    */
   #relax(): void {
     const { api, checks, simulation } = this.#parts;
@@ -129,7 +130,9 @@ export class Zones {
     const isSkewed = Math.max(...counts) - Math.min(...counts) > 1;
     const isHeld = this.#stalled?.reason === "RestartWouldStrandPod";
     const isStuck = isHeld || [...pods.values()].some(({ zone }) => zone === undefined);
-    const mayHelp = cluster?.spec.podTemplate !== undefined && !(strict === "always" && keepsSize);
+    const hasCause =
+      strict !== "always" || !keepsSize || simulation.coverage.get("lostVolumes") > 0;
+    const mayHelp = cluster?.spec.podTemplate !== undefined && hasCause;
     if (mayHelp && isSkewed && isStuck) {
       simulation.coverage.add("restartsHeld", Number(isHeld));
       this.#tell("relaxes the spread");
