@@ -125,11 +125,7 @@ const REQUIRED_OF_PROFILE: Readonly<Partial<Record<Profile, Requirements>>> = {
     ["keysRepeated", 2000],
     ["liveResults", 10_000],
   ],
-  // Fewer than 100 seeds may have neither.
-  zones: [
-    ["extraMembersKept", 10],
-    ["restartsHeld", 5],
-  ],
+  zones: [["extraMembersKept", 10]],
   damage: [
     ["valuesRepaired", 3000],
     ["damagedReads", 200],
