@@ -9,7 +9,12 @@ import type {
 } from "../../../../src/storage/store-checks.ts";
 import { StorageError } from "../../../../src/storage/types.ts";
 import { assert } from "../../../../src/utils/assert.ts";
-import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../../src/model/key-value.ts";
+import type {
+  KeyValue,
+  KeyValueView,
+  KeyValueWrite,
+  RowHead,
+} from "../../../../src/model/key-value.ts";
 import { type Flip, hasEntry, hasRow, isSame, type VolumeDamage } from "./volume-damage.ts";
 
 const FILES = 3;
@@ -81,10 +86,14 @@ export class SimChecks implements StoreChecks {
       }
       return row;
     };
-    const reads: Pick<KeyValueView, "get" | "scan"> = {
+    const reads: Pick<KeyValueView, "get" | "getHead" | "scan"> = {
       get: (key) => {
         const value = view.get(key);
         return value === null ? null : check({ key, value }, false).value;
+      },
+      getHead: (key) => {
+        const value = view.get(key);
+        return value === null ? null : headOf(value, check({ key, value }, true).value);
       },
       scan: (range) => {
         if (damage.flips.size === 0) {
@@ -186,6 +195,11 @@ export class SimChecks implements StoreChecks {
     assert(report !== undefined, "value {} was never reported", id);
     return report;
   }
+}
+
+function headOf(whole: Uint8Array, head: Uint8Array): RowHead {
+  const tailBytes = whole.length - head.length;
+  return tailBytes === 0 ? { value: whole } : { value: head, tailBytes };
 }
 
 function idOf({ flip, kind }: Report): string {
