@@ -110,6 +110,9 @@ it("notices a request in an annotation at once", async () => {
   await using world = await startWorld();
   using _controllers = new FakeStatefulSets({ server: world.server });
   const idle = await startIdle(world);
+  // A periodic reconcile is due now, and it would find the request without any watch.
+  await idle.run(1);
+  expect(await idle.run(1)).toEqual([]);
 
   const annotations = { "raft.crabmq.io/recover-from": "demo-0/store" };
   world.server.change("raftclusters", KEY.name, { metadata: { annotations } });
