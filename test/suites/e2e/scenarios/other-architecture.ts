@@ -81,6 +81,8 @@ class PretendedMachine implements AsyncDisposable {
       "kubernetes.io/arch": ARCHITECTURE,
       "kubernetes.io/hostname": name,
       "kubernetes.io/os": "linux",
+      // A member's volume is bound to the zone of its machine.
+      "topology.kubernetes.io/zone": "a",
     };
     await context.kubernetes.apply({
       apiVersion: "v1",
