@@ -1722,9 +1722,11 @@ spec:
               shows which members differ.
             runbook_url: docs/reference/alerts.md#raftwritesdiffer
         - alert: RaftTimersFailed
-          # Every member counts the same failure. The second half sees those before the first scrape.
+          # Every member counts the same failure. The last part sees those before the first scrape.
           expr: |
             max by (namespace, raftcluster) (
+              raft_timers_kept > 0
+                or
               increase(raft_timers_failed_total[1h]) > 0
                 or
               (raft_timers_failed_total > 0 and time() - process_start_time_seconds < 60*60)
@@ -1733,13 +1735,26 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: A timer has failed and was dropped
+            summary: A timer has failed
             description: >-
               A timer of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} has thrown an
-              error within the last hour, so its work was not done. `kubectl logs --selector
-              raft.crabmq.io/cluster={{ $labels.raftcluster }} --tail=-1 --namespace
-              {{ $labels.namespace }}` shows the timer's name and the error.
+              error, so its work was not done. `kubectl raft timers list --cluster
+              {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` shows its input and the
+              error.
             runbook_url: docs/reference/alerts.md#rafttimersfailed
+        - alert: RaftIndexFailed
+          expr: count by (namespace, raftcluster, index) (raft_machine_index_rows{state="failed"}) > 0
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: An index cannot be built
+            description: >-
+              The rows of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} do not fit the
+              index {{ $labels.index }}, so the calls that read it fail. `kubectl logs --selector
+              raft.crabmq.io/cluster={{ $labels.raftcluster }} --tail=-1 --namespace
+              {{ $labels.namespace }}` names the rows.
+            runbook_url: docs/reference/alerts.md#raftindexfailed
         - alert: RaftScrubOverdue
           expr: raft_scrub_overdue_seconds > 6*60*60
           for: 15m

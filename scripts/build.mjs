@@ -33,7 +33,7 @@ const BUNDLED = [
   "backup/s3/s3-client",
 ];
 /** The package's entry points, as in the `exports` of package.json. */
-const LIBRARIES = ["index", "client/index", "testing/index"];
+const LIBRARIES = ["index", "client/index", "define/index", "testing/index"];
 /** What is started or imported by its path. */
 const ENTRIES = [
   ...LIBRARIES.map((name) => `${name}.ts`),

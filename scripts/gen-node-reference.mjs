@@ -25,6 +25,7 @@ const { registerMachineMetrics } = await import("../src/process/hosting/machine-
 const { registerHoldMetrics } = await import("../src/process/holds/hold-metrics.ts");
 const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
+const { MachineCallMetrics } = await import("../src/process/hosting/call-metrics.ts");
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
 const { registerMeters, registerRetained } = await import("../src/api/tenants/user-metrics.ts");
 const { RuntimeMetrics } = await import("../src/operator/kube-runtime/runtime-metrics.ts");
@@ -159,6 +160,7 @@ async function metricsPage() {
   register(NodeMetrics);
   register(TransportMetrics);
   register(SessionMetrics);
+  register(MachineCallMetrics);
   reportFairness({ registry });
   const calls = register(CallMetrics);
   register(ProcessMetrics, {

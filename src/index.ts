@@ -99,7 +99,9 @@ export {
   StateMachineError,
 } from "./state-machine/errors.ts";
 export { defineStateMachine, since, validated } from "./state-machine/definition/define.ts";
-export { defineTable, type Table } from "./state-machine/definition/table.ts";
+export type { Item, Page, PageOptions } from "./state-machine/definition/page.ts";
+export type { Index, IndexBounds } from "./state-machine/definition/table-index.ts";
+export { defineTable, type IndexedTable, type Table } from "./state-machine/definition/table.ts";
 export { defineTimer } from "./state-machine/definition/timer.ts";
 export type {
   Context,
@@ -115,6 +117,7 @@ export { KvStateMachine } from "./state-machine/kv/kv-state-machine.ts";
 export { rowStateMachine } from "./state-machine/rows/row-state-machine.ts";
 export type {
   CommandContext,
+  Log,
   QueryContext,
   ReadableRows,
   RowBounds,

@@ -9,7 +9,7 @@ import {
   defineTable,
   defineTimer,
   type ReadableRows,
-} from "raftcluster";
+} from "raftcluster/define";
 
 const PARTITIONS_MAX = 1000;
 const CONSUMERS_MAX = 1000;
@@ -17,27 +17,31 @@ const SESSION_MS = { min: 1000, default: 10_000, max: 300_000 };
 
 /** A broker or a consumer. Only the caller that has registered it may speak for it. */
 type Session = { caller: string | null; sessionMs: number };
-/** `leaders` has the broker of each partition, or null while there is no broker. */
-type Topic = { leaders: (string | null)[] };
+/** `broker` leads the partition. It is empty while there is no broker. */
+type Partition = { topic: string; at: number; broker: string };
 /** `owners` has the consumer of each partition. It changes only together with `generation`. */
 type Group = { topic: string; generation: number; owners: (string | null)[] };
 type Consumer = { group: string; consumer: string };
 
 const brokers = defineTable<Session & { address: string }>("brokers");
-const topics = defineTable<Topic>("topics");
+const partitions = defineTable<Partition>("partitions").indexed({
+  byTopic: { on: ["topic", "at"] },
+  byBroker: { on: ["broker"] },
+});
 const groups = defineTable<Group>("groups");
-const consumers = defineTable<Session>("consumers");
+const consumers = defineTable<Consumer & Session>("consumers").indexed({ of: { on: ["group"] } });
 const offsets = defineTable<number>("offsets");
 
 const brokerTimeout = defineTimer("broker", (broker: string, context) => {
   brokers.delete(context.rows, broker);
-  electLeaders(context);
+  replaceLeader(broker, context);
 });
 const consumerTimeout = defineTimer("consumer", remove);
 
 // oxlint-disable-next-line import/no-default-export -- raft-node runs the default export
 export default defineStateMachine({
   version: 1,
+  tables: [partitions, consumers],
   timers: [brokerTimeout, consumerTimeout],
   freeingSpace: ["leaveGroup", brokerTimeout, consumerTimeout],
   commands: {
@@ -50,7 +54,7 @@ export default defineStateMachine({
       timers.set(brokerTimeout, broker, { at: now + session.sessionMs, input: broker });
       if (known?.address !== address) {
         brokers.put(rows, broker, { ...session, address });
-        electLeaders(context);
+        replaceLeader("", context);
       }
     },
 
@@ -59,28 +63,30 @@ export default defineStateMachine({
       if (caller !== null && caller !== "root" && caller !== "admin") {
         throw new ApplicationError("NOT_ALLOWED", `${caller} may not create topics`);
       }
-      if (topics.get(rows, name("topic", input.topic)) !== undefined) {
-        throw new ApplicationError("TOPIC_EXISTS", `the topic ${input.topic} exists`);
+      const topic = name("topic", input.topic);
+      if (partitions.get(rows, `${topic}/0`) !== undefined) {
+        throw new ApplicationError("TOPIC_EXISTS", `the topic ${topic} exists`);
       }
-      const length = integer("partitions", input.partitions, { min: 1, max: PARTITIONS_MAX });
-      topics.put(rows, input.topic, { leaders: Array.from({ length }, () => null) });
-      electLeaders(context);
+      const count = integer("partitions", input.partitions, { min: 1, max: PARTITIONS_MAX });
+      for (let at = 0; at < count; at += 1) {
+        partitions.put(rows, `${topic}/${at}`, { topic, at, broker: "" });
+      }
+      replaceLeader("", context);
     },
 
     joinGroup(input: Consumer & { topic: string; sessionMs?: number }, context) {
-      const { rows } = context;
-      const { leaders } = found(topics.get(rows, input.topic), "topic", input.topic);
-      const fresh = { topic: input.topic, generation: 0, owners: leaders.map(() => null) };
-      const group = groups.get(rows, name("group", input.group)) ?? fresh;
-      if (group.topic !== input.topic) {
-        throw new ApplicationError("OTHER_TOPIC", `the group reads the topic ${group.topic}`);
+      const [{ rows }, { topic, group, consumer }] = [context, input];
+      const fresh = { topic, generation: 0, owners: leadersOf(topic, rows).map(() => null) };
+      const stored = groups.get(rows, name("group", group)) ?? fresh;
+      if (stored.topic !== topic) {
+        throw new ApplicationError("OTHER_TOPIC", `the group reads the topic ${stored.topic}`);
       }
       const known = consumers.get(rows, keyOf(input));
       const session = sessionOf(input, known, context);
-      consumers.put(rows, keyOf(input), session);
+      consumers.put(rows, keyOf(input), { group, consumer, ...session });
       keepAlive(input, session, context);
       if (known === undefined) {
-        rebalance(input.group, group, context);
+        rebalance(group, stored, context);
       }
       return assignmentOf(input, rows);
     },
@@ -95,8 +101,8 @@ export default defineStateMachine({
     /** The generation fences a consumer that has not yet learned of a rebalance. */
     commit(input: Consumer & { generation: number; partition: number; offset: number }, context) {
       own(input, context);
-      const { generation, partitions } = assignmentOf(input, context.rows);
-      if (generation !== input.generation || !partitions.includes(input.partition)) {
+      const { generation, partitions: owned } = assignmentOf(input, context.rows);
+      if (generation !== input.generation || !owned.includes(input.partition)) {
         throw new ApplicationError("REBALANCED", `the group is in generation ${generation}`);
       }
       const offset = integer("offset", input.offset, { min: 0, max: Number.MAX_SAFE_INTEGER });
@@ -108,13 +114,16 @@ export default defineStateMachine({
     assignment: (input: Consumer, { rows }) => assignmentOf(input, rows),
     offset: ({ group, partition }: { group: string; partition: number }, { rows }) =>
       offsets.get(rows, `${group}/${partition}`) ?? 0,
-    /** Returns the address of each partition's broker. */
-    leaders: ({ topic }: { topic: string }, { rows }) =>
-      found(topics.get(rows, topic), "topic", topic).leaders.map((broker) =>
-        broker === null ? null : (brokers.get(rows, broker)?.address ?? null),
-      ),
+    leaders: ({ topic }: { topic: string }, { rows }) => leadersOf(topic, rows),
   },
 });
+
+/** Returns the address of each partition's broker. */
+function leadersOf(topic: string, rows: ReadableRows) {
+  found(partitions.get(rows, `${topic}/0`), "topic", topic);
+  const all = [...partitions.byTopic.entries(rows, { where: { topic } })];
+  return all.map(([, { broker }]) => brokers.get(rows, broker)?.address ?? null);
+}
 
 function assignmentOf({ group, consumer }: Consumer, rows: ReadableRows) {
   const { generation, owners } = found(groups.get(rows, group), "group", group);
@@ -127,38 +136,27 @@ function keepAlive(input: Consumer, { sessionMs }: Session, { timers, now }: Con
 }
 
 function remove(input: Consumer, context: Context): void {
-  context.timers.cancel(consumerTimeout, keyOf(input));
-  consumers.delete(context.rows, keyOf(input));
-  rebalance(
-    input.group,
-    found(groups.get(context.rows, input.group), "group", input.group),
-    context,
-  );
+  const [{ rows, timers }, { group }] = [context, input];
+  timers.cancel(consumerTimeout, keyOf(input));
+  consumers.delete(rows, keyOf(input));
+  rebalance(group, found(groups.get(rows, group), "group", group), context);
 }
 
 /** Deals the partitions out to the consumers, and begins a generation with a new number. */
 function rebalance(group: string, { topic, owners }: Group, { rows, index }: Context): void {
-  const prefix = `${group}/`;
-  const names = [...consumers.entries(rows, { prefix })].map(([key]) => key.slice(prefix.length));
-  if (names.length > CONSUMERS_MAX) {
+  const { items, next } = consumers.of.page(rows, { where: { group }, limit: CONSUMERS_MAX });
+  if (next !== null) {
     throw new ApplicationError("GROUP_FULL", `a group has at most ${CONSUMERS_MAX} consumers`);
   }
-  const dealt = owners.map((_owner, partition) => names[partition % names.length] ?? null);
+  const dealt = owners.map((_owner, at) => items[at % items.length]?.value.consumer ?? null);
   groups.put(rows, group, { topic, generation: index, owners: dealt });
 }
 
-/** Gives each partition whose broker is gone to one of the others. */
-function electLeaders({ rows, random }: Context): void {
-  const alive = [...brokers.entries(rows)].map(([broker]) => broker);
-  const isAlive = (broker: string | null): boolean => broker !== null && alive.includes(broker);
-  for (const [topic, { leaders }] of topics.entries(rows)) {
-    if (!leaders.every(isAlive)) {
-      const first = Math.floor(random() * alive.length);
-      const next = (at: number): string | null => alive[(first + at) % alive.length] ?? null;
-      topics.put(rows, topic, {
-        leaders: leaders.map((one, at) => (isAlive(one) ? one : next(at))),
-      });
-    }
+/** Deals the partitions of a broker that is gone, or of none, out to those that are alive. */
+function replaceLeader(broker: string, { rows, index }: Context): void {
+  const alive = [...brokers.entries(rows)].map(([key]) => key);
+  for (const [key, row] of partitions.byBroker.entries(rows, { where: { broker } })) {
+    partitions.put(rows, key, { ...row, broker: alive[(index + row.at) % alive.length] ?? "" });
   }
 }
 

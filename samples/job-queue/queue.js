@@ -1,53 +1,40 @@
 /**
- * @import { CommandContext, ReadableRows, Rows } from "raftcluster"
- * @typedef {{ job: unknown, worker?: string, until?: number, result?: unknown }} Job
- * @typedef {{ worker: string, now: number, until: number }} Take
- * @typedef {{ worker: string, id: string, result: unknown }} Finish
+ * @import { Table } from "raftcluster/define"
+ * @typedef {{ id: number, job: unknown, dueAt?: number, worker?: string, result?: unknown }} Job
  */
+import { defineStateMachine, defineTable } from "raftcluster/define";
 
-/**
- * - `{ add: JOB }` returns the job's id.
- * - `{ take: { worker, now, until } }` gives a worker the oldest job that nobody has, or null. After
- *   `until`, another worker may take it. Members must not use a clock, so the command has the time.
- * - `{ finish: { worker, id, result } }` records the result, or returns false if the job is not the
- *   worker's any more.
- *
- * @param {{ add?: unknown, take?: Take, finish?: Finish }} command
- * @param {Rows<Job>} rows
- * @param {CommandContext} context
- */
-export function apply({ add, take, finish }, rows, { index }) {
-  if (add !== undefined) {
-    const id = String(index).padStart(12, "0"); // The oldest job is the first row.
-    rows.put(`open/${id}`, { job: add });
-    return id;
-  }
-  if (take !== undefined) {
-    const { worker, now, until } = take;
-    if (!(now < until)) throw new Error("take needs a time now, and a later one until");
-    for (const [key, { job, until: takenUntil = 0 }] of rows.entries({ prefix: "open/" })) {
-      if (takenUntil <= now) {
-        rows.put(key, { job, worker, until });
-        return { id: key.slice("open/".length), job };
-      }
-    }
-    return null;
-  }
-  if (finish !== undefined) {
-    const { worker, id, result } = finish;
-    const open = rows.get(`open/${id}`);
-    if (open?.worker === undefined || open.worker !== worker) return false;
-    rows.delete(`open/${id}`);
-    rows.put(`done/${id}`, { job: open.job, result });
-    return true;
-  }
-  throw new Error("a command is add, take or finish");
-}
+/** A job that takes longer is given to another worker, too. */
+const JOB_MS_MAX = 10_000;
 
-/**
- * The jobs whose keys begin with the request: `"open/"`, `"done/"`, or `"done/ID"` for one.
- *
- * @param {string | null} prefix
- * @param {ReadableRows<Job>} rows
- */
-export const query = (prefix, rows) => [...rows.entries({ prefix: prefix ?? "" })];
+/** @type {Table<Job>} */
+const table = defineTable("jobs");
+// A finished job has no dueAt, so the index has only the open ones, and the next one comes first.
+const jobs = table.indexed({ open: { on: ["dueAt", "id"] } });
+
+// oxlint-disable-next-line import/no-default-export -- raft-node runs the default export
+export default defineStateMachine({
+  tables: [jobs],
+  commands: {
+    add(/** @type {unknown} */ job, { rows, index: id, now }) {
+      jobs.put(rows, id, { id, job, dueAt: now });
+      return id;
+    },
+    take(/** @type {string} */ worker, { rows, now }) {
+      const next = jobs.open.first(rows, { end: now + 1 })?.value;
+      if (next) jobs.put(rows, next.id, { ...next, worker, dueAt: now + JOB_MS_MAX });
+      return next && { id: next.id, job: next.job };
+    },
+    /** Returns false if the job is not the worker's any more. */
+    finish(/** @type {{ worker: string, id: number, result: unknown }} */ input, { rows }) {
+      const open = jobs.get(rows, input.id);
+      if (open?.worker === undefined || open.worker !== input.worker) return false;
+      jobs.put(rows, open.id, { id: open.id, job: open.job, result: input.result });
+      return true;
+    },
+  },
+  queries: {
+    job: (/** @type {number} */ id, { rows }) => jobs.get(rows, id),
+    open: (/** @type {string | undefined} */ after, { rows }) => jobs.open.page(rows, { after }),
+  },
+});

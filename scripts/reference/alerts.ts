@@ -177,13 +177,23 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       ],
     },
     RaftTimersFailed: {
-      when: "a timer of a custom state machine has thrown an error within the last hour",
+      when: "a failed timer of a custom state machine is kept, or one has thrown an error within the last hour",
       numbers: "1h 60 60",
       meaning:
-        "The timer was dropped without writing anything, and does not fire again. Whatever it was meant to do, such as ending a session, has not happened.",
+        "The timer has written nothing, and does not fire again by itself. Whatever it was meant to do, such as ending a session, has not happened.",
       steps: [
-        "Find the timer's name and its error in the log of any member.",
-        "Correct the state machine, and then send a command that sets the timer again or does its work.",
+        "Run `kubectl raft timers list` to see its input and its error. The log of each member also has the timers that were not kept.",
+        "Correct the state machine, and then [retry or discard the timer](../extending/state-machines.md#failed-timers).",
+      ],
+    },
+    RaftIndexFailed: {
+      when: "the build of a definition's index has failed",
+      numbers: "",
+      meaning:
+        "Existing rows violate a unique index, or have values that an index cannot hold. Commands and queries that read this index fail, and all others work.",
+      steps: [
+        "Find the keys of the rows in the record `an index cannot be built` in the log of any member.",
+        "[Correct or delete the rows](../extending/indexes.md#if-the-build-fails) with a command.",
       ],
     },
     RaftScrubOverdue: {

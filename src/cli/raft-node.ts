@@ -28,9 +28,12 @@ async function check(
 ): Promise<ExitCode> {
   const { checkModule } = await import("../process/hosting/module-check.ts");
   try {
-    const { rulesVersion } = await checkModule(module, options);
+    const { rulesVersion, indexes } = await checkModule(module, options);
     const version = rulesVersion === null ? "" : `, and has version ${rulesVersion} of its rules`;
     console.log(`the state machine can be loaded${version}`);
+    if (indexes.length > 0) {
+      console.log(`its indexes are ${JSON.stringify(indexes)}`);
+    }
     return EXIT_CODE.ok;
   } catch (error) {
     console.error(`raft-node: ${errorText(error)}`);

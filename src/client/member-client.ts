@@ -93,6 +93,16 @@ export class MemberClient implements WatchingClient {
     }
   }
 
+  /** Returns the names of a definition's commands and queries. */
+  async listCalls(
+    options: RequestLimits,
+  ): Promise<{ readonly commands: readonly string[]; readonly queries: readonly string[] }> {
+    const call = { method: CLIENT.ListCalls, request: {}, kind: "query" } as const;
+    return await this.#run(new Uint8Array(0), options, (limits) =>
+      send(call, { limits, members: this.#members }),
+    );
+  }
+
   session(): ClientSession {
     return new LastingSession({
       members: this.#members,

@@ -1,3 +1,4 @@
+import { PROPOSAL_BYTES_DEFAULT } from "../model/proposal-limits.ts";
 import { DEFAULT_RAFT_CONFIG, type RaftConfig } from "../raft/config.ts";
 import type { NodeId } from "../raft/types.ts";
 import type { Storage } from "../storage/types.ts";
@@ -36,7 +37,7 @@ export const DEFAULT_RAFT_NODE_LIMITS: RaftNodeLimits = {
   inboxBytesMax: 32 * 1024 * 1024,
   proposalsPendingMax: 5000,
   proposalsPendingBytesMax: 64 * 1024 * 1024,
-  proposalBytesMax: 1.5 * 1024 * 1024,
+  proposalBytesMax: PROPOSAL_BYTES_DEFAULT,
   readsPendingMax: 10_000,
   configChangesPendingMax: 16,
   // The most proposals that are appended to the log with one fsync. With this many the cost of the

@@ -240,9 +240,13 @@ export const MEMBER_CHECKS: {
 export const ROWS: {
   readonly name: string;
   readonly Browse: Method<"unary", typeof raft.v1.BrowseRequest, typeof raft.v1.BrowseResponse>;
+  readonly ListFailedTimers: Method<"unary", typeof raft.v1.ListFailedTimersRequest, typeof raft.v1.ListFailedTimersResponse>;
+  readonly ResolveTimer: Method<"unary", typeof raft.v1.ResolveTimerRequest, typeof raft.v1.ResolveTimerResponse>;
 } = {
   name: "raft.v1.Rows",
   Browse: { name: "Browse", path: "/raft.v1.Rows/Browse", shape: "unary", request: raft.v1.BrowseRequest, response: raft.v1.BrowseResponse },
+  ListFailedTimers: { name: "ListFailedTimers", path: "/raft.v1.Rows/ListFailedTimers", shape: "unary", request: raft.v1.ListFailedTimersRequest, response: raft.v1.ListFailedTimersResponse },
+  ResolveTimer: { name: "ResolveTimer", path: "/raft.v1.Rows/ResolveTimer", shape: "unary", request: raft.v1.ResolveTimerRequest, response: raft.v1.ResolveTimerResponse },
 };
 
 export const MANAGED_USERS: {
@@ -287,6 +291,7 @@ export const CLIENT: {
   readonly Query: Method<"unary", typeof raft.v1.QueryRequest, typeof raft.v1.QueryResponse>;
   readonly LiveQuery: Method<"server_stream", typeof raft.v1.LiveQueryRequest, typeof raft.v1.QueryResponse>;
   readonly Members: Method<"unary", typeof raft.v1.MembersRequest, typeof raft.v1.MembersResponse>;
+  readonly ListCalls: Method<"unary", typeof raft.v1.ListCallsRequest, typeof raft.v1.ListCallsResponse>;
 } = {
   name: "raft.v1.Client",
   OpenSession: { name: "OpenSession", path: "/raft.v1.Client/OpenSession", shape: "unary", request: raft.v1.OpenSessionRequest, response: raft.v1.OpenSessionResponse },
@@ -295,6 +300,7 @@ export const CLIENT: {
   Query: { name: "Query", path: "/raft.v1.Client/Query", shape: "unary", request: raft.v1.QueryRequest, response: raft.v1.QueryResponse },
   LiveQuery: { name: "LiveQuery", path: "/raft.v1.Client/LiveQuery", shape: "server_stream", request: raft.v1.LiveQueryRequest, response: raft.v1.QueryResponse },
   Members: { name: "Members", path: "/raft.v1.Client/Members", shape: "unary", request: raft.v1.MembersRequest, response: raft.v1.MembersResponse },
+  ListCalls: { name: "ListCalls", path: "/raft.v1.Client/ListCalls", shape: "unary", request: raft.v1.ListCallsRequest, response: raft.v1.ListCallsResponse },
 };
 
 export const HOLDS: {

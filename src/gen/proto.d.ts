@@ -13861,6 +13861,333 @@ export namespace raft {
         }
 
         /**
+         * Properties of a ListFailedTimersRequest.
+         * @deprecated Use raft.v1.ListFailedTimersRequest.$Properties instead.
+         */
+        interface IListFailedTimersRequest extends raft.v1.ListFailedTimersRequest.$Properties {
+        }
+
+        /** Represents a ListFailedTimersRequest. */
+        class ListFailedTimersRequest {
+
+            /**
+             * Constructs a new ListFailedTimersRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ListFailedTimersRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListFailedTimersRequest after. */
+            after: string;
+
+            /**
+             * Encodes the specified ListFailedTimersRequest message. Does not implicitly {@link raft.v1.ListFailedTimersRequest.verify|verify} messages.
+             * @param message ListFailedTimersRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ListFailedTimersRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListFailedTimersRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ListFailedTimersRequest & raft.v1.ListFailedTimersRequest.$Shape} ListFailedTimersRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListFailedTimersRequest & raft.v1.ListFailedTimersRequest.$Shape;
+        }
+
+        namespace ListFailedTimersRequest {
+
+            /** Properties of a ListFailedTimersRequest. */
+            interface $Properties {
+
+                /** ListFailedTimersRequest after */
+                after?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListFailedTimersRequest. */
+            type $Shape = raft.v1.ListFailedTimersRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListFailedTimersResponse.
+         * @deprecated Use raft.v1.ListFailedTimersResponse.$Properties instead.
+         */
+        interface IListFailedTimersResponse extends raft.v1.ListFailedTimersResponse.$Properties {
+        }
+
+        /** Represents a ListFailedTimersResponse. */
+        class ListFailedTimersResponse {
+
+            /**
+             * Constructs a new ListFailedTimersResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ListFailedTimersResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListFailedTimersResponse timers. */
+            timers: raft.v1.FailedTimer.$Properties[];
+
+            /**
+             * Encodes the specified ListFailedTimersResponse message. Does not implicitly {@link raft.v1.ListFailedTimersResponse.verify|verify} messages.
+             * @param message ListFailedTimersResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ListFailedTimersResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListFailedTimersResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ListFailedTimersResponse & raft.v1.ListFailedTimersResponse.$Shape} ListFailedTimersResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListFailedTimersResponse & raft.v1.ListFailedTimersResponse.$Shape;
+        }
+
+        namespace ListFailedTimersResponse {
+
+            /** Properties of a ListFailedTimersResponse. */
+            interface $Properties {
+
+                /** ListFailedTimersResponse timers */
+                timers?: (raft.v1.FailedTimer.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListFailedTimersResponse. */
+            type $Shape = raft.v1.ListFailedTimersResponse.$Properties;
+        }
+
+        /**
+         * Properties of a FailedTimer.
+         * @deprecated Use raft.v1.FailedTimer.$Properties instead.
+         */
+        interface IFailedTimer extends raft.v1.FailedTimer.$Properties {
+        }
+
+        /** Represents a FailedTimer. */
+        class FailedTimer {
+
+            /**
+             * Constructs a new FailedTimer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.FailedTimer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FailedTimer name. */
+            name: string;
+
+            /** FailedTimer dueMs. */
+            dueMs: number;
+
+            /** FailedTimer failedMs. */
+            failedMs: number;
+
+            /** FailedTimer code. */
+            code: string;
+
+            /** FailedTimer message. */
+            message: string;
+
+            /** FailedTimer command. */
+            command: string;
+
+            /** FailedTimer isCut. */
+            isCut: boolean;
+
+            /**
+             * Encodes the specified FailedTimer message. Does not implicitly {@link raft.v1.FailedTimer.verify|verify} messages.
+             * @param message FailedTimer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.FailedTimer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FailedTimer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.FailedTimer & raft.v1.FailedTimer.$Shape} FailedTimer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FailedTimer & raft.v1.FailedTimer.$Shape;
+        }
+
+        namespace FailedTimer {
+
+            /** Properties of a FailedTimer. */
+            interface $Properties {
+
+                /** FailedTimer name */
+                name?: (string|null);
+
+                /** FailedTimer dueMs */
+                dueMs?: (number|null);
+
+                /** FailedTimer failedMs */
+                failedMs?: (number|null);
+
+                /** FailedTimer code */
+                code?: (string|null);
+
+                /** FailedTimer message */
+                message?: (string|null);
+
+                /** FailedTimer command */
+                command?: (string|null);
+
+                /** FailedTimer isCut */
+                isCut?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FailedTimer. */
+            type $Shape = raft.v1.FailedTimer.$Properties;
+        }
+
+        /**
+         * Properties of a ResolveTimerRequest.
+         * @deprecated Use raft.v1.ResolveTimerRequest.$Properties instead.
+         */
+        interface IResolveTimerRequest extends raft.v1.ResolveTimerRequest.$Properties {
+        }
+
+        /** Represents a ResolveTimerRequest. */
+        class ResolveTimerRequest {
+
+            /**
+             * Constructs a new ResolveTimerRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ResolveTimerRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ResolveTimerRequest name. */
+            name: string;
+
+            /** ResolveTimerRequest discard. */
+            discard: boolean;
+
+            /**
+             * Encodes the specified ResolveTimerRequest message. Does not implicitly {@link raft.v1.ResolveTimerRequest.verify|verify} messages.
+             * @param message ResolveTimerRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ResolveTimerRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ResolveTimerRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ResolveTimerRequest & raft.v1.ResolveTimerRequest.$Shape} ResolveTimerRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ResolveTimerRequest & raft.v1.ResolveTimerRequest.$Shape;
+        }
+
+        namespace ResolveTimerRequest {
+
+            /** Properties of a ResolveTimerRequest. */
+            interface $Properties {
+
+                /** ResolveTimerRequest name */
+                name?: (string|null);
+
+                /** ResolveTimerRequest discard */
+                discard?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ResolveTimerRequest. */
+            type $Shape = raft.v1.ResolveTimerRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ResolveTimerResponse.
+         * @deprecated Use raft.v1.ResolveTimerResponse.$Properties instead.
+         */
+        interface IResolveTimerResponse extends raft.v1.ResolveTimerResponse.$Properties {
+        }
+
+        /** Represents a ResolveTimerResponse. */
+        class ResolveTimerResponse {
+
+            /**
+             * Constructs a new ResolveTimerResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ResolveTimerResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ResolveTimerResponse failure. */
+            failure: string;
+
+            /**
+             * Encodes the specified ResolveTimerResponse message. Does not implicitly {@link raft.v1.ResolveTimerResponse.verify|verify} messages.
+             * @param message ResolveTimerResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ResolveTimerResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ResolveTimerResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ResolveTimerResponse & raft.v1.ResolveTimerResponse.$Shape} ResolveTimerResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ResolveTimerResponse & raft.v1.ResolveTimerResponse.$Shape;
+        }
+
+        namespace ResolveTimerResponse {
+
+            /** Properties of a ResolveTimerResponse. */
+            interface $Properties {
+
+                /** ResolveTimerResponse failure */
+                failure?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ResolveTimerResponse. */
+            type $Shape = raft.v1.ResolveTimerResponse.$Properties;
+        }
+
+        /**
          * Properties of a BrowseRequest.
          * @deprecated Use raft.v1.BrowseRequest.$Properties instead.
          */
@@ -14107,6 +14434,12 @@ export namespace raft {
             /** MachineStatus locale. */
             locale: string;
 
+            /** MachineStatus indexes. */
+            indexes: raft.v1.IndexStatus.$Properties[];
+
+            /** MachineStatus calls. */
+            calls: raft.v1.CallTotals.$Properties[];
+
             /**
              * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
              * @param message MachineStatus message or plain object to encode
@@ -14158,12 +14491,237 @@ export namespace raft {
                 /** MachineStatus locale */
                 locale?: (string|null);
 
+                /** MachineStatus indexes */
+                indexes?: (raft.v1.IndexStatus.$Properties[]|null);
+
+                /** MachineStatus calls */
+                calls?: (raft.v1.CallTotals.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a MachineStatus. */
             type $Shape = raft.v1.MachineStatus.$Properties;
+        }
+
+        /**
+         * Properties of an IndexStatus.
+         * @deprecated Use raft.v1.IndexStatus.$Properties instead.
+         */
+        interface IIndexStatus extends raft.v1.IndexStatus.$Properties {
+        }
+
+        /** Represents an IndexStatus. */
+        class IndexStatus {
+
+            /**
+             * Constructs a new IndexStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.IndexStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IndexStatus name. */
+            name: string;
+
+            /** IndexStatus declaration. */
+            declaration: string;
+
+            /** IndexStatus state. */
+            state: string;
+
+            /** IndexStatus rows. */
+            rows: number;
+
+            /** IndexStatus problem. */
+            problem: string;
+
+            /**
+             * Encodes the specified IndexStatus message. Does not implicitly {@link raft.v1.IndexStatus.verify|verify} messages.
+             * @param message IndexStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.IndexStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IndexStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.IndexStatus & raft.v1.IndexStatus.$Shape} IndexStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.IndexStatus & raft.v1.IndexStatus.$Shape;
+        }
+
+        namespace IndexStatus {
+
+            /** Properties of an IndexStatus. */
+            interface $Properties {
+
+                /** IndexStatus name */
+                name?: (string|null);
+
+                /** IndexStatus declaration */
+                declaration?: (string|null);
+
+                /** IndexStatus state */
+                state?: (string|null);
+
+                /** IndexStatus rows */
+                rows?: (number|null);
+
+                /** IndexStatus problem */
+                problem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IndexStatus. */
+            type $Shape = raft.v1.IndexStatus.$Properties;
+        }
+
+        /**
+         * Properties of a CallTotals.
+         * @deprecated Use raft.v1.CallTotals.$Properties instead.
+         */
+        interface ICallTotals extends raft.v1.CallTotals.$Properties {
+        }
+
+        /** Represents a CallTotals. */
+        class CallTotals {
+
+            /**
+             * Constructs a new CallTotals.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CallTotals.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallTotals kind. */
+            kind: string;
+
+            /** CallTotals name. */
+            name: string;
+
+            /** CallTotals outcomes. */
+            outcomes: raft.v1.CallOutcome.$Properties[];
+
+            /** CallTotals seconds. */
+            seconds: number;
+
+            /**
+             * Encodes the specified CallTotals message. Does not implicitly {@link raft.v1.CallTotals.verify|verify} messages.
+             * @param message CallTotals message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CallTotals.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallTotals message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CallTotals & raft.v1.CallTotals.$Shape} CallTotals
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CallTotals & raft.v1.CallTotals.$Shape;
+        }
+
+        namespace CallTotals {
+
+            /** Properties of a CallTotals. */
+            interface $Properties {
+
+                /** CallTotals kind */
+                kind?: (string|null);
+
+                /** CallTotals name */
+                name?: (string|null);
+
+                /** CallTotals outcomes */
+                outcomes?: (raft.v1.CallOutcome.$Properties[]|null);
+
+                /** CallTotals seconds */
+                seconds?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallTotals. */
+            type $Shape = raft.v1.CallTotals.$Properties;
+        }
+
+        /**
+         * Properties of a CallOutcome.
+         * @deprecated Use raft.v1.CallOutcome.$Properties instead.
+         */
+        interface ICallOutcome extends raft.v1.CallOutcome.$Properties {
+        }
+
+        /** Represents a CallOutcome. */
+        class CallOutcome {
+
+            /**
+             * Constructs a new CallOutcome.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CallOutcome.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallOutcome outcome. */
+            outcome: string;
+
+            /** CallOutcome count. */
+            count: number;
+
+            /**
+             * Encodes the specified CallOutcome message. Does not implicitly {@link raft.v1.CallOutcome.verify|verify} messages.
+             * @param message CallOutcome message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CallOutcome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallOutcome message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CallOutcome & raft.v1.CallOutcome.$Shape} CallOutcome
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CallOutcome & raft.v1.CallOutcome.$Shape;
+        }
+
+        namespace CallOutcome {
+
+            /** Properties of a CallOutcome. */
+            interface $Properties {
+
+                /** CallOutcome outcome */
+                outcome?: (string|null);
+
+                /** CallOutcome count */
+                count?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallOutcome. */
+            type $Shape = raft.v1.CallOutcome.$Properties;
         }
 
         /**
@@ -14190,6 +14748,9 @@ export namespace raft {
 
             /** Timers failed. */
             failed: number;
+
+            /** Timers kept. */
+            kept: number;
 
             /**
              * Encodes the specified Timers message. Does not implicitly {@link raft.v1.Timers.verify|verify} messages.
@@ -14220,6 +14781,9 @@ export namespace raft {
 
                 /** Timers failed */
                 failed?: (number|null);
+
+                /** Timers kept */
+                kept?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16112,6 +16676,120 @@ export namespace raft {
 
             /** Shape of a QueryResponse. */
             type $Shape = raft.v1.QueryResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ListCallsRequest.
+         * @deprecated Use raft.v1.ListCallsRequest.$Properties instead.
+         */
+        interface IListCallsRequest extends raft.v1.ListCallsRequest.$Properties {
+        }
+
+        /** Represents a ListCallsRequest. */
+        class ListCallsRequest {
+
+            /**
+             * Constructs a new ListCallsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ListCallsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified ListCallsRequest message. Does not implicitly {@link raft.v1.ListCallsRequest.verify|verify} messages.
+             * @param message ListCallsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ListCallsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListCallsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ListCallsRequest & raft.v1.ListCallsRequest.$Shape} ListCallsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListCallsRequest & raft.v1.ListCallsRequest.$Shape;
+        }
+
+        namespace ListCallsRequest {
+
+            /** Properties of a ListCallsRequest. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListCallsRequest. */
+            type $Shape = raft.v1.ListCallsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListCallsResponse.
+         * @deprecated Use raft.v1.ListCallsResponse.$Properties instead.
+         */
+        interface IListCallsResponse extends raft.v1.ListCallsResponse.$Properties {
+        }
+
+        /** Represents a ListCallsResponse. */
+        class ListCallsResponse {
+
+            /**
+             * Constructs a new ListCallsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ListCallsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListCallsResponse commands. */
+            commands: string[];
+
+            /** ListCallsResponse queries. */
+            queries: string[];
+
+            /**
+             * Encodes the specified ListCallsResponse message. Does not implicitly {@link raft.v1.ListCallsResponse.verify|verify} messages.
+             * @param message ListCallsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ListCallsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListCallsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ListCallsResponse & raft.v1.ListCallsResponse.$Shape} ListCallsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ListCallsResponse & raft.v1.ListCallsResponse.$Shape;
+        }
+
+        namespace ListCallsResponse {
+
+            /** Properties of a ListCallsResponse. */
+            interface $Properties {
+
+                /** ListCallsResponse commands */
+                commands?: (string[]|null);
+
+                /** ListCallsResponse queries */
+                queries?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListCallsResponse. */
+            type $Shape = raft.v1.ListCallsResponse.$Properties;
         }
 
         /**

@@ -34170,6 +34170,827 @@ export const raft = $root.raft = (() => {
             return MemberHash;
         })();
 
+        v1.ListFailedTimersRequest = (function() {
+
+            /**
+             * Properties of a ListFailedTimersRequest.
+             * @typedef {Object} raft.v1.ListFailedTimersRequest.$Properties
+             * @property {string|null} [after] ListFailedTimersRequest after
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListFailedTimersRequest.
+             * @memberof raft.v1
+             * @interface IListFailedTimersRequest
+             * @augments raft.v1.ListFailedTimersRequest.$Properties
+             * @deprecated Use raft.v1.ListFailedTimersRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListFailedTimersRequest.
+             * @typedef {raft.v1.ListFailedTimersRequest.$Properties} raft.v1.ListFailedTimersRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ListFailedTimersRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ListFailedTimersRequest.
+             * @constructor
+             * @param {raft.v1.ListFailedTimersRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListFailedTimersRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListFailedTimersRequest after.
+             * @member {string} after
+             * @memberof raft.v1.ListFailedTimersRequest
+             * @instance
+             */
+            ListFailedTimersRequest.prototype.after = "";
+
+            /**
+             * Encodes the specified ListFailedTimersRequest message. Does not implicitly {@link raft.v1.ListFailedTimersRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ListFailedTimersRequest
+             * @static
+             * @param {raft.v1.ListFailedTimersRequest.$Properties} message ListFailedTimersRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListFailedTimersRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.after);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListFailedTimersRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ListFailedTimersRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ListFailedTimersRequest & raft.v1.ListFailedTimersRequest.$Shape} ListFailedTimersRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListFailedTimersRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ListFailedTimersRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.after = value;
+                            else
+                                delete message.after;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListFailedTimersRequest;
+        })();
+
+        v1.ListFailedTimersResponse = (function() {
+
+            /**
+             * Properties of a ListFailedTimersResponse.
+             * @typedef {Object} raft.v1.ListFailedTimersResponse.$Properties
+             * @property {Array.<raft.v1.FailedTimer.$Properties>|null} [timers] ListFailedTimersResponse timers
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListFailedTimersResponse.
+             * @memberof raft.v1
+             * @interface IListFailedTimersResponse
+             * @augments raft.v1.ListFailedTimersResponse.$Properties
+             * @deprecated Use raft.v1.ListFailedTimersResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListFailedTimersResponse.
+             * @typedef {raft.v1.ListFailedTimersResponse.$Properties} raft.v1.ListFailedTimersResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ListFailedTimersResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ListFailedTimersResponse.
+             * @constructor
+             * @param {raft.v1.ListFailedTimersResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListFailedTimersResponse = function (properties) {
+                this.timers = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListFailedTimersResponse timers.
+             * @member {Array.<raft.v1.FailedTimer.$Properties>} timers
+             * @memberof raft.v1.ListFailedTimersResponse
+             * @instance
+             */
+            ListFailedTimersResponse.prototype.timers = $util.emptyArray;
+
+            /**
+             * Encodes the specified ListFailedTimersResponse message. Does not implicitly {@link raft.v1.ListFailedTimersResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ListFailedTimersResponse
+             * @static
+             * @param {raft.v1.ListFailedTimersResponse.$Properties} message ListFailedTimersResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListFailedTimersResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.timers != null && message.timers.length)
+                    for (let i = 0; i < message.timers.length; ++i)
+                        $root.raft.v1.FailedTimer.encode(message.timers[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListFailedTimersResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ListFailedTimersResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ListFailedTimersResponse & raft.v1.ListFailedTimersResponse.$Shape} ListFailedTimersResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListFailedTimersResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ListFailedTimersResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.timers && message.timers.length))
+                                message.timers = [];
+                            message.timers.push($root.raft.v1.FailedTimer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListFailedTimersResponse;
+        })();
+
+        v1.FailedTimer = (function() {
+
+            /**
+             * Properties of a FailedTimer.
+             * @typedef {Object} raft.v1.FailedTimer.$Properties
+             * @property {string|null} [name] FailedTimer name
+             * @property {number|null} [dueMs] FailedTimer dueMs
+             * @property {number|null} [failedMs] FailedTimer failedMs
+             * @property {string|null} [code] FailedTimer code
+             * @property {string|null} [message] FailedTimer message
+             * @property {string|null} [command] FailedTimer command
+             * @property {boolean|null} [isCut] FailedTimer isCut
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FailedTimer.
+             * @memberof raft.v1
+             * @interface IFailedTimer
+             * @augments raft.v1.FailedTimer.$Properties
+             * @deprecated Use raft.v1.FailedTimer.$Properties instead.
+             */
+
+            /**
+             * Shape of a FailedTimer.
+             * @typedef {raft.v1.FailedTimer.$Properties} raft.v1.FailedTimer.$Shape
+             */
+
+            /**
+             * Constructs a new FailedTimer.
+             * @memberof raft.v1
+             * @classdesc Represents a FailedTimer.
+             * @constructor
+             * @param {raft.v1.FailedTimer.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FailedTimer = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FailedTimer name.
+             * @member {string} name
+             * @memberof raft.v1.FailedTimer
+             * @instance
+             */
+            FailedTimer.prototype.name = "";
+
+            /**
+             * FailedTimer dueMs.
+             * @member {number} dueMs
+             * @memberof raft.v1.FailedTimer
+             * @instance
+             */
+            FailedTimer.prototype.dueMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * FailedTimer failedMs.
+             * @member {number} failedMs
+             * @memberof raft.v1.FailedTimer
+             * @instance
+             */
+            FailedTimer.prototype.failedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * FailedTimer code.
+             * @member {string} code
+             * @memberof raft.v1.FailedTimer
+             * @instance
+             */
+            FailedTimer.prototype.code = "";
+
+            /**
+             * FailedTimer message.
+             * @member {string} message
+             * @memberof raft.v1.FailedTimer
+             * @instance
+             */
+            FailedTimer.prototype.message = "";
+
+            /**
+             * FailedTimer command.
+             * @member {string} command
+             * @memberof raft.v1.FailedTimer
+             * @instance
+             */
+            FailedTimer.prototype.command = "";
+
+            /**
+             * FailedTimer isCut.
+             * @member {boolean} isCut
+             * @memberof raft.v1.FailedTimer
+             * @instance
+             */
+            FailedTimer.prototype.isCut = false;
+
+            /**
+             * Encodes the specified FailedTimer message. Does not implicitly {@link raft.v1.FailedTimer.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.FailedTimer
+             * @static
+             * @param {raft.v1.FailedTimer.$Properties} message FailedTimer message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FailedTimer.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.dueMs != null && $Object.hasOwnProperty.call(message, "dueMs") && (typeof message.dueMs === "object" ? message.dueMs.low || message.dueMs.high : message.dueMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.dueMs);
+                if (message.failedMs != null && $Object.hasOwnProperty.call(message, "failedMs") && (typeof message.failedMs === "object" ? message.failedMs.low || message.failedMs.high : message.failedMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.failedMs);
+                if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.code);
+                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.message);
+                if (message.command != null && $Object.hasOwnProperty.call(message, "command") && message.command !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.command);
+                if (message.isCut != null && $Object.hasOwnProperty.call(message, "isCut") && message.isCut !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isCut);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FailedTimer message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.FailedTimer
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.FailedTimer & raft.v1.FailedTimer.$Shape} FailedTimer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FailedTimer.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.FailedTimer();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.dueMs = value;
+                            else
+                                delete message.dueMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.failedMs = value;
+                            else
+                                delete message.failedMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.code = value;
+                            else
+                                delete message.code;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.command = value;
+                            else
+                                delete message.command;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isCut = value;
+                            else
+                                delete message.isCut;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FailedTimer;
+        })();
+
+        v1.ResolveTimerRequest = (function() {
+
+            /**
+             * Properties of a ResolveTimerRequest.
+             * @typedef {Object} raft.v1.ResolveTimerRequest.$Properties
+             * @property {string|null} [name] ResolveTimerRequest name
+             * @property {boolean|null} [discard] ResolveTimerRequest discard
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ResolveTimerRequest.
+             * @memberof raft.v1
+             * @interface IResolveTimerRequest
+             * @augments raft.v1.ResolveTimerRequest.$Properties
+             * @deprecated Use raft.v1.ResolveTimerRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ResolveTimerRequest.
+             * @typedef {raft.v1.ResolveTimerRequest.$Properties} raft.v1.ResolveTimerRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ResolveTimerRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ResolveTimerRequest.
+             * @constructor
+             * @param {raft.v1.ResolveTimerRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ResolveTimerRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ResolveTimerRequest name.
+             * @member {string} name
+             * @memberof raft.v1.ResolveTimerRequest
+             * @instance
+             */
+            ResolveTimerRequest.prototype.name = "";
+
+            /**
+             * ResolveTimerRequest discard.
+             * @member {boolean} discard
+             * @memberof raft.v1.ResolveTimerRequest
+             * @instance
+             */
+            ResolveTimerRequest.prototype.discard = false;
+
+            /**
+             * Encodes the specified ResolveTimerRequest message. Does not implicitly {@link raft.v1.ResolveTimerRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ResolveTimerRequest
+             * @static
+             * @param {raft.v1.ResolveTimerRequest.$Properties} message ResolveTimerRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ResolveTimerRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.discard != null && $Object.hasOwnProperty.call(message, "discard") && message.discard !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.discard);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ResolveTimerRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ResolveTimerRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ResolveTimerRequest & raft.v1.ResolveTimerRequest.$Shape} ResolveTimerRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ResolveTimerRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ResolveTimerRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.discard = value;
+                            else
+                                delete message.discard;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ResolveTimerRequest;
+        })();
+
+        v1.ResolveTimerResponse = (function() {
+
+            /**
+             * Properties of a ResolveTimerResponse.
+             * @typedef {Object} raft.v1.ResolveTimerResponse.$Properties
+             * @property {string|null} [failure] ResolveTimerResponse failure
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ResolveTimerResponse.
+             * @memberof raft.v1
+             * @interface IResolveTimerResponse
+             * @augments raft.v1.ResolveTimerResponse.$Properties
+             * @deprecated Use raft.v1.ResolveTimerResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ResolveTimerResponse.
+             * @typedef {raft.v1.ResolveTimerResponse.$Properties} raft.v1.ResolveTimerResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ResolveTimerResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ResolveTimerResponse.
+             * @constructor
+             * @param {raft.v1.ResolveTimerResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ResolveTimerResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ResolveTimerResponse failure.
+             * @member {string} failure
+             * @memberof raft.v1.ResolveTimerResponse
+             * @instance
+             */
+            ResolveTimerResponse.prototype.failure = "";
+
+            /**
+             * Encodes the specified ResolveTimerResponse message. Does not implicitly {@link raft.v1.ResolveTimerResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ResolveTimerResponse
+             * @static
+             * @param {raft.v1.ResolveTimerResponse.$Properties} message ResolveTimerResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ResolveTimerResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.failure != null && $Object.hasOwnProperty.call(message, "failure") && message.failure !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.failure);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ResolveTimerResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ResolveTimerResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ResolveTimerResponse & raft.v1.ResolveTimerResponse.$Shape} ResolveTimerResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ResolveTimerResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ResolveTimerResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.failure = value;
+                            else
+                                delete message.failure;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ResolveTimerResponse;
+        })();
+
         v1.BrowseRequest = (function() {
 
             /**
@@ -34693,6 +35514,8 @@ export const raft = $root.raft = (() => {
              * @property {Array.<raft.v1.WriteDifference.$Properties>|null} [writeDifferences] MachineStatus writeDifferences
              * @property {string|null} [timeZone] MachineStatus timeZone
              * @property {string|null} [locale] MachineStatus locale
+             * @property {Array.<raft.v1.IndexStatus.$Properties>|null} [indexes] MachineStatus indexes
+             * @property {Array.<raft.v1.CallTotals.$Properties>|null} [calls] MachineStatus calls
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -34719,6 +35542,8 @@ export const raft = $root.raft = (() => {
              */
             const MachineStatus = function (properties) {
                 this.writeDifferences = [];
+                this.indexes = [];
+                this.calls = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -34798,6 +35623,22 @@ export const raft = $root.raft = (() => {
             MachineStatus.prototype.locale = "";
 
             /**
+             * MachineStatus indexes.
+             * @member {Array.<raft.v1.IndexStatus.$Properties>} indexes
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.indexes = $util.emptyArray;
+
+            /**
+             * MachineStatus calls.
+             * @member {Array.<raft.v1.CallTotals.$Properties>} calls
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.calls = $util.emptyArray;
+
+            /**
              * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.MachineStatus
@@ -34832,6 +35673,12 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.timeZone);
                 if (message.locale != null && $Object.hasOwnProperty.call(message, "locale") && message.locale !== "")
                     writer.uint32(/* id 9, wireType 2 =*/74).string(message.locale);
+                if (message.indexes != null && message.indexes.length)
+                    for (let i = 0; i < message.indexes.length; ++i)
+                        $root.raft.v1.IndexStatus.encode(message.indexes[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                if (message.calls != null && message.calls.length)
+                    for (let i = 0; i < message.calls.length; ++i)
+                        $root.raft.v1.CallTotals.encode(message.calls[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -34953,6 +35800,22 @@ export const raft = $root.raft = (() => {
                                 delete message.locale;
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.indexes && message.indexes.length))
+                                message.indexes = [];
+                            message.indexes.push($root.raft.v1.IndexStatus.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.calls && message.calls.length))
+                                message.calls = [];
+                            message.calls.push($root.raft.v1.CallTotals.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -34973,6 +35836,575 @@ export const raft = $root.raft = (() => {
             return MachineStatus;
         })();
 
+        v1.IndexStatus = (function() {
+
+            /**
+             * Properties of an IndexStatus.
+             * @typedef {Object} raft.v1.IndexStatus.$Properties
+             * @property {string|null} [name] IndexStatus name
+             * @property {string|null} [declaration] IndexStatus declaration
+             * @property {string|null} [state] IndexStatus state
+             * @property {number|null} [rows] IndexStatus rows
+             * @property {string|null} [problem] IndexStatus problem
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an IndexStatus.
+             * @memberof raft.v1
+             * @interface IIndexStatus
+             * @augments raft.v1.IndexStatus.$Properties
+             * @deprecated Use raft.v1.IndexStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of an IndexStatus.
+             * @typedef {raft.v1.IndexStatus.$Properties} raft.v1.IndexStatus.$Shape
+             */
+
+            /**
+             * Constructs a new IndexStatus.
+             * @memberof raft.v1
+             * @classdesc Represents an IndexStatus.
+             * @constructor
+             * @param {raft.v1.IndexStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const IndexStatus = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * IndexStatus name.
+             * @member {string} name
+             * @memberof raft.v1.IndexStatus
+             * @instance
+             */
+            IndexStatus.prototype.name = "";
+
+            /**
+             * IndexStatus declaration.
+             * @member {string} declaration
+             * @memberof raft.v1.IndexStatus
+             * @instance
+             */
+            IndexStatus.prototype.declaration = "";
+
+            /**
+             * IndexStatus state.
+             * @member {string} state
+             * @memberof raft.v1.IndexStatus
+             * @instance
+             */
+            IndexStatus.prototype.state = "";
+
+            /**
+             * IndexStatus rows.
+             * @member {number} rows
+             * @memberof raft.v1.IndexStatus
+             * @instance
+             */
+            IndexStatus.prototype.rows = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * IndexStatus problem.
+             * @member {string} problem
+             * @memberof raft.v1.IndexStatus
+             * @instance
+             */
+            IndexStatus.prototype.problem = "";
+
+            /**
+             * Encodes the specified IndexStatus message. Does not implicitly {@link raft.v1.IndexStatus.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.IndexStatus
+             * @static
+             * @param {raft.v1.IndexStatus.$Properties} message IndexStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IndexStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.declaration != null && $Object.hasOwnProperty.call(message, "declaration") && message.declaration !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.declaration);
+                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.state);
+                if (message.rows != null && $Object.hasOwnProperty.call(message, "rows") && (typeof message.rows === "object" ? message.rows.low || message.rows.high : message.rows !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.rows);
+                if (message.problem != null && $Object.hasOwnProperty.call(message, "problem") && message.problem !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.problem);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an IndexStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.IndexStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.IndexStatus & raft.v1.IndexStatus.$Shape} IndexStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IndexStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.IndexStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.declaration = value;
+                            else
+                                delete message.declaration;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.state = value;
+                            else
+                                delete message.state;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.rows = value;
+                            else
+                                delete message.rows;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.problem = value;
+                            else
+                                delete message.problem;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IndexStatus;
+        })();
+
+        v1.CallTotals = (function() {
+
+            /**
+             * Properties of a CallTotals.
+             * @typedef {Object} raft.v1.CallTotals.$Properties
+             * @property {string|null} [kind] CallTotals kind
+             * @property {string|null} [name] CallTotals name
+             * @property {Array.<raft.v1.CallOutcome.$Properties>|null} [outcomes] CallTotals outcomes
+             * @property {number|null} [seconds] CallTotals seconds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CallTotals.
+             * @memberof raft.v1
+             * @interface ICallTotals
+             * @augments raft.v1.CallTotals.$Properties
+             * @deprecated Use raft.v1.CallTotals.$Properties instead.
+             */
+
+            /**
+             * Shape of a CallTotals.
+             * @typedef {raft.v1.CallTotals.$Properties} raft.v1.CallTotals.$Shape
+             */
+
+            /**
+             * Constructs a new CallTotals.
+             * @memberof raft.v1
+             * @classdesc Represents a CallTotals.
+             * @constructor
+             * @param {raft.v1.CallTotals.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CallTotals = function (properties) {
+                this.outcomes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CallTotals kind.
+             * @member {string} kind
+             * @memberof raft.v1.CallTotals
+             * @instance
+             */
+            CallTotals.prototype.kind = "";
+
+            /**
+             * CallTotals name.
+             * @member {string} name
+             * @memberof raft.v1.CallTotals
+             * @instance
+             */
+            CallTotals.prototype.name = "";
+
+            /**
+             * CallTotals outcomes.
+             * @member {Array.<raft.v1.CallOutcome.$Properties>} outcomes
+             * @memberof raft.v1.CallTotals
+             * @instance
+             */
+            CallTotals.prototype.outcomes = $util.emptyArray;
+
+            /**
+             * CallTotals seconds.
+             * @member {number} seconds
+             * @memberof raft.v1.CallTotals
+             * @instance
+             */
+            CallTotals.prototype.seconds = 0;
+
+            /**
+             * Encodes the specified CallTotals message. Does not implicitly {@link raft.v1.CallTotals.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CallTotals
+             * @static
+             * @param {raft.v1.CallTotals.$Properties} message CallTotals message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CallTotals.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.kind);
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
+                if (message.outcomes != null && message.outcomes.length)
+                    for (let i = 0; i < message.outcomes.length; ++i)
+                        $root.raft.v1.CallOutcome.encode(message.outcomes[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.seconds != null && $Object.hasOwnProperty.call(message, "seconds") && !$Object.is(message.seconds, 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).double(message.seconds);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CallTotals message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CallTotals
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CallTotals & raft.v1.CallTotals.$Shape} CallTotals
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CallTotals.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CallTotals();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.outcomes && message.outcomes.length))
+                                message.outcomes = [];
+                            message.outcomes.push($root.raft.v1.CallOutcome.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.seconds = value;
+                            else
+                                delete message.seconds;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CallTotals;
+        })();
+
+        v1.CallOutcome = (function() {
+
+            /**
+             * Properties of a CallOutcome.
+             * @typedef {Object} raft.v1.CallOutcome.$Properties
+             * @property {string|null} [outcome] CallOutcome outcome
+             * @property {number|null} [count] CallOutcome count
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CallOutcome.
+             * @memberof raft.v1
+             * @interface ICallOutcome
+             * @augments raft.v1.CallOutcome.$Properties
+             * @deprecated Use raft.v1.CallOutcome.$Properties instead.
+             */
+
+            /**
+             * Shape of a CallOutcome.
+             * @typedef {raft.v1.CallOutcome.$Properties} raft.v1.CallOutcome.$Shape
+             */
+
+            /**
+             * Constructs a new CallOutcome.
+             * @memberof raft.v1
+             * @classdesc Represents a CallOutcome.
+             * @constructor
+             * @param {raft.v1.CallOutcome.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CallOutcome = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CallOutcome outcome.
+             * @member {string} outcome
+             * @memberof raft.v1.CallOutcome
+             * @instance
+             */
+            CallOutcome.prototype.outcome = "";
+
+            /**
+             * CallOutcome count.
+             * @member {number} count
+             * @memberof raft.v1.CallOutcome
+             * @instance
+             */
+            CallOutcome.prototype.count = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified CallOutcome message. Does not implicitly {@link raft.v1.CallOutcome.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CallOutcome
+             * @static
+             * @param {raft.v1.CallOutcome.$Properties} message CallOutcome message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CallOutcome.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.outcome);
+                if (message.count != null && $Object.hasOwnProperty.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.count);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CallOutcome message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CallOutcome
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CallOutcome & raft.v1.CallOutcome.$Shape} CallOutcome
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CallOutcome.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CallOutcome();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.outcome = value;
+                            else
+                                delete message.outcome;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.count = value;
+                            else
+                                delete message.count;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CallOutcome;
+        })();
+
         v1.Timers = (function() {
 
             /**
@@ -34980,6 +36412,7 @@ export const raft = $root.raft = (() => {
              * @typedef {Object} raft.v1.Timers.$Properties
              * @property {number|null} [pending] Timers pending
              * @property {number|null} [failed] Timers failed
+             * @property {number|null} [kept] Timers kept
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -35028,6 +36461,14 @@ export const raft = $root.raft = (() => {
             Timers.prototype.failed = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * Timers kept.
+             * @member {number} kept
+             * @memberof raft.v1.Timers
+             * @instance
+             */
+            Timers.prototype.kept = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified Timers message. Does not implicitly {@link raft.v1.Timers.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.Timers
@@ -35047,6 +36488,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.pending);
                 if (message.failed != null && $Object.hasOwnProperty.call(message, "failed") && (typeof message.failed === "object" ? message.failed.low || message.failed.high : message.failed !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.failed);
+                if (message.kept != null && $Object.hasOwnProperty.call(message, "kept") && (typeof message.kept === "object" ? message.kept.low || message.kept.high : message.kept !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.kept);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -35107,6 +36550,15 @@ export const raft = $root.raft = (() => {
                                 message.failed = value;
                             else
                                 delete message.failed;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.kept = value;
+                            else
+                                delete message.kept;
                             continue;
                         }
                     }
@@ -39781,6 +41233,277 @@ export const raft = $root.raft = (() => {
             };
 
             return QueryResponse;
+        })();
+
+        v1.ListCallsRequest = (function() {
+
+            /**
+             * Properties of a ListCallsRequest.
+             * @typedef {Object} raft.v1.ListCallsRequest.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListCallsRequest.
+             * @memberof raft.v1
+             * @interface IListCallsRequest
+             * @augments raft.v1.ListCallsRequest.$Properties
+             * @deprecated Use raft.v1.ListCallsRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListCallsRequest.
+             * @typedef {raft.v1.ListCallsRequest.$Properties} raft.v1.ListCallsRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ListCallsRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ListCallsRequest.
+             * @constructor
+             * @param {raft.v1.ListCallsRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListCallsRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified ListCallsRequest message. Does not implicitly {@link raft.v1.ListCallsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ListCallsRequest
+             * @static
+             * @param {raft.v1.ListCallsRequest.$Properties} message ListCallsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListCallsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListCallsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ListCallsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ListCallsRequest & raft.v1.ListCallsRequest.$Shape} ListCallsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListCallsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ListCallsRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListCallsRequest;
+        })();
+
+        v1.ListCallsResponse = (function() {
+
+            /**
+             * Properties of a ListCallsResponse.
+             * @typedef {Object} raft.v1.ListCallsResponse.$Properties
+             * @property {Array.<string>|null} [commands] ListCallsResponse commands
+             * @property {Array.<string>|null} [queries] ListCallsResponse queries
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListCallsResponse.
+             * @memberof raft.v1
+             * @interface IListCallsResponse
+             * @augments raft.v1.ListCallsResponse.$Properties
+             * @deprecated Use raft.v1.ListCallsResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListCallsResponse.
+             * @typedef {raft.v1.ListCallsResponse.$Properties} raft.v1.ListCallsResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ListCallsResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ListCallsResponse.
+             * @constructor
+             * @param {raft.v1.ListCallsResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListCallsResponse = function (properties) {
+                this.commands = [];
+                this.queries = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListCallsResponse commands.
+             * @member {Array.<string>} commands
+             * @memberof raft.v1.ListCallsResponse
+             * @instance
+             */
+            ListCallsResponse.prototype.commands = $util.emptyArray;
+
+            /**
+             * ListCallsResponse queries.
+             * @member {Array.<string>} queries
+             * @memberof raft.v1.ListCallsResponse
+             * @instance
+             */
+            ListCallsResponse.prototype.queries = $util.emptyArray;
+
+            /**
+             * Encodes the specified ListCallsResponse message. Does not implicitly {@link raft.v1.ListCallsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ListCallsResponse
+             * @static
+             * @param {raft.v1.ListCallsResponse.$Properties} message ListCallsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListCallsResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.commands != null && message.commands.length)
+                    for (let i = 0; i < message.commands.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.commands[i]);
+                if (message.queries != null && message.queries.length)
+                    for (let i = 0; i < message.queries.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.queries[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListCallsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ListCallsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ListCallsResponse & raft.v1.ListCallsResponse.$Shape} ListCallsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListCallsResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ListCallsResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.commands && message.commands.length))
+                                message.commands = [];
+                            message.commands.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.queries && message.queries.length))
+                                message.queries = [];
+                            message.queries.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListCallsResponse;
         })();
 
         v1.MembersRequest = (function() {

@@ -213,7 +213,9 @@ export class LocalCall implements ResponseStream {
 function statusOf({ fields }: HeaderBlock): RpcError | null {
   const find = (wanted: string): string => fields.find(({ name }) => name === wanted)?.value ?? "";
   const code = rpcCodeOf(Number(find("grpc-status"))) ?? RPC_CODE.UNKNOWN;
-  return code === RPC_CODE.OK
-    ? null
-    : new RpcError(code, decodeStatusMessage(find("grpc-message")));
+  if (code === RPC_CODE.OK) {
+    return null;
+  }
+  const trailers = Object.fromEntries(fields.map(({ name, value }) => [name, value]));
+  return new RpcError(code, decodeStatusMessage(find("grpc-message")), { trailers });
 }

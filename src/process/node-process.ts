@@ -3,6 +3,8 @@ import { isApplyingRecovery } from "../core/members/cluster-recovery.ts";
 import { DivergedError } from "../raft/index.ts";
 import type { IdentityAssignment, StoreIdentity } from "../storage/types.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import { MachineCallMetrics } from "./hosting/call-metrics.ts";
+import type { MachineDependencies } from "./machines/machine-kind.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
 import type { Introduction } from "../transport/types.ts";
@@ -94,7 +96,7 @@ export class NodeProcess implements ProcessControl {
   readonly #readiness: Readiness;
   readonly #nodeMetrics: NodeMetrics;
   readonly #transportMetrics: TransportMetrics;
-  readonly #sessionMetrics: SessionMetrics;
+  readonly #machineMetrics: Pick<MachineDependencies, "sessionMetrics" | "callMetrics">;
   readonly #readinessTimer: Disposable;
   readonly #outcome: Promise<ProcessOutcome>;
   #settle: (outcome: ProcessOutcome) => void = () => undefined;
@@ -143,7 +145,10 @@ export class NodeProcess implements ProcessControl {
     const registry = new Registry();
     this.#nodeMetrics = new NodeMetrics({ registry, clock: dependencies.clock });
     this.#transportMetrics = new TransportMetrics({ registry });
-    this.#sessionMetrics = new SessionMetrics({ registry });
+    this.#machineMetrics = {
+      sessionMetrics: new SessionMetrics({ registry }),
+      callMetrics: new MachineCallMetrics({ registry }),
+    };
     const parts: ProcessParts = {
       ...dependencies,
       registry,
@@ -606,7 +611,7 @@ export class NodeProcess implements ProcessControl {
         logger: logger.child({ nodeId, clusterId }),
         metrics: this.#nodeMetrics,
         transportMetrics: this.#transportMetrics,
-        sessionMetrics: this.#sessionMetrics,
+        ...this.#machineMetrics,
         introduction: () => this.#introduction(),
         historyBounds: () => this.#history.bounds,
         holdPolicy: () => this.#history.holdPolicy,

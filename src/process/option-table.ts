@@ -1,3 +1,4 @@
+import { QUERY_SECONDS_DEFAULT } from "../state-machine/rows/checks.ts";
 import { resolve } from "node:path";
 import {
   CHECK_BYTES_PER_SECOND_MIN,
@@ -155,7 +156,7 @@ export function declareOptions(option: DeclareOption) {
     queryTimeoutSeconds: option({
       name: "query-timeout-seconds",
       placeholder: "SECONDS",
-      default: "2",
+      default: String(QUERY_SECONDS_DEFAULT),
       help: "how long a query of a state machine with rows may run before it fails; 0 for no limit",
       parse: integer({ min: 0, max: 86_400 }),
     }),

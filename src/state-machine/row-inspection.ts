@@ -1,5 +1,5 @@
 import type { Clock } from "../utils/clock.ts";
-import type { LogIndex } from "../raft/types.ts";
+import type { LogIndex, Term } from "../raft/types.ts";
 
 /** The member passes this to a query, so that the application can decide what its caller sees. */
 export interface QueryOrigin {
@@ -56,6 +56,68 @@ export interface LiveQuery extends Disposable {
   run(): QueryAnswer;
 }
 
+export interface IndexReport {
+  /** The table and the index, as in `users.byEmail`. */
+  readonly name: string;
+  /** The name with the fields, by which the indexes of two modules can be compared. */
+  readonly declaration: string;
+  readonly state: "building" | "ready" | "failed";
+  /** How many rows the build has read. */
+  readonly rows: number;
+  /** Names the rows at which the build has failed. It is empty in the other states. */
+  readonly problem: string;
+}
+
+export interface FailedTimer {
+  readonly name: string;
+  readonly dueMs: number;
+  readonly failedMs: number;
+  /** The refusal that a client would have got. */
+  readonly code: string;
+  readonly message: string;
+  /** The timer's command. */
+  readonly json: Uint8Array;
+}
+
+/** The caller in the stamp of an entry that retries or discards a failed timer. */
+export const ADMINISTRATOR = "root";
+
+export type CallKind = "command" | "query" | "timer";
+export type CallNames = Readonly<Record<CallKind, ReadonlySet<string>>>;
+
+export interface EndedCall {
+  readonly kind: CallKind;
+  /** This is always one of the definition's names. */
+  readonly name: string;
+  /** This is `ok`, or the cause of the refusal. */
+  readonly outcome: string;
+  /** How long the application's function has run. */
+  readonly seconds: number;
+}
+
+export interface CallWatch {
+  /** Returns true if this process was the leader in a term, and so reports that term's commands. */
+  hasLed(term: Term): boolean;
+  called(call: EndedCall): void;
+}
+
+/** What a row machine shows to administrators, and the work that it needs from its leader. */
+export interface RowAdministration {
+  /** This is null for a module without a definition. */
+  readonly names: CallNames | null;
+  /** The declarations of the module's indexes, which need not be in force yet. */
+  readonly declaredIndexes: readonly string[];
+  indexes(): readonly IndexReport[];
+  /** Returns the command that continues to build or delete an index, or null if none is needed. */
+  indexStep(): Uint8Array | null;
+  /** Counts the failed timers that are kept. */
+  keptTimers(): number;
+  /** Returns some of those whose names sort after `after`, and none only at the end. */
+  failedTimers(after: string): readonly FailedTimer[];
+  /** From now on, commands write their `context.log`, and all calls are counted. */
+  observe(watch: CallWatch): void;
+}
+
 /** What a row machine offers to the member that runs it, beyond the methods of any machine. */
 export interface RowInspection {
   /** True if the application cannot work without stamps, even in an upgraded cluster. */
@@ -91,4 +153,6 @@ export interface RowInspection {
     queries: readonly PendingQuery[],
     limits: QueryLimits,
   ): readonly (() => QueryAnswer)[];
+  /** This is missing in older copies too. */
+  readonly administration?: RowAdministration;
 }

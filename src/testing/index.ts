@@ -2,5 +2,11 @@
 // oxlint-disable-next-line import/no-unassigned-import -- it must run before any library
 import "../state-machine/rows/at-import.ts";
 
+export type { TestLimits } from "./member-limits.ts";
 export { NondeterminismError } from "./twin-machines.ts";
-export { createTestCluster, type TestCluster, type TestClusterOptions } from "./test-cluster.ts";
+export {
+  createTestCluster,
+  type LogLine,
+  type TestCluster,
+  type TestClusterOptions,
+} from "./test-cluster.ts";

@@ -3,13 +3,17 @@ import { type Calls, type StateMachineClient, typedClient } from "../client/type
 import type { RequestLimits } from "../client/types.ts";
 import type { StateMachineDefinition } from "../state-machine/definition/types.ts";
 import { StateMachineError } from "../state-machine/errors.ts";
+import type { PendingQuery, QueryAnswer } from "../state-machine/row-inspection.ts";
 import { COMMAND_BYTES_DEFAULT } from "../state-machine/rows/checks.ts";
+import { describeIndex, indexesOf } from "../state-machine/rows/index-spec.ts";
 import { decodeRowEntry, encodeSwitch } from "../state-machine/rows/row-entry.ts";
+import { UNLISTED_INDEX } from "../state-machine/rows/row-state-machine.ts";
 import type { CommandResult } from "../state-machine/types.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import { loadAfresh } from "./fresh-module.ts";
+import { MemberLimits, type TestLimits } from "./member-limits.ts";
 import { TwinMachines } from "./twin-machines.ts";
 
 const START_MS: number = Date.UTC(2030, 0, 1);
@@ -26,6 +30,18 @@ export interface TestClusterOptions {
    * loaded from it again and again, which reveals state that is kept in a variable.
    */
   readonly module?: URL | string;
+  /**
+   * The definition that the cluster runs before the upgrade. Until `upgrade`, its version and its
+   * indexes are in force, and each command must have the same effect with both definitions.
+   */
+  readonly previous?: StateMachineDefinition;
+  readonly limits?: TestLimits;
+}
+
+/** A line that a command, a timer or a query has written with `context.log`. */
+export interface LogLine {
+  readonly message: string;
+  readonly fields: unknown;
 }
 
 /** A state machine in memory, with a clock that moves only when the test says so. */
@@ -37,8 +53,12 @@ export interface TestCluster<Definition extends StateMachineDefinition> {
   readonly now: number;
   /** Moves the clock, and runs each timer at its time. It rejects if a timer throws. */
   advance(durationMs: number): Promise<void>;
-  /** Puts the definition's own version in force, as at the end of a rolling upgrade. */
+  /**
+   * Puts the definition's own version in force, as at the end of a rolling upgrade, and builds its
+   * new indexes. It rejects if one cannot be built.
+   */
   upgrade(): Promise<void>;
+  readonly logs: readonly LogLine[];
   /** Returns the rows whose keys begin with `prefix`. */
   rows(prefix?: string): Record<string, unknown>;
 }
@@ -53,31 +73,50 @@ export function createTestCluster<Definition extends StateMachineDefinition>(
 
 class MemoryCluster<Definition extends StateMachineDefinition> implements TestCluster<Definition> {
   readonly client: StateMachineClient<Definition>;
+  readonly logs: LogLine[] = [];
   readonly #twins: TwinMachines;
+  readonly #limits: MemberLimits;
   readonly #upgrade: Uint8Array;
   #now: number;
   #queue: Promise<unknown>;
   /** The last error of the application's code that a real member would only write to its log. */
   #logged: unknown;
+  /** A real member only logs this mistake too, because it cannot refuse the command safely. */
+  #unlisted: string | null = null;
 
   constructor(definition: Definition, options: TestClusterOptions) {
-    const { now = START_MS, version = definition.version, module } = options;
+    const { now = START_MS, module, previous, limits = {} } = options;
+    const first = previous ?? definition;
+    const { version = first.version } = options;
     checkInteger("now", now, { min: 0, max: Number.MAX_SAFE_INTEGER });
-    checkInteger("version", version, { min: 1, max: definition.version });
+    checkInteger("previous.version", first.version, { min: 1, max: definition.version });
+    checkInteger("version", version, { min: 1, max: first.version });
+    if (first.version === definition.version) {
+      checkSameIndexes(first, definition);
+    }
     const logger: Logger = {
       ...SILENT_LOGGER,
+      info: (message, { call, fields } = {}) => {
+        this.logs.push(...(call === undefined ? [] : [{ message, fields }]));
+      },
       warn: (_message, fields) => {
-        this.#logged = fields?.["err"];
+        this.#logged = fields?.["err"] ?? this.#logged;
+      },
+      error: (message, fields) => {
+        this.#unlisted ??= message === UNLISTED_INDEX ? String(fields?.["index"]) : null;
       },
     };
-    const { commandBytesMax = COMMAND_BYTES_DEFAULT } = definition;
+    this.#limits = new MemberLimits(limits);
     this.#twins = new TwinMachines(definition, {
       logger,
+      memory: this.#limits.memory,
+      previous,
       loadAfresh: module === undefined ? undefined : () => loadAfresh(module),
     });
-    this.#upgrade = encodeSwitch(definition.version, commandBytesMax);
+    this.#twins.rows.administration?.observe({ hasLed: () => true, called: () => undefined });
+    this.#upgrade = switchOf(definition, definition.version);
     this.#now = now;
-    this.#queue = this.#apply(encodeSwitch(version, commandBytesMax), null);
+    this.#queue = this.#apply(switchOf(first, version), null);
     this.client = typedClient(this.#callsOf(null));
   }
 
@@ -110,7 +149,15 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
   }
 
   async upgrade(): Promise<void> {
-    await this.#serially(() => this.#apply(this.#upgrade, null));
+    await this.#serially(async () => {
+      this.#twins.endUpgrade();
+      await this.#apply(this.#upgrade, null);
+      const indexes = this.#twins.rows.administration?.indexes() ?? [];
+      const failed = indexes.find(({ state }) => state === "failed");
+      if (failed !== undefined) {
+        throw new Error(`the index ${failed.name} cannot be built: ${failed.problem}`);
+      }
+    });
   }
 
   rows(prefix = ""): Record<string, unknown> {
@@ -138,9 +185,19 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     }
   }
 
-  #apply(data: Uint8Array, caller: string | null): Promise<CommandResult> {
+  /** Applies an entry, and then all steps of the builds that it has begun. */
+  async #apply(data: Uint8Array, caller: string | null): Promise<CommandResult> {
+    const stamp = { timeMs: this.#now, caller, hasChecks: true };
+    const nextStep = (): Uint8Array | null => this.#twins.rows.administration?.indexStep() ?? null;
     this.#logged = undefined;
-    return this.#twins.apply(data, { timeMs: this.#now, caller, hasChecks: true });
+    const result = await this.#twins.apply(data, stamp);
+    for (let step = nextStep(); step !== null; step = nextStep()) {
+      await this.#twins.apply(step, stamp);
+    }
+    if (this.#unlisted !== null) {
+      throw new Error(`${UNLISTED_INDEX}: ${this.#unlisted}`);
+    }
+    return result;
   }
 
   #serially<T>(work: () => Promise<T>): Promise<T> {
@@ -165,6 +222,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
       propose: (data) =>
         this.#serially(async () => {
           checkOpen();
+          this.#limits.check(data, "call");
           const result = await this.#apply(data, caller);
           if (result.kind === "rejected") {
             throw this.#refusal(result);
@@ -174,7 +232,8 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
       query: (data) =>
         this.#serially(async () => {
           checkOpen();
-          return await this.#read(() => this.#twins.machine.query(data, { signal, caller }));
+          this.#limits.check(data, "call");
+          return this.#read({ request: data, caller }).result;
         }),
       watch: (data, limits) => this.#watch(data, { ...limits, caller, closed: signal }),
       close: () => closing.abort(),
@@ -186,6 +245,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     options: RequestLimits & { readonly caller: string | null; readonly closed: AbortSignal },
   ): AsyncGenerator<Uint8Array, void, void> {
     const { caller, closed, signal = closed } = options;
+    this.#limits.check(data, "live query");
     const wakeUp = new WakeUp();
     const changed = (): void => wakeUp.ring();
     using _closing = onSharedAbort(closed, changed);
@@ -193,7 +253,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     using query = this.#twins.rows.follow(data, { caller, changed });
     let yielded: Uint8Array | null = null;
     while (!closed.aborted && !signal.aborted) {
-      const { result } = await this.#serially(() => this.#read(async () => query.run()));
+      const { result } = await this.#serially(async () => this.#read(query));
       if (yielded === null || Buffer.compare(result, yielded) !== 0) {
         yielded = result;
         yield result;
@@ -202,10 +262,12 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     }
   }
 
-  async #read<T>(read: () => Promise<T>): Promise<T> {
+  #read(query: PendingQuery): QueryAnswer {
     this.#logged = undefined;
     try {
-      return await read();
+      // A query has no answer if the process hardly ran during its time, and is then run again.
+      const [answer] = this.#twins.rows.answerSome?.([query], this.#limits.ofQueries) ?? [];
+      return answer?.() ?? this.#read(query);
     } catch (error) {
       throw error instanceof StateMachineError && error.detail.code === "REJECTED"
         ? this.#refusal({ kind: "rejected", code: error.detail.rejection, message: error.message })
@@ -221,6 +283,22 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
   /** A real member points to its log for a bug, but a test has no log. */
   #explain(message: string): string {
     return this.#logged instanceof Error ? `${message} (${String(this.#logged)})` : message;
+  }
+}
+
+function switchOf(definition: StateMachineDefinition, version: number): Uint8Array {
+  const { commandBytesMax = COMMAND_BYTES_DEFAULT } = definition;
+  return encodeSwitch(version, { commandBytesMax, indexes: indexesOf(definition) });
+}
+
+function checkSameIndexes(previous: StateMachineDefinition, next: StateMachineDefinition): void {
+  const [before, after] = [previous, next].map((definition) =>
+    indexesOf(definition).map(describeIndex).toSorted().join(", "),
+  );
+  if (before !== after) {
+    throw new TypeError(
+      `the indexes have changed from ${before || "none"} to ${after || "none"}, so the version must be at least ${next.version + 1}`,
+    );
   }
 }
 

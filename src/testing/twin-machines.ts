@@ -3,7 +3,8 @@ import { asBuffer } from "../state-machine/bytes.ts";
 import { MemoryStateBatch, MemoryStateStore } from "../state-machine/memory-state-store.ts";
 import type { RowInspection } from "../state-machine/row-inspection.ts";
 import { isApplicationKey, keyOfRow } from "../state-machine/rows/row-layout.ts";
-import { rowStateMachine } from "../state-machine/rows/row-state-machine.ts";
+import type { QueryMemory } from "../state-machine/rows/query-memory.ts";
+import { rowMachineWith } from "../state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../state-machine/rows/types.ts";
 import type { CommandResult, Stamp, StateMachine } from "../state-machine/types.ts";
 import { assert } from "../utils/assert.ts";
@@ -28,29 +29,46 @@ interface Copy {
 /** Two copies of a row machine in memory, which get the same commands and must agree. */
 export class TwinMachines {
   /** The copy that answers queries. */
-  readonly machine: StateMachine;
   readonly rows: RowInspection;
   readonly #logger: Logger;
   readonly #loadAfresh: (() => Promise<StampedRowRules>) | undefined;
+  readonly #rules: StampedRowRules;
+  readonly #memory: QueryMemory;
   #copies: readonly [Copy, Copy];
+  /** True while the second copy runs the previous module. */
+  #isMixed: boolean;
   #index = 0;
   #nextFreshIndex = 0;
 
-  /** With `loadAfresh`, the second copy behaves like a member that restarts between commands. */
+  /**
+   * With `previous`, the second copy runs that module until `endUpgrade`. With `loadAfresh`, it
+   * otherwise behaves like a member that restarts between commands.
+   */
   constructor(
     rules: StampedRowRules,
     dependencies: {
       readonly logger: Logger;
+      readonly memory: QueryMemory;
+      readonly previous?: StampedRowRules | undefined;
       readonly loadAfresh?: (() => Promise<StampedRowRules>) | undefined;
     },
   ) {
     this.#logger = dependencies.logger;
     this.#loadAfresh = dependencies.loadAfresh;
+    this.#rules = rules;
+    this.#memory = dependencies.memory;
+    this.#isMixed = dependencies.previous !== undefined;
     const first = this.#start(rules, new MemoryStateStore());
     assert(first.machine.rowInspection !== undefined, "a row machine can be inspected");
-    this.#copies = [first, this.#start(rules, new MemoryStateStore())];
-    this.machine = first.machine;
+    this.#copies = [first, this.#start(dependencies.previous ?? rules, new MemoryStateStore())];
     this.rows = first.machine.rowInspection;
+  }
+
+  /** Restarts the copy of the previous module with the new one. */
+  endUpgrade(): void {
+    const [first, { store }] = this.#copies;
+    this.#copies = [first, this.#start(this.#rules, store)];
+    this.#isMixed = false;
   }
 
   /**
@@ -62,7 +80,12 @@ export class TwinMachines {
     this.#index += 1;
     const index = this.#index;
     // The first entry only sets the version, and nobody waits for it who could get an error.
-    if (this.#loadAfresh !== undefined && index > 1 && index >= this.#nextFreshIndex) {
+    if (
+      this.#loadAfresh !== undefined &&
+      !this.#isMixed &&
+      index > 1 &&
+      index >= this.#nextFreshIndex
+    ) {
       const [first, { store }] = this.#copies;
       this.#copies = [first, this.#start(await this.#loadAfresh(), store)];
       this.#nextFreshIndex = index < ALWAYS_FRESH ? 0 : index * FRESH_GROWTH;
@@ -82,7 +105,9 @@ export class TwinMachines {
         const [first, second] = values.map((value) => value.slice(0, CHARACTERS_SHOWN));
         const call = asBuffer(data).toString().replace("\0", "").slice(0, CHARACTERS_SHOWN);
         throw new NondeterminismError(
-          `after ${call}, ${name} is ${first} on one member and ${second} on another: a command may depend only on its input, its context and the rows`,
+          this.#isMixed
+            ? `after ${call}, ${name} is ${first} with the new module and ${second} with the previous one: keep the old behaviour until context.version has the new number`
+            : `after ${call}, ${name} is ${first} on one member and ${second} on another: a command may depend only on its input, its context and the rows`,
         );
       }
     }
@@ -94,7 +119,8 @@ export class TwinMachines {
   }
 
   #start(rules: StampedRowRules, store: MemoryStateStore): Copy {
-    return { store, machine: rowStateMachine(rules)({}, { store, logger: this.#logger }) };
+    const create = rowMachineWith(rules, { memory: this.#memory });
+    return { store, machine: create({}, { store, logger: this.#logger }) };
   }
 }
 
@@ -110,7 +136,10 @@ function effectsOf({ writes }: MemoryStateBatch, result: CommandResult): Map<str
       own.push(write.key, write.op === "put" ? write.value : new Uint8Array(0));
     }
   }
-  const answer = result.kind === "applied" ? asBuffer(result.result).toString() : result.message;
+  const answer =
+    result.kind === "applied"
+      ? asBuffer(result.result).toString()
+      : `${result.code}: ${result.message}`;
   return effects
     .set("the result", answer)
     .set("the checksum of its timers and writes", String(crc32(Buffer.concat(own))));

@@ -62,7 +62,7 @@ const FOR_TESTS: ToolName[] = [
   "zsh",
 ];
 const FOR_SCENARIOS: ToolName[] = ["go", "age", "cluster", "python", "s3"];
-const FOR_CLIENTS: ToolName[] = ["go", "curl", "java", "protoc", "python"];
+const FOR_CLIENTS: ToolName[] = ["go", "curl", "java", "python"];
 
 const OLDEST_API_SERVER: Step = step(
   "CRDs and policies on the oldest Kubernetes",

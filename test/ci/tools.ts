@@ -42,7 +42,6 @@ export type ToolName =
   | "oldestKubernetes"
   | "openssl"
   | "prometheus"
-  | "protoc"
   | "python"
   | "registry"
   | "s3"
@@ -91,7 +90,6 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
     // The package may have started a service, which no test uses.
     install: `${apt("prometheus")} && { systemctl disable --now prometheus || true; }`,
   },
-  protoc: debian("protoc", "protobuf-compiler"),
   python: {
     probe: "python3 -c 'import ensurepip, pip'",
     install: apt("python3-pip python3-venv"),

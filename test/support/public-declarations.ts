@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
-export const ENTRY_POINTS = ["index", "client/index", "testing/index"];
+export const ENTRY_POINTS = ["index", "client/index", "define/index", "testing/index"];
 const DECLARED =
   /^(?:export )?(?:declare )?(?:abstract )?(?:class|interface|type|function|const|enum) (\w+)/;
 const FORWARDED = /^(?:import|export) (?:type )?\{([^}]*)\} from "(\.[^"]+)\.js"/;

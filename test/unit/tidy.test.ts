@@ -28,7 +28,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   messaging: ["core", "raft", "storage", "transport", "model", "utils"],
   "node.ts": ["messaging", "core", "raft", "storage", "transport", "model", "utils"],
   client: ["api/status.ts", "state-machine/definition", "grpc", "gen", "tls", "utils"],
-  testing: ["client", "state-machine", "utils"],
+  define: ["state-machine/definition", "state-machine/rows"],
+  testing: ["client", "state-machine", "model", "utils"],
   "index.ts": [
     "process/member",
     "client",

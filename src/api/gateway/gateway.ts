@@ -9,6 +9,7 @@ import { isShared } from "../tenants/work-share.ts";
 import { UNPROVEN } from "../../model/caller.ts";
 import type { AuditLog } from "../tracing/audit-log.ts";
 import { callerFields } from "../tracing/log-fields.ts";
+import type * as DefinitionCalls from "./definition-calls.ts";
 import { type HealthAccess, clientChecks } from "./health.ts";
 import { TEXT_FIELDS, findHealthPage, urlOf } from "./health-pages.ts";
 import { answerError } from "./json-errors.ts";
@@ -18,11 +19,13 @@ import { METHOD_PATHS } from "./routes.ts";
 
 /** Matches the paths of the JSON API, which etcd serves under both `/v3/` and `/v3beta/`. */
 const API_PATH = /^\/v3(?:beta)?\/(.*)$/;
+/** Matches the paths at which a definition is called. */
+const DEFINITION_PATH = /^\/(commands|queries|watch)\/(.*)$/;
 
 export interface GatewayDependencies {
   readonly host: HealthAccess &
     TokenHolder &
-    Pick<ServiceEnvironment, "etcdRelease" | "fairness" | "meters" | "memberAuth">;
+    Pick<ServiceEnvironment, "etcdRelease" | "fairness" | "meters" | "memberAuth" | "isKv">;
   readonly registry: Registry;
   readonly audit: Pick<AuditLog, "recordRepeatable">;
   /** Whether a host name is one of this cluster's. */
@@ -31,12 +34,13 @@ export interface GatewayDependencies {
 
 /**
  * Creates the HTTP service of the client port. Like etcd's, it serves the API as JSON, the health
- * pages, the version and the metrics.
+ * pages, the version and the metrics. It also serves the commands and queries of a definition.
  */
 export function createGateway(dependencies: GatewayDependencies): HttpService {
   const { host, isOwnName } = dependencies;
   // The JSON conversion is loaded lazily, because it costs time and memory and few clients use it.
   let jsonCalls: Promise<JsonCalls> | null = null;
+  let definitionCalls: Promise<typeof DefinitionCalls> | null = null;
   const loadJsonCalls = async (): Promise<JsonCalls> => {
     const module = await import("./json-calls.ts");
     return new module.JsonCalls({
@@ -47,6 +51,14 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
   return async (exchange, calls) => {
     const url = urlOf(exchange.target);
     const refusal = whyNotOwnPage(exchange, isOwnName);
+    const [, route, name = ""] = (host.isKv ? null : DEFINITION_PATH.exec(url.pathname)) ?? [];
+    if (route === "commands" || route === "queries" || route === "watch") {
+      definitionCalls ??= import("./definition-calls.ts");
+      const { serveDefinition } = await definitionCalls;
+      const { clock } = host.fairness;
+      await serveDefinition({ exchange, calls, route, name, refusal }, { access: host, clock });
+      return;
+    }
     if (refusal !== null) {
       answerError(exchange, refusal);
       return;

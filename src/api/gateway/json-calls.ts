@@ -4,24 +4,14 @@ import type { HttpExchange, LocalCalls } from "../../grpc/http/http-exchange.ts"
 import { messageUnits } from "../../grpc/limits.ts";
 import type { LocalCall } from "../../grpc/local-call.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { type Clock, yieldToIo } from "../../utils/clock.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { asRpcError, metadataOf, openCall, writeAnswer, writePiece } from "./http-calls.ts";
 import { JSON_FIELDS, answerError, errorLine, httpStatusOf } from "./json-errors.ts";
 import { messageFromJson } from "./json-reader.ts";
 import { PIECE_CHARACTERS, jsonFromMessage } from "./json-writer.ts";
 import { type MessageType, MessageTypes, type MethodType } from "./message-types.ts";
 import { ParsingPermits } from "./parsing-permits.ts";
 import { RequestBody } from "./request-body.ts";
-
-/** How long a request body may take to arrive, for methods that take a single request. */
-const BODY_TIMEOUT_MS = 60_000;
-/** Maps HTTP headers, named as in etcd's gateway, to the gRPC metadata that they become. */
-const METADATA: Readonly<Record<string, string>> = {
-  authorization: "authorization",
-  "grpc-timeout": "grpc-timeout",
-  "grpc-metadata-hasleader": "hasleader",
-  "grpc-metadata-raft-tenant": "raft-tenant",
-  "grpc-metadata-token": "token",
-};
 
 interface Requested {
   readonly exchange: HttpExchange;
@@ -74,7 +64,7 @@ export class JsonCalls {
     let call: LocalCall;
     try {
       using body = new RequestBody(requested);
-      const text = await this.#readBody(body);
+      const text = (await body.readWhole(this.#clock)).toString();
       const party = (): Party | null => this.#partyOf(metadataOf(exchange), calls.identity);
       const request = await this.#permits.run(
         { characters: text.length, party, memory: calls.requestMemory },
@@ -96,18 +86,6 @@ export class JsonCalls {
     await call.released();
   }
 
-  async #readBody(body: RequestBody): Promise<string> {
-    let timer: Disposable | null = null;
-    const late = new Promise<never>((_resolve, reject) => {
-      timer = this.#clock.after(BODY_TIMEOUT_MS, () => {
-        const sentence = `the body of the request was not complete after ${BODY_TIMEOUT_MS} ms`;
-        reject(new RpcError(RPC_CODE.DEADLINE_EXCEEDED, sentence));
-      });
-    });
-    using _timer = timer;
-    return await Promise.race([body.readWhole(), late]);
-  }
-
   #method(path: string): MethodType | null {
     let method = this.#methods.get(path);
     if (method === undefined) {
@@ -116,20 +94,6 @@ export class JsonCalls {
     }
     return method;
   }
-}
-
-function metadataOf(exchange: HttpExchange): Readonly<Record<string, string>> {
-  const metadata = Object.entries(METADATA).flatMap(([field, name]) => {
-    const value = exchange.header(field);
-    return value === null ? [] : [[name, value] as const];
-  });
-  return Object.fromEntries(metadata);
-}
-
-function openCall({ exchange, calls, path }: Requested): LocalCall {
-  const call = calls.open({ path, metadata: metadataOf(exchange) });
-  exchange.onClosed(() => call.cancel());
-  return call;
 }
 
 /** Serves a method with a request stream, reading requests and writing responses concurrently. */
@@ -169,41 +133,6 @@ async function answerOnce(
     }
   } catch (error) {
     answerError(exchange, asRpcError(error));
-  }
-}
-
-/**
- * Writes one chunk of a long response and then yields to the event loop, so that other calls are
- * not delayed.
- */
-async function writePiece(exchange: HttpExchange, piece: string): Promise<void> {
-  await exchange.write(piece);
-  await yieldToIo();
-}
-
-/**
- * Writes a JSON response that is given as chunks of text. A single chunk is sent at once with its
- * Content-Length, and several chunks are streamed.
- */
-async function writeAnswer(exchange: HttpExchange, pieces: Iterable<string>): Promise<void> {
-  const head = { status: 200, fields: JSON_FIELDS };
-  let last: string | null = null;
-  let hasBegun = false;
-  for (const piece of pieces) {
-    if (last !== null) {
-      if (!hasBegun) {
-        exchange.begin(head);
-        hasBegun = true;
-      }
-      await writePiece(exchange, last);
-    }
-    last = piece;
-  }
-  if (hasBegun) {
-    await exchange.write(last ?? "");
-    exchange.end();
-  } else {
-    exchange.answer(head, last ?? "");
   }
 }
 
@@ -250,16 +179,4 @@ async function answerStream(
     await exchange.write(errorLine(failure));
   }
   exchange.end();
-}
-
-/**
- * Returns the error if it is an RpcError.
- *
- * @throws any other error, because that indicates a bug.
- */
-function asRpcError(error: unknown): RpcError {
-  if (error instanceof RpcError) {
-    return error;
-  }
-  throw error;
 }

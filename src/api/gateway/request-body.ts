@@ -2,6 +2,10 @@ import { Buffer } from "node:buffer";
 import type { HttpExchange, LocalCalls } from "../../grpc/http/http-exchange.ts";
 import { type Arriving, CALL_BYTES } from "../../grpc/request-memory.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { Clock } from "../../utils/clock.ts";
+
+/** How long a request body may take to arrive, for methods that take a single request. */
+const BODY_TIMEOUT_MS = 60_000;
 
 /**
  * The allowance for field names, quotes and white space in a JSON body, on top of the largest
@@ -42,7 +46,19 @@ export class RequestBody implements Arriving, Disposable {
    *
    * @throws RpcError
    */
-  async readWhole(): Promise<string> {
+  async readWhole(clock: Pick<Clock, "after">): Promise<Buffer> {
+    let timer: Disposable | null = null;
+    const late = new Promise<never>((_resolve, reject) => {
+      timer = clock.after(BODY_TIMEOUT_MS, () => {
+        const sentence = `the body of the request was not complete after ${BODY_TIMEOUT_MS} ms`;
+        reject(new RpcError(RPC_CODE.DEADLINE_EXCEEDED, sentence));
+      });
+    });
+    using _timer = timer;
+    return await Promise.race([this.#readAll(), late]);
+  }
+
+  async #readAll(): Promise<Buffer> {
     this.#check(Number(this.#exchange.header("content-length") ?? 0));
     this.#count({ isArriving: true });
     for await (const piece of this.#exchange.readBody()) {
@@ -68,7 +84,7 @@ export class RequestBody implements Arriving, Disposable {
         if (at.isEnd) {
           this.#add(piece.subarray(from, at.next));
           this.#count({ isArriving: false });
-          yield this.#part.take();
+          yield this.#part.take().toString();
         }
         from = at.next;
       }
@@ -160,11 +176,11 @@ class Part {
     this.#bytes = needed;
   }
 
-  take(): string {
-    const text = this.#memory.toString("utf8", 0, this.#bytes);
+  take(): Buffer {
+    const taken = this.#memory.subarray(0, this.#bytes);
     this.#memory = Buffer.alloc(0);
     this.#bytes = 0;
-    return text;
+    return taken;
   }
 }
 

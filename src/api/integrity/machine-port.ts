@@ -1,4 +1,5 @@
 import type { LogIndex, NodeId } from "../../raft/types.ts";
+import type { IndexReport } from "../../state-machine/row-inspection.ts";
 
 // `proto/raft/v1/machine.proto` and `integrity.proto` describe the fields in this file.
 
@@ -25,6 +26,13 @@ export interface WriteDifference {
   readonly isFirst: boolean;
 }
 
+export interface CallTotals {
+  readonly kind: string;
+  readonly name: string;
+  readonly outcomes: readonly { readonly outcome: string; readonly count: number }[];
+  readonly seconds: number;
+}
+
 export interface MachineStatus {
   readonly rulesVersion: number;
   readonly knownRulesVersion: number;
@@ -32,7 +40,13 @@ export interface MachineStatus {
   readonly isEmbedded: boolean;
   readonly timeZone: string;
   readonly locale: string;
-  readonly timers: { readonly pending: number; readonly failed: number } | null;
+  readonly timers: {
+    readonly pending: number;
+    readonly failed: number;
+    readonly kept: number;
+  } | null;
+  readonly indexes: readonly IndexReport[];
+  readonly calls: readonly CallTotals[];
   readonly clockSkewMs: number;
   readonly writeDifferences: readonly WriteDifference[];
 }

@@ -120,7 +120,12 @@ export function createAdminService(
         return {
           ...toStatusResponse(status, options),
           ...(machine && {
-            machine: { ...machine, writeDifferences: [...machine.writeDifferences] },
+            machine: {
+              ...machine,
+              writeDifferences: [...machine.writeDifferences],
+              indexes: [...machine.indexes],
+              calls: machine.calls.map((call) => ({ ...call, outcomes: [...call.outcomes] })),
+            },
           }),
           ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
           memberAuth: dependencies.memberAuth

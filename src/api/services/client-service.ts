@@ -109,6 +109,7 @@ export function createClientService(
         yield* live.serve((await onlyRequest("LiveQuery", requests)).data, context);
       }),
       unaryMethod(CLIENT.Members, async () => members(dependencies)),
+      unaryMethod(CLIENT.ListCalls, async () => listCalls(dependencies)),
     ],
   };
 }
@@ -365,4 +366,12 @@ function members({ access }: ClientServiceDependencies): raft.v1.MembersResponse
     term: status.term,
     members: located.map(({ nodeId, client }) => ({ nodeId, clientAddress: client ?? "" })),
   };
+}
+
+function listCalls({ access }: ClientServiceDependencies): raft.v1.ListCallsResponse.$Shape {
+  const names = access.running().application?.rows?.administration?.names ?? null;
+  if (names === null) {
+    throw new RpcError(RPC_CODE.UNIMPLEMENTED, "this state machine is not from defineStateMachine");
+  }
+  return { commands: [...names.command], queries: [...names.query] };
 }

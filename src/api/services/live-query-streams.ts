@@ -6,6 +6,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { nameOfCaller } from "../../model/caller.ts";
 import type { LiveQuery } from "../../state-machine/row-inspection.ts";
+import { LIVE_REQUEST_BYTES_MAX } from "../../state-machine/rows/checks.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
@@ -17,8 +18,6 @@ import { QueryRounds } from "./query-rounds.ts";
 
 /** The most live queries of one member. */
 export const LIVE_QUERIES_MAX = 50_000;
-/** A live query keeps its request in memory for as long as it runs. */
-const REQUEST_BYTES_MAX = 16 * 1024;
 const LOOK_INTERVAL_MS = 250;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
@@ -117,10 +116,10 @@ export class LiveQueryStreams {
   }
 
   #checkLimits(data: Uint8Array): void {
-    if (data.length > REQUEST_BYTES_MAX) {
+    if (data.length > LIVE_REQUEST_BYTES_MAX) {
       throw new RpcError(
         RPC_CODE.INVALID_ARGUMENT,
-        `the request of a live query may have at most ${REQUEST_BYTES_MAX} bytes, found ${data.length}`,
+        `the request of a live query may have at most ${LIVE_REQUEST_BYTES_MAX} bytes, found ${data.length}`,
       );
     }
     if (this.#open.streams.size >= LIVE_QUERIES_MAX) {

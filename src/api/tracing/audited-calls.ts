@@ -40,7 +40,7 @@ const LOGGED_FIELDS: ReadonlySet<string> = new Set(
     "acceptsCertificates certificatesNotBeforeSeconds",
     "nodeId replacesNodeId peerAddress clusterId abandonedClusterId storeId",
     "ID memberID targetID action alarm version revision physical",
-    "space state attempt hidesHistory",
+    "space state attempt hidesHistory discard",
   ].flatMap((names) => names.split(" ")),
 );
 const LOGGED_ITEMS_MAX = 20;

@@ -11,13 +11,37 @@ export interface NodeMachine {
   readonly timeZone?: string;
   readonly locale?: string;
   /** It is null unless the state machine keeps its state in rows. */
-  readonly timers: { readonly pending: number; readonly failed: number } | null;
+  readonly timers: {
+    readonly pending: number;
+    readonly failed: number;
+    readonly kept?: number;
+  } | null;
+  /** These are missing if there are none. */
+  readonly indexes?: readonly MachineIndex[];
+  readonly calls?: readonly MachineCall[];
   readonly clockSkewMs: number;
   readonly writeDifferences: readonly {
     readonly nodeID: string;
     readonly index: number;
     readonly isFirst: boolean;
   }[];
+}
+
+export interface MachineIndex {
+  readonly name: string;
+  readonly state: string;
+  readonly rows: number;
+  /** These are empty if the member was only asked for its metrics. */
+  readonly declaration: string;
+  readonly problem: string;
+}
+
+export interface MachineCall {
+  readonly kind: string;
+  readonly name: string;
+  /** The number of calls with each outcome. */
+  readonly outcomes: Readonly<Record<string, number>>;
+  readonly seconds: number;
 }
 
 /** Continues the sentence of `describeWriteDifference` after a colon. */
@@ -31,6 +55,21 @@ export function machineFrom({ machine }: raft.v1.StatusResponse): {
     return {};
   }
   const { timers, timeZone, locale } = machine;
+  const indexes = (machine.indexes ?? []).map((index) => ({
+    name: index.name ?? "",
+    state: index.state ?? "",
+    rows: index.rows ?? 0,
+    declaration: index.declaration ?? "",
+    problem: index.problem ?? "",
+  }));
+  const calls = (machine.calls ?? []).map(({ kind, name, outcomes, seconds }) => ({
+    kind: kind ?? "",
+    name: name ?? "",
+    outcomes: Object.fromEntries(
+      (outcomes ?? []).map((one) => [one.outcome ?? "", one.count ?? 0]),
+    ),
+    seconds: seconds ?? 0,
+  }));
   return {
     machine: {
       rulesVersion: machine.rulesVersion || null,
@@ -38,7 +77,11 @@ export function machineFrom({ machine }: raft.v1.StatusResponse): {
       codeHash: machine.codeHash ?? "",
       isEmbedded: machine.isEmbedded ?? false,
       ...(timeZone && locale && { timeZone, locale }),
-      timers: timers ? { pending: timers.pending ?? 0, failed: timers.failed ?? 0 } : null,
+      timers: timers
+        ? { pending: timers.pending ?? 0, failed: timers.failed ?? 0, kept: timers.kept ?? 0 }
+        : null,
+      ...(indexes.length > 0 && { indexes }),
+      ...(calls.length > 0 && { calls }),
       clockSkewMs: machine.clockSkewMs ?? 0,
       writeDifferences: (machine.writeDifferences ?? []).map(({ nodeId, index, isFirst }) => ({
         nodeID: String(nodeId ?? 0),

@@ -3,6 +3,7 @@ import type { RaftNode } from "../../node.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { FormatSwitch } from "./format-switch.ts";
+import { buildIndexes } from "./index-building.ts";
 import { RulesSwitch } from "./rules-switch.ts";
 import { TimerFiring } from "./timer-firing.ts";
 import {
@@ -36,6 +37,9 @@ export function createApplicationParts(
   }
   if (rows !== null) {
     chores.push(switchTo(FORMAT_VERSION_STAMPS), new TimerFiring({ ...dependencies, application }));
+  }
+  if (rows?.administration !== undefined) {
+    chores.push(buildIndexes({ ...dependencies, administration: rows.administration }));
   }
   // Every machine that has sessions needs this version, which gives them owners.
   if (!options.keepsOwnStore) {

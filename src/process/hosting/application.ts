@@ -106,10 +106,18 @@ export class Application implements ApplicationPort {
   /**
    * Returns the bytes to propose for a switch of the rules. If all members support stamps, it gets
    * one, so that the new version of a module can rely on them from its first command. Returns null
-   * while this member does not know the time.
+   * while this member does not know the time, or cannot describe that version.
    */
   encodeSwitch(rules: RulesVersions, version: number): Uint8Array | null {
     const { knownByAll } = this.#dependencies.node.status().formats;
+    if (this.rows !== null && knownByAll >= FORMAT_VERSION_CHECKS) {
+      // A switch carries the limit and the indexes of its version, which a later module lacks.
+      const hasChecks = this.hasChecks() || this.#hasIndexes();
+      return version < rules.known ? null : this.#stampSwitch(rules, { version, hasChecks });
+    }
+    if (this.#hasIndexes()) {
+      return null;
+    }
     return this.rows !== null && knownByAll >= FORMAT_VERSION_STAMPS
       ? this.#stampSwitch(rules, { version, hasChecks: this.hasChecks() })
       : rules.switchTo(version);
@@ -165,9 +173,12 @@ export class Application implements ApplicationPort {
     const known = memberBook.members.map((member) =>
       member.nodeId === nodeId ? rules.known : (knownBy(member.nodeId) ?? absent),
     );
-    const version = Math.max(rules.used(), Math.min(rules.known, ...known));
-    const isNew = this.#hasFounded && formats.knownByAll >= FORMAT_VERSION_CHECKS;
-    const stamped = this.#stampSwitch(rules, { version, hasChecks: isNew || this.hasChecks() });
+    const shared = Math.max(rules.used(), Math.min(rules.known, ...known));
+    const allHaveChecks = formats.knownByAll >= FORMAT_VERSION_CHECKS;
+    const version = shared < rules.known && allHaveChecks ? rules.used() : shared;
+    const isNew = this.#hasFounded && allHaveChecks;
+    const hasChecks = isNew || this.hasChecks() || (version === rules.known && this.#hasIndexes());
+    const stamped = this.#stampSwitch(rules, { version, hasChecks });
     if (stamped !== null) {
       await node.propose(stamped, call);
     }
@@ -197,6 +208,11 @@ export class Application implements ApplicationPort {
       }
       await new Promise<void>((resolve) => void clock.after(FOUNDERS_POLL_MS, resolve));
     }
+  }
+
+  /** Indexes need format version 18, so such a module does not wait for the downgrade window. */
+  #hasIndexes(): boolean {
+    return (this.rows?.administration?.declaredIndexes.length ?? 0) > 0;
   }
 
   #hasBegun(): boolean {

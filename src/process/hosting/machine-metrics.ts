@@ -42,8 +42,22 @@ export function registerMachineMetrics(
   );
   metrics.readCounter(
     "raft_timers_failed_total",
-    "Timers of a custom state machine that threw an error and were dropped, since this member started",
+    "Timers of a custom state machine that threw an error, since this member started",
     () => status()?.timers?.failed,
+  );
+  metrics.readGauge(
+    "raft_timers_kept",
+    "Failed timers of a custom state machine that are kept until they are retried or discarded",
+    () => status()?.timers?.kept,
+  );
+  metrics.readGauge(
+    "raft_machine_index_rows",
+    "Rows that the build of a definition's index has read. The label state is building, ready or failed",
+    {
+      labels: ["index", "state"],
+      read: () =>
+        (status()?.indexes ?? []).map(({ name, state, rows }) => [{ index: name, state }, rows]),
+    },
   );
   metrics.readGauge(
     "raft_rules_region_info",

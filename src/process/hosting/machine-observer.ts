@@ -14,6 +14,7 @@ import type { Storage } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { MemberExchange } from "../integrity/member-exchange.ts";
+import type { MachineCallMetrics } from "./call-metrics.ts";
 import { codeHashOf } from "./code-hash.ts";
 import type { CustomChoice } from "./trial-machine.ts";
 
@@ -28,6 +29,7 @@ interface ObserverDependencies extends RemoteExchangeDependencies {
   readonly stateMachine: Pick<StateMachine, "appliedIndex">;
   readonly rows: RowInspection | null;
   readonly rulesVersions: RulesVersions | null;
+  readonly callMetrics: Pick<MachineCallMetrics, "totals">;
   readonly storage: Pick<Storage, "initialState" | "memberBook">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -87,7 +89,7 @@ export class MachineObserver implements MachinePort {
   }
 
   status(): MachineStatus {
-    const { rulesVersions, rows, logger } = this.#dependencies;
+    const { rulesVersions, rows, callMetrics, logger } = this.#dependencies;
     try {
       this.#rulesVersion = rulesVersions?.used() ?? 0;
     } catch (err) {
@@ -97,7 +99,9 @@ export class MachineObserver implements MachinePort {
     return {
       ...this.#code,
       rulesVersion: this.#rulesVersion,
-      timers: rows?.timers() ?? null,
+      timers: rows && { ...rows.timers(), kept: rows.administration?.keptTimers() ?? 0 },
+      indexes: rows?.administration?.indexes() ?? [],
+      calls: callMetrics.totals(),
       knownRulesVersion: rulesVersions?.known ?? 0,
       clockSkewMs: this.exchange.clockSkewMs,
       writeDifferences: this.exchange.writeDifferences(),

@@ -10,13 +10,13 @@ import { importStateMachine, type StateMachineModule } from "./state-machine-mod
 export async function checkModule(
   module: StateMachineModule,
   { creates }: { readonly creates: boolean },
-): Promise<{ readonly rulesVersion: number | null }> {
+): Promise<{ readonly rulesVersion: number | null; readonly indexes: readonly string[] }> {
   const create = await importStateMachine(module);
   if (!creates) {
-    return { rulesVersion: null };
+    return { rulesVersion: null, indexes: [] };
   }
   const machine = await create({ store: new MemoryStateStore() });
   const rulesVersion = machine.rulesVersions?.known ?? null;
   await machine.close();
-  return { rulesVersion };
+  return { rulesVersion, indexes: machine.rowInspection?.administration?.declaredIndexes ?? [] };
 }

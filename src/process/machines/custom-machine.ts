@@ -148,6 +148,7 @@ async function start(
       logger,
     },
   );
+  const counting = rows?.administration && parts.callMetrics.observe(rows.administration, node);
   const machine = { keepsOwnStore, rulesVersions, rowInspection: rows };
   const backups = createBackupSource(options.choice, { node, store, machine });
   return {
@@ -159,6 +160,7 @@ async function start(
     },
     whileRunning: () => observer.exchange.start(),
     [Symbol.dispose]() {
+      counting?.[Symbol.dispose]();
       for (const chore of chores) {
         chore[Symbol.dispose]();
       }

@@ -16,6 +16,7 @@ import type { GrpcTransport } from "../../transport/grpc-transport.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { NodeHolds } from "../holds/node-holds.ts";
+import type { MachineCallMetrics } from "../hosting/call-metrics.ts";
 import type { MachineObserver } from "../hosting/machine-observer.ts";
 import type { RaisedNumber } from "../identity/recover-storage.ts";
 import type { RestoreCheck } from "../identity/restored-start.ts";
@@ -78,6 +79,7 @@ export interface MachineDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly sessionMetrics: SessionMetrics;
+  readonly callMetrics: MachineCallMetrics;
   /** How much history of the key-value store is kept. */
   readonly historyBounds: () => HistoryBounds;
   readonly holdPolicy: () => HoldPolicy;

@@ -1,9 +1,13 @@
 import { types } from "node:util";
+import { encodeError, looksCoded } from "../rows/application-error.ts";
 import { checksOf } from "../rows/checks.ts";
+import { INDEXES } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 import { builtInTypeOf, messageOf, ruleError } from "../rows/row-refusal.ts";
+import type { Log, ReadableRows } from "../rows/types.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
+import { declaredIndexes, type ListedTable } from "./table.ts";
 import { typedTimers } from "./timer.ts";
 import type {
   Commands,
@@ -16,7 +20,7 @@ import type {
   StateMachineDefinition,
   Timer,
 } from "./types.ts";
-import { encodeError, fieldOf, looksCoded, RESERVED_NAMES } from "./wire.ts";
+import { fieldOf, RESERVED_NAMES } from "./wire.ts";
 
 const ISSUES_SHOWN = 5;
 const NAME_CHARACTERS_SHOWN = 100;
@@ -51,6 +55,8 @@ export function defineStateMachine<
   /** The functions that read the rows. Each can also be watched. */
   readonly queries: Q & Synchronous<Q>;
   readonly timers?: T & SynchronousTimers<T[number]>;
+  /** The tables that have indexes. A change of the indexes needs a new version. */
+  readonly tables?: readonly ListedTable[];
   /** Raise this number, 1 by default, whenever a command or a timer gets a new effect. */
   readonly version?: number;
   /** What one command may write: 4 MiB by default, up to 64 MiB. A change needs a new version. */
@@ -78,8 +84,10 @@ export function defineStateMachine<
   if (timers.size < timerList.length) {
     throw new TypeError("two of the timers have the same name");
   }
+  const indexes = declaredIndexes(definition.tables ?? []);
   return {
     version,
+    ...(indexes.length === 0 ? {} : { [INDEXES]: indexes }),
     ...(commandBytesMax === undefined ? {} : { commandBytesMax }),
     needsStamps: true,
     commands: definition.commands,
@@ -87,13 +95,14 @@ export function defineStateMachine<
     timers: timerList,
     apply: (call, rows, context) => {
       const given: Context = {
-        rows,
+        rows: generating(rows),
         index: context.index,
         version: context.version,
         now: context.now,
         random: () => context.random(),
         caller: context.caller,
         timers: typedTimers(context.timers, { known: timers, checks: checksOf(rows) }),
+        log: logOf(context),
       };
       return context.timer === null
         ? run({ kind: "command", functions: commands }, call, given)
@@ -101,8 +110,9 @@ export function defineStateMachine<
     },
     query: (call, rows, context) =>
       run({ kind: "query", functions: queries }, call, {
-        rows,
+        rows: generating(rows),
         caller: context.caller,
+        log: logOf(context),
         get version() {
           return context.version;
         },
@@ -115,6 +125,17 @@ export function defineStateMachine<
       ),
     idempotencyKeyOf: (call) => fieldOf(call, "idempotencyKey") ?? undefined,
   };
+}
+
+/** The rows of every release yield generators, but an application may implement their interface. */
+function generating<Given extends ReadableRows>(rows: Given): ReadContext["rows"] & Given {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+  return rows as ReadContext["rows"] & Given;
+}
+
+/** A member of an older release, which may run a bundled definition, has no log for it. */
+function logOf({ log }: { readonly log?: Log }): Log {
+  return log ?? (() => undefined);
 }
 
 /** Returns a command or a query that first checks its input, and refuses an invalid one. */

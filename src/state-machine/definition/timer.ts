@@ -1,7 +1,7 @@
-import { type CallChecks, checkKey } from "../rows/checks.ts";
+import type { CallChecks } from "../rows/checks.ts";
 import { ruleError } from "../rows/row-refusal.ts";
 import type { RowTimers } from "../rows/types.ts";
-import { checkName } from "./table.ts";
+import { checkId, checkName } from "./names.ts";
 import type { Context, Timer, Timers } from "./types.ts";
 
 type TimerFunction<Input> = (input: Input, context: Context) => void;
@@ -32,21 +32,22 @@ export function typedTimers(
     checks,
   }: { readonly known: ReadonlyMap<string, Timer<never>>; readonly checks: CallChecks | undefined },
 ): Timers {
-  const nameOf = ({ name }: Timer<never>, id: string): string => {
+  const nameOf = ({ name }: Timer<never>, id: string | number): string => {
     if (!known.has(name)) {
       throw ruleError(
         "FAILED_PRECONDITION",
         `the timer ${JSON.stringify(name)} must be listed in the timers of defineStateMachine`,
       );
     }
-    if (typeof id !== "string") {
-      checkKey(id, checks);
-    }
+    checkId(id, checks);
     return `${name}/${id}`;
   };
   return {
-    set: (timer, id, { at, input }) =>
-      timers.set(nameOf(timer, id), at, { timer: timer.name, input }),
+    set: (
+      timer: Timer<never>,
+      id: string | number,
+      { at, input }: { at: number; input?: unknown },
+    ) => timers.set(nameOf(timer, id), at, { timer: timer.name, input }),
     cancel: (timer, id) => timers.cancel(nameOf(timer, id)),
     dueAt: (timer, id) => timers.dueAt(nameOf(timer, id)),
   };

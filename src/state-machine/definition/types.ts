@@ -1,13 +1,24 @@
-import type { QueryContext, ReadableRows, StampedRowRules, Rows } from "../rows/types.ts";
+import type {
+  QueryContext,
+  ReadableRows,
+  RowBounds,
+  Rows,
+  StampedRowRules,
+} from "../rows/types.ts";
+
+/** The rows of a context yield generators, which have methods such as `take`. */
+interface GeneratedEntries {
+  entries(bounds?: RowBounds): Generator<[key: string, value: unknown]>;
+}
 
 /** What a query gets besides its input. */
 export interface ReadContext extends QueryContext {
-  readonly rows: ReadableRows;
+  readonly rows: GeneratedEntries & ReadableRows;
 }
 
 /** What a command or a timer gets besides its input. All of it is the same on every member. */
 export interface Context extends ReadContext {
-  readonly rows: Rows;
+  readonly rows: GeneratedEntries & Rows;
   /** The command's log index. It grows with each command, so it can serve as a unique id. */
   readonly index: number;
   /** The cluster's Unix time in milliseconds. It never goes back. */
@@ -27,12 +38,14 @@ export interface Timers {
   /** Runs the timer with `input` once the time is `at`. Setting the same id again moves it. */
   set<Input>(
     timer: Timer<Input>,
-    id: string,
+    id: string | number,
     options: { readonly at: number; readonly input: NoInfer<Input> },
   ): void;
-  cancel(timer: Timer<never>, id: string): void;
+  /** Sets a timer that needs no input. */
+  set(timer: Timer<undefined>, id: string | number, options: { readonly at: number }): void;
+  cancel(timer: Timer<never>, id: string | number): void;
   /** Returns the time at which a timer is due, or undefined if it is not set. */
-  dueAt(timer: Timer<never>, id: string): number | undefined;
+  dueAt(timer: Timer<never>, id: string | number): number | undefined;
 }
 
 /** Makes the compiler refuse a function with this result if it is a promise. */

@@ -1,5 +1,6 @@
 import { MIB } from "../../utils/byte-units.ts";
 import type { Logger } from "../../utils/logger.ts";
+import type { IndexReader, IndexSpec } from "./index-spec.ts";
 import { ruleError } from "./row-refusal.ts";
 
 /**
@@ -16,6 +17,10 @@ export const COMMAND_BYTES_MAX: number = 64 * MIB;
 /** A command may read this many times what it may write. */
 export const READS_PER_WRITE = 4;
 export const INPUT_VALUES_MAX = 100_000;
+
+/** These limits are each member's own. A live query keeps its request for as long as it runs. */
+export const QUERY_SECONDS_DEFAULT = 2;
+export const LIVE_REQUEST_BYTES_MAX: number = 16 * 1024;
 
 /** A mistake usually repeats with every command, so only every so many are logged. */
 export const WARN_EVERY = 1000;
@@ -63,6 +68,10 @@ export interface CallChecks {
   readonly coversResult: boolean;
   /** @throws An error that refuses the call if the mode is `refuse`. */
   raise(objection: Objection): void;
+  /** This is missing if the member runs a release without indexes. */
+  readonly indexes?: IndexReader;
+  /** Is told of a write through a table with these indexes, which the definition may not list. */
+  readonly expectIndexes?: (specs: readonly IndexSpec[]) => void;
 }
 
 /** Returns undefined for the rows of an older release, and for rows that an application wraps. */

@@ -1,7 +1,7 @@
 import type { Logger } from "../../utils/logger.ts";
 import { type EntryValues, seededRandom } from "./entry-globals.ts";
 import { ruleError } from "./row-refusal.ts";
-import type { RowTimers, StampedContext } from "./types.ts";
+import type { Log, RowTimers, StampedContext } from "./types.ts";
 
 /** What a command has only once the cluster uses stamps. */
 export interface StampedParts {
@@ -27,12 +27,21 @@ export class EntryContext implements StampedContext, EntryValues {
   readonly index: number;
   readonly version: number;
   readonly #parts: StampedParts | MissingParts;
+  readonly #log: Log;
   #random: (() => number) | null = null;
 
-  constructor(index: number, version: number, parts: StampedParts | MissingParts) {
+  constructor(
+    { index, version, log }: Pick<StampedContext, "index" | "version" | "log">,
+    parts: StampedParts | MissingParts,
+  ) {
+    this.#log = log;
     this.index = index;
     this.version = version;
     this.#parts = parts;
+  }
+
+  get log(): Log {
+    return this.#log;
   }
 
   get now(): number {

@@ -1,4 +1,5 @@
 import { type CallChecks, CHECKS } from "./checks.ts";
+import type { DraftIndexes } from "./draft-indexes.ts";
 import type { DraftRows } from "./draft-rows.ts";
 import type { RowBounds, Rows } from "./types.ts";
 
@@ -8,6 +9,7 @@ import type { RowBounds, Rows } from "./types.ts";
  */
 export class CommandRows implements Rows {
   readonly #draft: DraftRows;
+  readonly #indexes: DraftIndexes;
   readonly #encode: (key: string, value: unknown) => Uint8Array;
 
   constructor(
@@ -15,10 +17,12 @@ export class CommandRows implements Rows {
     parts: {
       readonly encode: (key: string, value: unknown) => Uint8Array;
       readonly checks: CallChecks;
+      readonly indexes: DraftIndexes;
     },
   ) {
     this.#draft = draft;
     this.#encode = parts.encode;
+    this.#indexes = parts.indexes;
     Object.defineProperty(this, CHECKS, { value: parts.checks });
   }
 
@@ -31,10 +35,14 @@ export class CommandRows implements Rows {
   }
 
   put(key: string, value: unknown): void {
-    this.#draft.putRaw(this.#draft.keyOf(key), this.#encode(key, value));
+    const [stored, json] = [this.#draft.keyOf(key), this.#encode(key, value)];
+    this.#indexes.beforeWrite(key, stored, json);
+    this.#draft.putRaw(stored, json);
   }
 
   delete(key: string): void {
-    this.#draft.deleteRaw(this.#draft.keyOf(key));
+    const stored = this.#draft.keyOf(key);
+    this.#indexes.beforeWrite(key, stored, null);
+    this.#draft.deleteRaw(stored);
   }
 }

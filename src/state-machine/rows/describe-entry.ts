@@ -20,7 +20,7 @@ export function describeRowEntry(data: Uint8Array): RowEntryDescription {
   return {
     time: stamp?.timeMs ?? null,
     caller: stamp?.caller ?? null,
-    timer: entry?.kind === "timer" ? entry.name : null,
+    timer: entry?.kind === "timer" || entry?.kind === "retry" ? entry.name : null,
     command: entry?.kind === "command" ? entry.command : undefined,
   };
 }

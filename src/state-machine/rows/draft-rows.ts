@@ -35,9 +35,16 @@ interface DraftDependencies {
   readonly reading?: (weight: number) => void;
 }
 
-interface Range {
+export interface RawRange {
   readonly start: Uint8Array;
   readonly end: Uint8Array;
+}
+
+/** All rows by their stored keys, including the machine's own. */
+export interface RawRows {
+  getRaw(key: Uint8Array): Uint8Array | null;
+  /** Each step returns the next row as of that moment. */
+  scan(range: RawRange, reverse: boolean): Generator<KeyValue, void, void>;
 }
 
 /**
@@ -45,7 +52,7 @@ interface Range {
  * same commands into different batches and must still get the same results. So nothing here reveals
  * whether a row is already stored or only pending.
  */
-export class DraftRows implements ReadableRows {
+export class DraftRows implements ReadableRows, RawRows {
   /** What one command may write, and the advice that its refusal ends with. */
   limit: { readonly bytes: number; readonly advice: string };
   readonly #view: DraftDependencies["view"];
@@ -97,22 +104,28 @@ export class DraftRows implements ReadableRows {
 
   *entries(bounds: RowBounds = {}): IterableIterator<[string, unknown]> {
     const reverse = bounds.reverse === true;
-    let range: Range = rangeOf(bounds);
+    const range = rangeOf(bounds);
     for (const bound of [bounds.prefix, bounds.start, bounds.end]) {
       checkKey(bound ?? "", this.#dependencies.checks);
     }
+    for (const row of this.scan(range, reverse)) {
+      this.#dependencies.reading?.(weightOf(row.key, row.value));
+      yield [keyOfRow(row.key), decodeStored(row.value)];
+    }
+  }
+
+  *scan(whole: RawRange, reverse: boolean): Generator<KeyValue, void, void> {
     // A loop that reads only empty ranges must reach its limits too.
     this.#dependencies.reading?.(0);
     const stored = new StoredPages(reverse, (request: ScanRange) =>
       this.#read(() => this.#view.scan(request)),
     );
-    for (;;) {
+    for (let range = whole; ; ) {
       const row = this.#next(range, { stored, reverse });
       if (row === undefined) {
         return;
       }
-      this.#dependencies.reading?.(weightOf(row.key, row.value));
-      yield [keyOfRow(row.key), decodeStored(row.value)];
+      yield row;
       range = pastOf(range, { key: row.key, reverse });
     }
   }
@@ -128,6 +141,23 @@ export class DraftRows implements ReadableRows {
     const error = ruleError("RESOURCE_EXHAUSTED", message);
     this.#failure ??= { kind: "tooLarge", error };
     throw error;
+  }
+
+  /** Reports that the stored rows are wrong, even if the application catches the error. */
+  fail(error: Error): never {
+    this.#failure ??= { kind: "store", error };
+    throw error;
+  }
+
+  /** Runs the machine's own work, which bounds itself and must not fail at a command's limit. */
+  unlimited<T>(work: () => T): T {
+    const { limit } = this;
+    this.limit = { bytes: Infinity, advice: "" };
+    try {
+      return work();
+    } finally {
+      this.limit = limit;
+    }
   }
 
   refuseWrites(): never {
@@ -204,7 +234,7 @@ export class DraftRows implements ReadableRows {
    * Returns the first row of the range in the direction of iteration, including unwritten changes.
    */
   #next(
-    range: Range,
+    range: RawRange,
     { stored, reverse }: { readonly stored: StoredPages; readonly reverse: boolean },
   ): KeyValue | undefined {
     let rest = range;
@@ -264,7 +294,7 @@ class StoredPages {
    * Returns the first stored row of `range` in the direction of iteration. Rows that were passed
    * are not read again, so each call's range must not begin before that of the previous call.
    */
-  next(range: Range): KeyValue | undefined {
+  next(range: RawRange): KeyValue | undefined {
     for (;;) {
       const row = this.#page[this.#at];
       if (row === undefined) {
@@ -280,7 +310,7 @@ class StoredPages {
     }
   }
 
-  #load(range: Range): void {
+  #load(range: RawRange): void {
     this.#page = this.#scan({
       ...range,
       reverse: this.#reverse,
@@ -293,14 +323,14 @@ class StoredPages {
   }
 }
 
-function isInside(key: Uint8Array, { start, end }: Range): boolean {
+function isInside(key: Uint8Array, { start, end }: RawRange): boolean {
   return Buffer.compare(key, start) >= 0 && Buffer.compare(key, end) < 0;
 }
 
 /** Returns the part of `range` that an iteration has yet to visit after the row `key`. */
 function pastOf(
-  range: Range,
+  range: RawRange,
   { key, reverse }: { readonly key: Uint8Array; readonly reverse: boolean },
-): Range {
+): RawRange {
   return reverse ? { ...range, end: key } : { ...range, start: keyAfter(key) };
 }

@@ -25,6 +25,9 @@ export interface Ledger {
   /** These are stored only from the first entry of format version 18 on. */
   checks: CheckMode;
   commandBytesMax: number;
+  /** The number and the size of the failed timers that are kept. */
+  failedTimers: number;
+  failedBytes: number;
 }
 
 export const LEDGER_KEY: Buffer = ownKey("ledger", null);
@@ -41,6 +44,8 @@ export function emptyLedger(index: number): Ledger {
     resultBytes: 0,
     checks: "off",
     commandBytesMax: COMMAND_BYTES_MAX,
+    failedTimers: 0,
+    failedBytes: 0,
   };
 }
 
@@ -56,6 +61,9 @@ export function encodeLedger(ledger: Ledger): Uint8Array {
     .varint(ledger.resultBytes);
   if (ledger.checks !== "off") {
     writer.byte(ledger.checks === "refuse" ? 1 : 0).varint(ledger.commandBytesMax);
+  }
+  if (ledger.failedTimers > 0) {
+    writer.varint(ledger.failedTimers).varint(ledger.failedBytes);
   }
   return writer.finish();
 }
@@ -86,6 +94,8 @@ export function readLedger(view: Pick<KeyValueView, "get">): Ledger | null {
           checks: reader.boolean("the mode of the checks") ? "refuse" : "warn",
           commandBytesMax: reader.varint("the limit of a command"),
         }),
+    failedTimers: reader.left() === 0 ? 0 : reader.varint("the number of failed timers"),
+    failedBytes: reader.left() === 0 ? 0 : reader.varint("the size of the failed timers"),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { KeyValue } from "../../model/key-value.ts";
 import { type KeyRange, RangeTree } from "../../utils/range-tree.ts";
 import { byteString, type ReadRanges } from "./read-ranges.ts";
-import { VERSION_KEY } from "./row-layout.ts";
+import { isQueriedKey, VERSION_KEY } from "./row-layout.ts";
 
 /** The most ranges that are remembered for one query, while all together have few enough. */
 const QUERY_RANGES_MAX = 1000;
@@ -50,7 +50,7 @@ export class LiveQueries {
       return;
     }
     for (const { key } of changes) {
-      if (key[0] !== VERSION_KEY[0]) {
+      if (isQueriedKey(key)) {
         this.#tree.visit(byteString(key), notify);
       } else if (key.length === VERSION_KEY.length) {
         this.allChanged();

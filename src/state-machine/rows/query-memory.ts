@@ -23,8 +23,7 @@ export function oldHeapBytes(): number {
   return Math.max(OLD_BYTES_MIN, getHeapStatistics().heap_size_limit - YOUNG_BYTES);
 }
 
-export function queryMemoryOfHeap(): QueryMemory {
-  const oldBytes = oldHeapBytes();
+export function queryMemoryOfHeap(oldBytes: number = oldHeapBytes()): QueryMemory {
   const share = (parts: number): number => Math.floor(oldBytes / parts / MIB) * MIB;
   return {
     readBytesMax: share(5),

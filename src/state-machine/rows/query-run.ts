@@ -5,15 +5,17 @@ import { StateMachineError } from "../errors.ts";
 import type { QueryOrigin } from "../row-inspection.ts";
 import type { ProposalRefusal } from "../types.ts";
 import { callName } from "./call-name.ts";
+import { CallReport, type ReportDependencies } from "./call-reports.ts";
 import { type CallChecks, type CheckMode, CHECKS } from "./checks.ts";
 import { DraftRows } from "./draft-rows.ts";
+import { indexReader } from "./index-reader.ts";
 import { objectionToInput } from "./json-scan.ts";
 import { decodeJson } from "./json.ts";
 import type { QueryMemory } from "./query-memory.ts";
 import type { ReadRanges } from "./read-ranges.ts";
 import { readVersion } from "./row-layout.ts";
 import { refusalOf, ruleError } from "./row-refusal.ts";
-import type { ReadableRows, StampedRowRules } from "./types.ts";
+import type { Log, ReadableRows, StampedRowRules } from "./types.ts";
 import { checkReturned, type ValueEncoder } from "./value-encoder.ts";
 
 /** A query beyond its budget looks at the heap each time that it has read this much more. */
@@ -24,6 +26,7 @@ export interface QueryRunDependencies {
   readonly rules: StampedRowRules;
   readonly values: ValueEncoder;
   readonly memory: QueryMemory;
+  readonly reports: ReportDependencies;
   readonly logger: Logger;
 }
 
@@ -45,6 +48,7 @@ export class QueryRun implements Disposable {
   readonly #dependencies: QueryRunDependencies;
   readonly #draft: DraftRows;
   readonly #checks: CallChecks;
+  #report: CallReport | null = null;
   #readBytes = 0;
   #lookAtBytes: number;
   #endMs = Infinity;
@@ -79,12 +83,15 @@ export class QueryRun implements Disposable {
     this.name = callName("query", decoded?.value);
     return (limitMs) => {
       this.#endMs = limitMs === 0 ? Infinity : performance.now() + limitMs;
+      const report = new CallReport("query", decoded?.value, this.#dependencies.reports);
+      this.#report = report;
       let outcome: QueryRun["outcome"];
       try {
-        outcome = { result: this.#answer(decoded) };
+        outcome = { result: this.#answer(decoded, report.log) };
       } catch (error) {
         outcome = { error };
       }
+      report.stop();
       this.outcome = this.#isLate ? "late" : outcome;
     };
   }
@@ -104,11 +111,27 @@ export class QueryRun implements Disposable {
     throw rejected(refusalOf(failure?.error ?? thrown, this.#dependencies.logger));
   }
 
+  /** Takes the result from `resultOf`, and reports how the query has ended. */
+  reported(resultOf: () => Uint8Array): Uint8Array {
+    const origin = { caller: this.#call.caller ?? null };
+    try {
+      const result = resultOf();
+      this.#report?.publish(null, origin);
+      return result;
+    } catch (error) {
+      if (error instanceof StateMachineError && error.detail.code === "REJECTED") {
+        this.#report?.publish({ code: error.detail.rejection, message: error.message }, origin);
+      }
+      throw error;
+    }
+  }
+
   [Symbol.dispose](): void {
+    this.#report?.stop();
     this.#draft.close();
   }
 
-  #answer(decoded: { readonly value: unknown } | null): Uint8Array {
+  #answer(decoded: { readonly value: unknown } | null, log: Log): Uint8Array {
     const { request, reads, caller = null } = this.#call;
     if (decoded === null) {
       throw ruleError("INVALID_ARGUMENT", "a query must be JSON, or empty");
@@ -122,9 +145,13 @@ export class QueryRun implements Disposable {
       get: (key) => draft.get(key),
       entries: (bounds) => draft.entries(bounds),
     };
-    const rows = Object.assign(reads?.record(plain) ?? plain, { [CHECKS]: this.#checks });
+    const recorded = reads?.record(plain) ?? plain;
+    const raw = reads?.recordRaw(draft) ?? draft;
+    const indexes = indexReader({ raw, rows: recorded, fail: (error) => draft.fail(error) });
+    const rows = Object.assign(recorded, { [CHECKS]: { ...this.#checks, indexes } });
     const answer = this.#dependencies.rules.query(decoded.value, rows, {
       caller,
+      log,
       get version() {
         return readVersion({ get: (key) => draft.getRaw(key) });
       },

@@ -1,7 +1,8 @@
 import type { KeyRange } from "../../utils/range-tree.ts";
 import { asBuffer } from "../bytes.ts";
+import type { RawRange, RawRows } from "./draft-rows.ts";
 import { rangeOf, rowKey } from "./row-layout.ts";
-import type { ReadableRows, RowBounds } from "./types.ts";
+import type { ReadableRows } from "./types.ts";
 
 /** Returns a stored key as a byte string, which compares like the bytes. */
 export function byteString(key: Uint8Array): string {
@@ -16,11 +17,31 @@ export class ReadRanges {
   record(rows: ReadableRows): ReadableRows {
     return {
       get: (key) => {
-        const start = byteString(rowKey(key));
-        this.#ranges.push({ start, end: `${start}\0` });
+        this.#addKey(rowKey(key));
         return rows.get(key);
       },
-      entries: (bounds) => this.#entries(rows, bounds),
+      entries: (bounds = {}) =>
+        this.#follow(rows.entries(bounds), {
+          range: rangeOf(bounds),
+          reverse: bounds.reverse === true,
+          keyOf: ([key]) => rowKey(key),
+        }),
+    };
+  }
+
+  /** Does the same for the rows of indexes. */
+  recordRaw(rows: RawRows): RawRows {
+    return {
+      getRaw: (key) => {
+        this.#addKey(key);
+        return rows.getRaw(key);
+      },
+      scan: (range, reverse) =>
+        this.#follow(rows.scan(range, reverse), {
+          range,
+          reverse,
+          keyOf: ({ key }) => key,
+        }),
     };
   }
 
@@ -46,20 +67,32 @@ export class ReadRanges {
     );
   }
 
+  #addKey(key: Uint8Array): void {
+    const start = byteString(key);
+    this.#ranges.push({ start, end: `${start}\0` });
+  }
+
   /** An iteration that stops early does not depend on the rows that it has not reached. */
-  *#entries(rows: ReadableRows, bounds: RowBounds = {}): IterableIterator<[string, unknown]> {
-    const whole = rangeOf(bounds);
-    const [start, end] = [byteString(whole.start), byteString(whole.end)];
-    const read = bounds.reverse === true ? { start: end, end } : { start, end: start };
+  *#follow<Row>(
+    rows: Iterable<Row>,
+    iteration: {
+      readonly range: RawRange;
+      readonly reverse: boolean;
+      readonly keyOf: (row: Row) => Uint8Array;
+    },
+  ): Generator<Row, void, void> {
+    const { range, reverse, keyOf } = iteration;
+    const [start, end] = [byteString(range.start), byteString(range.end)];
+    const read = reverse ? { start: end, end } : { start, end: start };
     this.#ranges.push(read);
-    for (const entry of rows.entries(bounds)) {
-      const key = byteString(rowKey(entry[0]));
-      if (bounds.reverse === true) {
+    for (const row of rows) {
+      const key = byteString(keyOf(row));
+      if (reverse) {
         read.start = key;
       } else {
         read.end = `${key}\0`;
       }
-      yield entry;
+      yield row;
     }
     [read.start, read.end] = [start, end];
   }

@@ -5,9 +5,10 @@ import { assertNever } from "../../utils/assert.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import { crc32 } from "../../utils/crc32.ts";
 import type { Logger } from "../../utils/logger.ts";
-import type { WriteDigest } from "../row-inspection.ts";
+import { ADMINISTRATOR, type WriteDigest } from "../row-inspection.ts";
 import type { Command, CommandResult, ProposalRefusal, Stamp, StateBatch } from "../types.ts";
 import { callName } from "./call-name.ts";
+import { CallReport, type ReportDependencies } from "./call-reports.ts";
 import {
   type CallChecks,
   checkKey,
@@ -18,19 +19,25 @@ import {
 } from "./checks.ts";
 import { EntryContext, type MissingParts, needsStamps } from "./command-context.ts";
 import { CommandRows } from "./command-rows.ts";
+import { DraftIndexes } from "./draft-indexes.ts";
 import { DraftRows } from "./draft-rows.ts";
 import { libraryValues, withEntryGlobals } from "./entry-globals.ts";
+import { FailedTimers } from "./failed-timers.ts";
+import { type Catalog, checkIndexes } from "./index-catalog.ts";
+import { indexReader } from "./index-reader.ts";
+import { indexesOf, type IndexSpec } from "./index-spec.ts";
 import { objectionToInput } from "./json-scan.ts";
 import { decodeStored, encodeJson } from "./json.ts";
 import { KeptResults, type KeyedCommand, keyedCommand } from "./kept-results.ts";
 import { withLastingGlobals } from "./lasting-globals.ts";
 import { emptyLedger, encodeLedger, type Ledger, LEDGER_KEY } from "./ledger.ts";
+import { waitsForIndex } from "./refusal-cause.ts";
 import { decodeRowEntry, type RowEntry } from "./row-entry.ts";
 import { checkVersion, encodeVersion, readVersion, VERSION_KEY } from "./row-layout.ts";
 import { isOutOfResources, refusalOf } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
-import { checkTimerName, DraftTimers } from "./timer-rows.ts";
-import type { StampedRowRules, Rows, RowTimers } from "./types.ts";
+import { checkTimerName, DraftTimers, type Timer } from "./timer-rows.ts";
+import type { Log, StampedRowRules, Rows, RowTimers } from "./types.ts";
 import {
   checkReturned,
   type ValueEncoder,
@@ -42,11 +49,14 @@ import {
 const BATCH_BYTES_MAX: number = 8 * MIB;
 /** It also ends at this many writes, each of which takes several hundred bytes of the heap. */
 const BATCH_WRITES_MAX = 5000;
+/** A timer that needs an index runs again after this time, until the index is built. */
+const INDEX_WAIT_MS = 5000;
 const DIVIDE = "divide the work among several commands, or raise both commandBytesMax and version";
 export const NOT_JSON: ProposalRefusal = {
   code: "INVALID_ARGUMENT",
   message: "a command must be JSON with at most 100 levels",
 };
+const INVALID: CommandResult = { kind: "rejected", ...NOT_JSON };
 const NULL: Buffer = encodeJson(null);
 const NOTHING: CommandResult = { kind: "applied", result: NULL };
 
@@ -55,6 +65,7 @@ export interface BatchEffects {
   /** The changed rows in key order. A deleted row has an empty value. */
   readonly changes: readonly KeyValue[];
   readonly ledger: Ledger | null;
+  readonly catalog: Catalog;
   readonly digests: readonly WriteDigest[];
   readonly failedTimers: number;
 }
@@ -65,6 +76,9 @@ export interface RowBatchDependencies {
   readonly known: number;
   readonly values: ValueEncoder;
   readonly missing: MissingParts;
+  readonly reports: ReportDependencies;
+  /** Is told of the indexes of a table that is written while the module's version is in force. */
+  readonly expectIndexes: (specs: readonly IndexSpec[]) => void;
   readonly logger: Logger;
 }
 
@@ -73,6 +87,7 @@ interface Books {
   readonly ledger: Ledger;
   readonly timers: DraftTimers;
   readonly commandTimers: RowTimers;
+  readonly failed: FailedTimers;
   readonly results: KeptResults;
 }
 
@@ -80,6 +95,7 @@ interface Books {
 export class RowBatch implements Disposable {
   readonly #dependencies: RowBatchDependencies;
   readonly #draft: DraftRows;
+  readonly #indexes: DraftIndexes;
   readonly #rows: Rows;
   readonly #checks: { -readonly [Name in keyof CallChecks]: CallChecks[Name] };
   readonly #digests: WriteDigest[] = [];
@@ -94,14 +110,24 @@ export class RowBatch implements Disposable {
   #readBytes = 0;
 
   constructor(
-    { view, ledger }: { readonly view: KeyValueView; readonly ledger: Ledger | null },
+    state: {
+      readonly view: KeyValueView;
+      readonly ledger: Ledger | null;
+      readonly catalog: Catalog;
+    },
     dependencies: RowBatchDependencies,
   ) {
+    const { view, ledger, catalog } = state;
     const { objections } = dependencies.values;
     const checks: CallChecks = (this.#checks = {
       mode: "off",
       coversResult: false,
       raise: (objection) => objections.raise(objection, this.#mode),
+      expectIndexes: (specs) => {
+        if (this.#version === dependencies.known) {
+          dependencies.expectIndexes(specs);
+        }
+      },
     });
     const draft = new DraftRows(
       { commandBytesMax: COMMAND_BYTES_MAX },
@@ -109,12 +135,18 @@ export class RowBatch implements Disposable {
     );
     this.#dependencies = dependencies;
     this.#draft = draft;
+    this.#indexes = new DraftIndexes(draft, catalog);
+    this.#checks.indexes = indexReader({
+      raw: draft,
+      rows: draft,
+      fail: (error) => draft.fail(error),
+    });
     this.#books = ledger && this.#openBooks({ ...ledger });
     this.#version = readVersion(view);
     this.#isEmpty = () => draft.entries().next().done === true;
     const encode = (key: string, value: unknown): Buffer =>
       this.#encode(value, { kind: "row", key });
-    this.#rows = new CommandRows(draft, { encode, checks });
+    this.#rows = new CommandRows(draft, { encode, checks, indexes: this.#indexes });
     this.#followLedger();
   }
 
@@ -128,24 +160,34 @@ export class RowBatch implements Disposable {
     return this.#checks.mode;
   }
 
-  apply({ data, index, stamp }: Command): CommandResult {
+  apply({ data, index, term, stamp }: Command): CommandResult {
     this.#draft.beginCommand();
+    this.#readBytes = 0;
     const isFirst = this.#books === null;
     if (stamp !== undefined) {
       this.#takeStamp(stamp, index);
     }
     const entry = decodeRowEntry(data);
+    const caller = stamp?.caller ?? null;
+    // Older releases do not know the entries of format version 18, and refuse them as invalid.
+    const books = entry.kind === "timer" || this.#mode !== "off" ? this.#books : null;
     switch (entry.kind) {
       case "command":
-        return this.#applyOnce(entry.command, { index, caller: stamp?.caller ?? null, data });
+        return this.#applyOnce(entry.command, { index, term, caller, data });
       case "switch":
         return this.#switch(entry, { isFirst });
       case "timer":
-        return this.#books === null
-          ? { kind: "rejected", ...NOT_JSON }
-          : this.#fire(entry.name, index, this.#books);
+        return books === null ? INVALID : this.#fire(entry.name, { index, term }, books);
+      case "retry":
+      case "discard":
+        // Only a member can write this name into a stamp, after it has checked the caller.
+        return books === null || caller !== ADMINISTRATOR
+          ? INVALID
+          : this.#resolve(entry, { index, term }, books);
+      case "indexStep":
+        return books === null ? INVALID : this.#changeIndexes(() => this.#indexes.step());
       case "invalid":
-        return { kind: "rejected", ...NOT_JSON };
+        return INVALID;
       default:
         return assertNever(entry);
     }
@@ -157,7 +199,8 @@ export class RowBatch implements Disposable {
     if (ledger !== null) {
       batch.write({ op: "put", key: LEDGER_KEY, value: encodeLedger(ledger) });
     }
-    return { changes, ledger, digests: this.#digests, failedTimers: this.#failedTimers };
+    const { catalog } = this.#indexes;
+    return { changes, ledger, catalog, digests: this.#digests, failedTimers: this.#failedTimers };
   }
 
   [Symbol.dispose](): void {
@@ -200,6 +243,7 @@ export class RowBatch implements Disposable {
 
   #openBooks(ledger: Ledger): Books {
     const timers = new DraftTimers(this.#draft, ledger);
+    const failed = new FailedTimers(this.#draft, ledger);
     const checkName = (name: string): void => {
       checkTimerName(name);
       checkKey(name, this.#checks);
@@ -208,17 +252,21 @@ export class RowBatch implements Disposable {
       set: (name, atMs, command) => {
         checkName(name);
         timers.set(name, atMs, this.#encode(command, { kind: "timer", key: name }));
+        // A retry must not run a timer that the application has since moved or cancelled.
+        failed.take(name);
       },
       cancel: (name) => {
         checkName(name);
         timers.cancel(name);
+        failed.take(name);
       },
       dueAt: (name) => {
         checkName(name);
         return timers.get(name)?.atMs;
       },
     };
-    return { ledger, timers, commandTimers, results: new KeptResults(this.#draft, ledger) };
+    const results = new KeptResults(this.#draft, ledger);
+    return { ledger, timers, commandTimers, failed, results };
   }
 
   #encode(value: unknown, place: ValuePlace): Buffer {
@@ -252,13 +300,14 @@ export class RowBatch implements Disposable {
   }
 
   #switch(
-    { version, commandBytesMax }: RowEntry & { readonly kind: "switch" },
+    { version, terms }: RowEntry & { readonly kind: "switch" },
     { isFirst }: { readonly isFirst: boolean },
   ): CommandResult {
-    if (commandBytesMax !== undefined && this.#mode === "off") {
-      return { kind: "rejected", ...NOT_JSON };
+    const { rules, known } = this.#dependencies;
+    if (terms !== undefined && this.#mode === "off") {
+      return INVALID;
     }
-    checkVersion(version, this.#dependencies.known);
+    checkVersion(version, known);
     const isRaised = version > this.#version;
     if (isRaised) {
       this.#version = version;
@@ -267,13 +316,23 @@ export class RowBatch implements Disposable {
     const ledger = this.#books?.ledger;
     if (ledger !== undefined) {
       ledger.isStrict ||= isRaised;
-      if (commandBytesMax !== undefined && (isRaised || (isFirst && this.#mode === "refuse"))) {
+      if (terms !== undefined && (isRaised || (isFirst && this.#mode === "refuse"))) {
         ledger.checks = "refuse";
-        ledger.commandBytesMax = commandBytesMax;
+        ledger.commandBytesMax = terms.commandBytesMax;
         this.#followLedger();
+        this.#changeIndexes(() => this.#indexes.switchTo(terms.indexes));
       }
     }
+    if (this.#version === known) {
+      checkIndexes(this.#indexes.catalog, { declared: indexesOf(rules), version: known });
+    }
     return { kind: "applied", result: encodeVersion(version) };
+  }
+
+  #changeIndexes(change: () => void): CommandResult {
+    this.#draft.unlimited(change);
+    this.#writes += this.#draft.commandWrites.length;
+    return NOTHING;
   }
 
   /** Applies a client's command, unless its idempotency key is known. */
@@ -320,44 +379,90 @@ export class RowBatch implements Disposable {
    * Several leaders may ask for the same timer, and a command may move it after the leader has
    * looked. So only the state at this entry decides whether it fires.
    */
-  #fire(name: string, index: number, { ledger, timers }: Books): CommandResult {
+  #fire(name: string, place: Place, books: Books): CommandResult {
+    const { ledger, timers } = books;
     const timer = timers.get(name);
     if (timer === null || timer.atMs > ledger.timeMs) {
       return NOTHING;
     }
     timers.cancel(name);
-    this.#draft.beginCommand();
-    const result = this.#run(timer.command(), { index, caller: null, timer: name, data: null });
-    if (result.kind === "rejected") {
-      this.#failedTimers += 1;
-      this.#dependencies.logger.error("a timer of the state machine has failed, and is dropped", {
-        timer: name,
-        index,
-        reason: result.message,
-      });
+    return this.#runTimer({ name, timer }, place, books);
+  }
+
+  /** The result is false if no such timer is kept. A retry that fails is refused. */
+  #resolve(
+    { kind, name }: RowEntry & { readonly kind: "retry" | "discard" },
+    place: Place,
+    books: Books,
+  ): CommandResult {
+    const timer = books.failed.take(name);
+    const result = timer && kind === "retry" ? this.#runTimer({ name, timer }, place, books) : null;
+    return result?.kind === "rejected"
+      ? result
+      : { kind: "applied", result: encodeJson(timer !== null) };
+  }
+
+  #runTimer(
+    { name, timer }: { readonly name: string; readonly timer: Timer },
+    place: Place,
+    { ledger, timers, failed }: Books,
+  ): CommandResult {
+    const draft = this.#draft;
+    draft.beginCommand();
+    const origin = { ...place, caller: null, timer: name, data: null };
+    const result = this.#run(decodeStored(timer.json), origin);
+    if (result.kind === "applied") {
+      return result;
+    }
+    const isChecked = this.#mode !== "off";
+    if (isChecked && waitsForIndex(result)) {
+      draft.unlimited(() => timers.set(name, ledger.timeMs + INDEX_WAIT_MS, timer.json));
+      return result;
+    }
+    const isKept = isChecked && draft.unlimited(() => failed.keep(name, timer, result));
+    this.#failedTimers += 1;
+    this.#dependencies.logger.error(
+      `a timer of the state machine has failed, and is ${isKept ? "kept for a retry" : "dropped"}`,
+      { timer: name, index: place.index, reason: result.message },
+    );
+    return result;
+  }
+
+  /** The leader that has appended an entry reports it, so no other member and no replay does. */
+  #run(command: unknown, origin: Origin): CommandResult {
+    const { reports } = this.#dependencies;
+    const { index, term, caller, timer } = origin;
+    const report = new CallReport(timer === null ? "command" : "timer", command, reports);
+    const result = this.#attempt(command, origin, report);
+    report.stop();
+    if (reports.watch?.hasLed(term) === true) {
+      report.publish(result.kind === "rejected" ? result : null, { index, caller });
     }
     return result;
   }
 
   /** Calls the application, and undoes its writes if it refuses the command. */
-  #run(command: unknown, origin: Origin): CommandResult {
+  #attempt(command: unknown, origin: Origin, report: CallReport): CommandResult {
     const { logger } = this.#dependencies;
-    const [draft, books] = [this.#draft, this.#books];
-    const timerCount = books?.ledger.timerCount ?? 0;
+    const [draft, books, { catalog }] = [this.#draft, this.#books, this.#indexes];
+    const { timerCount = 0, failedTimers = 0, failedBytes = 0 } = books?.ledger ?? {};
     const undo = (): void => {
       draft.undoCommand();
+      this.#indexes.catalog = catalog;
       if (books !== null) {
-        books.ledger.timerCount = timerCount;
+        Object.assign(books.ledger, { timerCount, failedTimers, failedBytes });
       }
     };
     let result: CommandResult;
     try {
-      result = { kind: "applied", result: this.#call(command, origin) };
+      result = { kind: "applied", result: this.#call(command, origin, report.log) };
     } catch (error) {
       // The application may have changed its input, so a client's command is parsed again.
       const runAgain = (): unknown => {
         undo();
-        return this.#call(origin.data === null ? command : decodeStored(origin.data), origin);
+        report.stop();
+        const again = origin.data === null ? command : decodeStored(origin.data);
+        return this.#call(again, origin, report.log);
       };
       if (isOutOfResources(error, runAgain)) {
         throw error;
@@ -385,7 +490,7 @@ export class RowBatch implements Disposable {
     return result;
   }
 
-  #call(command: unknown, { index, caller, timer, data }: Origin): Buffer {
+  #call(command: unknown, { index, caller, timer, data }: Origin, log: Log): Buffer {
     const { rules, logger, missing } = this.#dependencies;
     const books = this.#books;
     this.#readBytes = 0;
@@ -397,7 +502,7 @@ export class RowBatch implements Disposable {
       books === null
         ? missing
         : { now: books.ledger.timeMs, caller, timer, timers: books.commandTimers };
-    const context = new EntryContext(index, this.#version, parts);
+    const context = new EntryContext({ index, version: this.#version, log }, parts);
     const name = callName(timer === null ? "command" : "timer", command);
     const call = (): Buffer => {
       const answer = rules.apply(command, this.#rows, context);
@@ -439,8 +544,9 @@ export class RowBatch implements Disposable {
   }
 }
 
-interface Origin {
-  readonly index: number;
+type Place = Pick<Command, "index" | "term">;
+
+interface Origin extends Place {
   readonly caller: string | null;
   readonly timer: string | null;
   /** The JSON that a client has sent, or null for a timer. */

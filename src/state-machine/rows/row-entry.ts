@@ -1,5 +1,7 @@
 import { Buffer } from "node:buffer";
 import { asBuffer } from "../bytes.ts";
+import { valueAt } from "../../utils/json.ts";
+import type { IndexSpec } from "./index-spec.ts";
 import { decodeJson } from "./json.ts";
 import { encodeVersion } from "./row-layout.ts";
 
@@ -8,24 +10,45 @@ export type RowEntry =
   | { readonly kind: "command"; readonly command: unknown }
   /**
    * Switches the cluster to another version of the user's state machine code. From format version
-   * 18 on, it has that version's limit, because a member may already run a later module.
+   * 18 on, it has that version's limit and indexes, because a member may already run a later
+   * module.
    */
-  | { readonly kind: "switch"; readonly version: number; readonly commandBytesMax?: number }
+  | { readonly kind: "switch"; readonly version: number; readonly terms?: VersionTerms }
   /** Applies the command of a timer, if that timer is still set and due. */
   | { readonly kind: "timer"; readonly name: string }
+  /** Runs or removes a timer that has failed. */
+  | { readonly kind: "retry" | "discard"; readonly name: string }
+  /** Continues to build and to delete indexes. */
+  | { readonly kind: "indexStep" }
   | { readonly kind: "invalid" };
+
+/** What comes into force with a version, besides its code. */
+export interface VersionTerms {
+  readonly commandBytesMax: number;
+  readonly indexes: readonly IndexSpec[];
+}
 
 // These prefixes are not valid JSON, so no command of the application can look like them.
 const SWITCH_MARK: Buffer = Buffer.from("\0rules ");
-const TIMER_MARK: Buffer = Buffer.from("\0timer ");
+const NAMED = [
+  ["timer", Buffer.from("\0timer ")],
+  ["retry", Buffer.from("\0retry ")],
+  ["discard", Buffer.from("\0discard ")],
+] as const;
+export const INDEX_STEP: Buffer = Buffer.from("\0indexes");
 
-export function encodeSwitch(version: number, commandBytesMax?: number): Buffer {
-  const limit = commandBytesMax === undefined ? "" : ` ${commandBytesMax}`;
-  return Buffer.concat([SWITCH_MARK, encodeVersion(version), Buffer.from(limit)]);
+export function encodeSwitch(version: number, terms?: VersionTerms): Buffer {
+  const limit = terms === undefined ? "" : ` ${terms.commandBytesMax}`;
+  const indexes = terms?.indexes.length ? ` ${JSON.stringify(terms.indexes)}` : "";
+  return Buffer.concat([SWITCH_MARK, encodeVersion(version), Buffer.from(limit + indexes)]);
 }
 
 export function encodeFiring(name: Uint8Array): Buffer {
-  return Buffer.concat([TIMER_MARK, name]);
+  return Buffer.concat([NAMED[0][1], name]);
+}
+
+export function encodeResolution(kind: "retry" | "discard", name: string): Buffer {
+  return Buffer.from(`\0${kind} ${name}`);
 }
 
 export function decodeRowEntry(data: Uint8Array): RowEntry {
@@ -34,16 +57,30 @@ export function decodeRowEntry(data: Uint8Array): RowEntry {
     return decoded === null ? { kind: "invalid" } : { kind: "command", command: decoded.value };
   }
   const bytes = asBuffer(data);
-  if (TIMER_MARK.equals(bytes.subarray(0, TIMER_MARK.length))) {
-    return { kind: "timer", name: bytes.toString("utf8", TIMER_MARK.length) };
+  for (const [kind, mark] of NAMED) {
+    if (mark.equals(bytes.subarray(0, mark.length))) {
+      return { kind, name: bytes.toString("utf8", mark.length) };
+    }
   }
-  const [, version, limit] =
-    /^\0rules ([1-9]\d{0,8})(?: ([1-9]\d{0,8}))?$/.exec(bytes.toString("latin1")) ?? [];
-  return version === undefined
-    ? { kind: "invalid" }
-    : {
-        kind: "switch",
-        version: Number(version),
-        ...(limit && { commandBytesMax: Number(limit) }),
-      };
+  return INDEX_STEP.equals(bytes) ? { kind: "indexStep" } : decodeSwitch(bytes.toString());
+}
+
+function decodeSwitch(text: string): RowEntry {
+  const [, version, limit, json = "[]"] =
+    /^\0rules ([1-9]\d{0,8})(?: ([1-9]\d{0,8})(?: (\[.*))?)?$/s.exec(text) ?? [];
+  const indexes = decodeJson(Buffer.from(json))?.value;
+  if (version === undefined || !Array.isArray(indexes) || !indexes.every(isIndexSpec)) {
+    return { kind: "invalid" };
+  }
+  const terms = limit && { terms: { commandBytesMax: Number(limit), indexes } };
+  return { kind: "switch", version: Number(version), ...terms };
+}
+
+function isIndexSpec(spec: unknown): spec is IndexSpec {
+  const [table, name, on] = ["table", "name", "on"].map((field) => valueAt(spec, field));
+  return (
+    Array.isArray(on) &&
+    [table, name, ...on].every((text) => typeof text === "string") &&
+    typeof valueAt(spec, "unique") === "boolean"
+  );
 }

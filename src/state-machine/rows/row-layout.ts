@@ -16,7 +16,16 @@ export const VERSION_KEY: Uint8Array = Uint8Array.of(0);
 const ROW_PREFIX = 1;
 
 const OWN_MARK = 0x72;
-const OWN_TABLES = { ledger: 1, timers: 2, timersByTime: 3, results: 4, resultsByAge: 5 } as const;
+const OWN_TABLES = {
+  ledger: 1,
+  timers: 2,
+  timersByTime: 3,
+  results: 4,
+  resultsByAge: 5,
+  failedTimers: 6,
+  indexes: 7,
+  indexEntries: 8,
+} as const;
 export type OwnTable = keyof typeof OWN_TABLES;
 /** The length of the prefix of a row in an `OwnTable`. */
 export const OWN_PREFIX_BYTES = 3;
@@ -35,6 +44,19 @@ export function ownKey(table: OwnTable, order: number | null, name = ""): Buffer
   }
   bytes.write(name, nameAt);
   return bytes;
+}
+
+/** Returns the range of all keys of one of the machine's own tables. */
+export function ownRange(table: OwnTable): { readonly start: Buffer; readonly end: Buffer } {
+  const start = ownKey(table, null);
+  return { start, end: endOfPrefix(start) };
+}
+
+/** Returns true if a query can read the row, which may be one of an index. */
+export function isQueriedKey(key: Uint8Array): boolean {
+  return (
+    isApplicationKey(key) || key[2] === OWN_TABLES.indexes || key[2] === OWN_TABLES.indexEntries
+  );
 }
 
 export function rowKey(key: string): Buffer {

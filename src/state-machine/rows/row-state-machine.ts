@@ -12,6 +12,7 @@ import type {
   QueryAnswer,
   QueryLimits,
   QueryOrigin,
+  RowAdministration,
   RowInspection,
   WriteDigest,
 } from "../row-inspection.ts";
@@ -26,16 +27,21 @@ import type {
   StateStore,
 } from "../types.ts";
 import { assert } from "../../utils/assert.ts";
+import { callNamesOf, type ReportDependencies } from "./call-reports.ts";
 import { COMMAND_BYTES_DEFAULT, COMMAND_BYTES_MAX } from "./checks.ts";
 import { type MissingParts, missingParts } from "./command-context.ts";
+import { listFailedTimers } from "./failed-timers.ts";
+import { type Catalog, checkIndexes, inForce, readCatalog, reportOf } from "./index-catalog.ts";
+import { describeIndex, indexesOf, type IndexSpec, isSameIndex } from "./index-spec.ts";
+import { decodeStored } from "./json.ts";
 import { type Ledger, readLedger } from "./ledger.ts";
 import { type Follower, LiveQueries } from "./live-queries.ts";
-import { queryMemoryOfHeap } from "./query-memory.ts";
+import { type QueryMemory, queryMemoryOfHeap } from "./query-memory.ts";
 import { QueryRun, type QueryRunDependencies } from "./query-run.ts";
 import { ReadRanges } from "./read-ranges.ts";
 import { RecentDigests } from "./recent-digests.ts";
 import { type BatchEffects, NOT_JSON, RowBatch } from "./row-batch.ts";
-import { decodeRowEntry, encodeSwitch } from "./row-entry.ts";
+import { decodeRowEntry, encodeSwitch, INDEX_STEP } from "./row-entry.ts";
 import {
   checkVersion,
   isOwnKey,
@@ -58,6 +64,8 @@ const PAGE_BYTES_MAX: number = MIB;
 const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's rows" };
 /** The size of the largest row that a command of any release can write, including its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
+export const UNLISTED_INDEX =
+  "an index has no effect, because its table is missing from the tables of defineStateMachine";
 const NO_LIMITS: QueryLimits = { timeoutMs: 0, roundMs: 0, clock: { now: () => 0 } };
 const ignore = (): void => undefined;
 /** Importing `SILENT_LOGGER` would load the logging library with every state machine. */
@@ -79,6 +87,14 @@ export function rowStateMachine(
   options: Readonly<Record<string, string>>,
   dependencies: { readonly store: StateStore; readonly logger?: Logger },
 ) => StateMachine {
+  return rowMachineWith(rules, {});
+}
+
+/** Does the same for a test, whose own heap says nothing about that of a member. */
+export function rowMachineWith(
+  rules: StampedRowRules,
+  { memory }: { readonly memory?: QueryMemory | undefined },
+): ReturnType<typeof rowStateMachine> {
   const { version = RULES_VERSION_FIRST } = rules;
   if (!Number.isSafeInteger(version) || version < RULES_VERSION_FIRST) {
     throw new RangeError(
@@ -91,7 +107,7 @@ export function rowStateMachine(
       `commandBytesMax must be an integer from ${COMMAND_BYTES_DEFAULT} to ${COMMAND_BYTES_MAX}, found ${String(bytes)}`,
     );
   }
-  return (_options, dependencies) => new RowStateMachine({ rules, version }, dependencies);
+  return (_options, dependencies) => new RowStateMachine({ rules, version, memory }, dependencies);
 }
 
 class RowStateMachine implements StateMachine {
@@ -110,7 +126,11 @@ class RowStateMachine implements StateMachine {
   readonly #followed = new WeakMap<PendingQuery, Query>();
   readonly #timed: TimedQueries;
   readonly #ofQueries: QueryRunDependencies;
+  readonly #reports: ReportDependencies;
+  /** The indexes that have been reported as not listed in the definition. */
+  readonly #unlisted = new Set<string>();
   #appliedIndex: LogIndex;
+  #catalog: Catalog = [];
   #ledger: Ledger | null = null;
   /** The batch that has been applied, but may not be stored yet. */
   #pending: BatchEffects | null = null;
@@ -122,17 +142,23 @@ class RowStateMachine implements StateMachine {
   #offered: Buffer | null = null;
 
   constructor(
-    { rules, version }: { readonly rules: StampedRowRules; readonly version: number },
+    options: {
+      readonly rules: StampedRowRules;
+      readonly version: number;
+      readonly memory: QueryMemory | undefined;
+    },
     { store, logger }: { readonly store: StateStore; readonly logger?: Logger },
   ) {
+    const { rules, version, memory = queryMemoryOfHeap() } = options;
     this.#rules = rules;
     this.#known = version;
     this.#store = store;
     this.#logger = logger ?? NO_LOG;
     this.#values = new ValueEncoder({ logger: this.#logger });
     this.#timed = new TimedQueries({ logger: this.#logger });
-    const memory = queryMemoryOfHeap();
-    this.#ofQueries = { rules, values: this.#values, memory, logger: this.#logger };
+    const reports = { names: callNamesOf(rules), logger: this.#logger, watch: null };
+    this.#reports = reports;
+    this.#ofQueries = { rules, values: this.#values, memory, reports, logger: this.#logger };
     this.#appliedIndex = this.#read((view) => {
       checkOwner(view);
       checkVersion(readVersion(view), version);
@@ -147,7 +173,8 @@ class RowStateMachine implements StateMachine {
       used: () => this.#read(readVersion),
       switchTo: (next, { hasChecks = false } = {}) => {
         const { commandBytesMax = COMMAND_BYTES_DEFAULT } = rules;
-        this.#offered = encodeSwitch(next, hasChecks ? commandBytesMax : undefined);
+        const indexes = next === version ? indexesOf(rules) : [];
+        this.#offered = encodeSwitch(next, hasChecks ? { commandBytesMax, indexes } : undefined);
         return this.#offered;
       },
     };
@@ -155,11 +182,14 @@ class RowStateMachine implements StateMachine {
 
   checkProposal(data: Uint8Array): ProposalRefusal | null {
     const entry = decodeRowEntry(data);
-    // Anybody may ask for a timer, because only one that is due can fire.
+    // Anybody may ask for a timer or a step of a build, because only what is due can happen. The
+    // right to resolve a failed timer is checked when the entry is applied.
+    const isOfChecks = ["indexStep", "retry", "discard"].includes(entry.kind);
     const isAllowed =
       entry.kind === "command" ||
       (entry.kind === "switch" && this.#offered?.equals(data) === true) ||
-      (entry.kind === "timer" && this.#ledger !== null);
+      (entry.kind === "timer" && this.#ledger !== null) ||
+      (isOfChecks && (this.#ledger?.checks ?? "off") !== "off");
     return isAllowed ? null : NOT_JSON;
   }
 
@@ -169,20 +199,25 @@ class RowStateMachine implements StateMachine {
       withoutStrayPromises(() => this.#rules.freesSpace?.(command) === true, this.#logger);
     if (entry.kind === "timer") {
       const timer = this.#read((view) => readTimer(view, entry.name));
-      return timer !== null && frees(timer.command());
+      return timer !== null && frees(decodeStored(timer.json));
     }
-    return entry.kind === "command" && frees(entry.command);
+    if (entry.kind === "indexStep") {
+      return inForce(this.#catalog).every(({ next }) => next === null);
+    }
+    return entry.kind === "discard" || (entry.kind === "command" && frees(entry.command));
   }
 
   async apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]> {
     const results: CommandResult[] = [];
     using rows = new RowBatch(
-      { view: this.#store.view(), ledger: this.#ledger },
+      { view: this.#store.view(), ledger: this.#ledger, catalog: this.#catalog },
       {
         rules: this.#rules,
         known: this.#known,
         values: this.#values,
         missing: this.#missing,
+        reports: this.#reports,
+        expectIndexes: (specs) => this.#expectIndexes(specs),
         logger: this.#logger,
       },
     );
@@ -202,6 +237,7 @@ class RowStateMachine implements StateMachine {
     this.#pending = null;
     if (effects !== null) {
       this.#ledger = effects.ledger;
+      this.#takeCatalog(effects.catalog);
       this.#failedTimers += effects.failedTimers;
       this.#digests.add(effects.digests);
       this.#schedule.written(effects.changes);
@@ -264,6 +300,58 @@ class RowStateMachine implements StateMachine {
     this.#ledger = this.#read(readLedger);
     this.#digests.reset(this.#latestDigest());
     this.#schedule.reset();
+    this.#takeCatalog(this.#read(readCatalog));
+    // A cluster that has not begun gets its indexes with its first entry.
+    if (this.#read(readVersion) === this.#known && !this.#isEmpty()) {
+      checkIndexes(this.#catalog, { declared: indexesOf(this.#rules), version: this.#known });
+    }
+  }
+
+  #isEmpty(): boolean {
+    const first = { start: new Uint8Array(0), end: null, limit: 1 };
+    return this.#read((view) => view.scan(first)).length === 0;
+  }
+
+  #takeCatalog(catalog: Catalog): void {
+    const before = this.#catalog;
+    this.#catalog = catalog;
+    for (const index of catalog === before ? [] : inForce(catalog)) {
+      if (index.next === null && !before.includes(index)) {
+        const { name, state, rows, problem } = reportOf(index);
+        if (state === "failed") {
+          this.#logger.error("an index cannot be built", { index: name, problem });
+        } else if (before.some(({ id, next }) => id === index.id && next !== null)) {
+          this.#logger.info("an index is built", { index: name, rows });
+        }
+      }
+    }
+  }
+
+  /** The write is not refused, because members with the corrected module would accept it. */
+  #expectIndexes(specs: readonly IndexSpec[]): void {
+    const declared = indexesOf(this.#rules);
+    for (const spec of specs) {
+      const isListed = declared.includes(spec) || declared.some((one) => isSameIndex(one, spec));
+      if (!isListed && !this.#unlisted.has(describeIndex(spec))) {
+        this.#unlisted.add(describeIndex(spec));
+        this.#logger.error(UNLISTED_INDEX, { index: describeIndex(spec) });
+      }
+    }
+  }
+
+  #administration(): RowAdministration {
+    const declared = indexesOf(this.#rules);
+    return {
+      names: this.#reports.names,
+      declaredIndexes: declared.map(describeIndex),
+      indexes: () => inForce(this.#catalog).map(reportOf),
+      indexStep: () => (this.#catalog.some(({ next }) => next !== null) ? INDEX_STEP : null),
+      keptTimers: () => this.#ledger?.failedTimers ?? 0,
+      failedTimers: (after) => this.#read((view) => listFailedTimers(view, after)),
+      observe: (watch) => {
+        this.#reports.watch = watch;
+      },
+    };
   }
 
   #latestDigest(): WriteDigest | null {
@@ -276,7 +364,7 @@ class RowStateMachine implements StateMachine {
       needsStamps: this.#rules.needsStamps === true,
       timeMs: () => this.#ledger?.timeMs ?? null,
       hasLimits: () => this.#ledger?.checks === "refuse",
-      isEmpty: () => scan({ start: new Uint8Array(0), end: null, limit: 1 }).length === 0,
+      isEmpty: () => this.#isEmpty(),
       dueTimers: (bounds) =>
         (this.#ledger?.timerCount ?? 0) > 0 && this.#schedule.mayBeDue(bounds.nowMs)
           ? this.#read((view) => this.#schedule.due(view, bounds))
@@ -294,6 +382,7 @@ class RowStateMachine implements StateMachine {
       },
       follow: (request, options) => this.#follow(request, options),
       answerSome: (queries, limits) => this.#answerSome(queries, limits),
+      administration: this.#administration(),
     };
   }
 
@@ -319,6 +408,7 @@ class RowStateMachine implements StateMachine {
   ): readonly (() => QueryAnswer)[] {
     const mode = this.#ledger?.checks ?? "off";
     const opened: (readonly [Follower, ReadRanges] | null)[] = [];
+    const runs: QueryRun[] = [];
     return this.#read((view) => {
       const open = (one: PendingQuery): QueryRun => {
         const query: Query | undefined = "request" in one ? one : this.#followed.get(one);
@@ -327,11 +417,13 @@ class RowStateMachine implements StateMachine {
         const live = follower === undefined ? null : ([follower, new ReadRanges()] as const);
         opened.push(live);
         const call = { request, caller, mode, view, reads: live?.[1] ?? null };
-        return new QueryRun(call, this.#ofQueries);
+        const run = new QueryRun(call, this.#ofQueries);
+        runs.push(run);
+        return run;
       };
       const index = view.appliedIndex;
       return this.#timed.runSome(pending, { open, limits }).map((resultOf, at) => () => {
-        const result = resultOf();
+        const result = runs[at]?.reported(resultOf) ?? resultOf();
         const live = opened[at];
         if (live) {
           this.#live.ran(...live);

@@ -3,7 +3,6 @@ import type { KeyValue, KeyValueView } from "../../model/key-value.ts";
 import { readUint64, writeUint64 } from "../../utils/bytes.ts";
 import type { DueTimer } from "../row-inspection.ts";
 import type { DraftRows } from "./draft-rows.ts";
-import { decodeStored } from "./json.ts";
 import type { Ledger } from "./ledger.ts";
 import { encodeFiring } from "./row-entry.ts";
 import { OWN_PREFIX_BYTES, ownKey } from "./row-layout.ts";
@@ -23,12 +22,13 @@ const BY_TIME_END: Uint8Array = ownKey("timersByTime", TIME_MS_MAX + 1);
 
 export interface Timer {
   readonly atMs: number;
-  readonly command: () => unknown;
+  /** The command that the timer applies. */
+  readonly json: Uint8Array;
 }
 
 export function readTimer(view: Pick<KeyValueView, "get">, name: string): Timer | null {
   const row = view.get(ownKey("timers", null, name));
-  return row && { atMs: readUint64(row, 0), command: () => decodeStored(row.subarray(TIME_BYTES)) };
+  return row && { atMs: readUint64(row, 0), json: row.subarray(TIME_BYTES) };
 }
 
 /** The timers as a command sees and changes them. */

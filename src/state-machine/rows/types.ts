@@ -1,13 +1,13 @@
 /** Bounds of an iteration. Keys are compared as UTF-8 bytes. */
 export interface RowBounds {
   /** Limits the iteration to the keys that begin with this prefix. */
-  readonly prefix?: string;
+  readonly prefix?: string | undefined;
   /** The lower bound of the keys, inclusive. */
-  readonly start?: string;
+  readonly start?: string | undefined;
   /** The upper bound of the keys, exclusive. */
-  readonly end?: string;
+  readonly end?: string | undefined;
   /** If true, the iteration runs from the last key to the first. */
-  readonly reverse?: boolean;
+  readonly reverse?: boolean | undefined;
 }
 
 /** Rows with strings as keys and JSON as values, in key order. */
@@ -43,11 +43,27 @@ export interface RowTimers {
   dueAt(name: string): number | undefined;
 }
 
+/** The type without whatever JSON would change or lose, such as a `Date`, a `Map` or a `bigint`. */
+export type Json<Value> = unknown extends Value
+  ? Value
+  : Value extends bigint | symbol | Function
+    ? never
+    : Value extends object
+      ? { [Name in keyof Value]: Json<Value[Name]> }
+      : Value;
+
+/**
+ * Writes a line to the log of one member, even if the call is refused afterwards. A command that is
+ * applied again after a restart writes none.
+ */
+export type Log = <Fields extends object>(message: string, fields?: Fields & Json<Fields>) => void;
+
 export interface QueryContext {
   /** The name of the authenticated caller, or null if the caller is anonymous. */
   readonly caller: string | null;
   /** The version of your state machine code that is in force; see `RowRules.version`. */
   readonly version: number;
+  readonly log: Log;
 }
 
 export interface CommandContext {
@@ -73,6 +89,7 @@ export interface StampedContext extends CommandContext {
   readonly timers: RowTimers;
   /** The name of the timer that applies this command, or null if a client has sent it. */
   readonly timer: string | null;
+  readonly log: Log;
 }
 
 /**

@@ -115,8 +115,10 @@ describe("a custom state machine", () => {
     });
     await eventually(async () => {
       const { code, stdout, stderr } = await scene.status();
-      expect(stdout).toContain("rules: version 1 is in force\ntimers: 1 pending, 1 failed\n");
-      expect(stderr.trim()).toMatch(/^[^\n]*the clock of node 3 is 365 days ahead[^\n]*$/);
+      expect(stdout).toContain("rules: version 1 is in force\ntimers: 1 pending, 1 failed, 1 kept");
+      expect(stderr.trim()).toMatch(
+        /^[^\n]*1 timer has failed[^\n]*\n[^\n]*the clock of node 3 is 365 days ahead[^\n]*$/,
+      );
       expect(code).toBe(0);
     });
 
@@ -142,7 +144,7 @@ describe("a custom state machine", () => {
         rulesVersion: 1,
         newerRules: [{ podName: "node 3", version: 2 }],
       });
-      expect(stateMachine.warnings[0]).toMatch(/different code .* on node 1; \w{12} on node 2\)/);
+      expect(stateMachine.warnings[1]).toMatch(/different code .* on node 1; \w{12} on node 2\)/);
     });
 
     // A member that cannot learn the time sends its clients elsewhere, instead of stamping.

@@ -8,7 +8,9 @@ import { freeAddress } from "../../support/free-port.ts";
 import { PATIENT_CALL, propose } from "./patient-calls.ts";
 
 const sample = async (name: string): Promise<RowRules> =>
-  await import(new URL(`../../../samples/job-queue/${name}`, import.meta.url).href);
+  await import(
+    new URL(`../../suites/package/programs/released/job-queue/${name}`, import.meta.url).href
+  );
 const FIRST = await sample("queue.js");
 const SECOND = await sample("queue-2.js");
 

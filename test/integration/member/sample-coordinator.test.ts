@@ -8,16 +8,20 @@ async function node(...given: readonly string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, given, options)).stdout;
 }
 
-it("the coordinator passes its own unit tests, with the built package", async () => {
-  const file = "samples/coordinator/coordinator.test.ts";
+it.each(["samples", "test/suites/package/programs/released"])(
+  "the coordinator in %s passes its own unit tests, with the built package",
+  async (folder) => {
+    const file = `${folder}/coordinator/coordinator.test.ts`;
 
-  const output = await node("--import=tsx", "--test-reporter=tap", file);
+    const output = await node("--import=tsx", "--test-reporter=tap", file);
 
-  expect(output).toMatch(/^# pass 5\n# fail 0$/m);
-});
+    expect(output).toMatch(/^# pass 5\n# fail 0$/m);
+  },
+);
 
 it.each([
   ["raftcluster/client", false],
+  ["raftcluster/define", false],
   ["raftcluster", true],
 ])("does %s load native code? %s", async (entry, isNative) => {
   const program = `await import("${entry}");

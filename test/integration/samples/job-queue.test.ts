@@ -13,8 +13,10 @@ import { bytes, TestClient, text } from "../server/grpc-client.ts";
 import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { newFolder, spawnNode, startCluster, startNode } from "../../support/test-members.ts";
 
-const MODULE = fileURLToPath(new URL("../../../samples/job-queue/queue.js", import.meta.url));
-const WORKER = fileURLToPath(new URL("../../../samples/job-queue/worker.js", import.meta.url));
+const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const SAMPLE = pathOf("../../../samples/job-queue");
+const RELEASED = pathOf("../../suites/package/programs/released/job-queue");
+const MODULE = join(RELEASED, "queue.js");
 const TAKE = { take: { worker: "ann", now: 1, until: 2 } };
 /**
  * Returns a module that holds a worker in its first job until `file` exists. A job takes only a
@@ -53,7 +55,7 @@ async function query(client: TestClient, request: unknown): Promise<unknown> {
   return JSON.parse(text(result));
 }
 
-describe("the job queue sample in a real raft-node", () => {
+describe("the job queue of release 0.5.0 in a real raft-node", () => {
   it("hands out jobs, reports refusals, and keeps its rows over SIGKILL", async () => {
     const folder = await newFolder();
     const { child, client } = await start(folder, MODULE);
@@ -105,9 +107,9 @@ class Worker {
   readonly #ended: Promise<unknown>;
   printed = "";
 
-  constructor(endpoints: string, resumeFile: string) {
+  constructor(folder: string, endpoints: string, resumeFile: string) {
     const hold = `--import=data:text/javascript,${encodeURIComponent(holdingModule(resumeFile))}`;
-    this.#child = spawn(process.execPath, [hold, WORKER, endpoints], {
+    this.#child = spawn(process.execPath, [hold, join(folder, "worker.js"), endpoints], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     this.#ended = once(this.#child, "close");
@@ -125,24 +127,47 @@ class Worker {
   }
 }
 
-describe("the workers of the job queue", () => {
+describe.each([
+  {
+    name: "the job queue",
+    folder: SAMPLE,
+    add: (job: number) => ({ command: "add", input: job }),
+    open: [{ query: "open" }, { items: [], next: null }],
+    done: (id: unknown, job: number) => [
+      { query: "job", input: id },
+      { id, job, result: "done" },
+    ],
+  },
+  {
+    name: "the job queue of release 0.5.0",
+    folder: RELEASED,
+    add: (job: number) => ({ add: job }),
+    open: ["open/", []],
+    done: (id: unknown, job: number) => [
+      `done/${String(id)}`,
+      [[`done/${String(id)}`, { job, result: "done" }]],
+    ],
+  },
+])("the workers of $name", ({ folder, add, open, done }) => {
   it("end each job once, although one dies in the middle of a job, and then the leader", async () => {
     const cluster = await startCluster({
       size: 3,
       elections: USUAL_ELECTIONS,
-      args: [`--state-machine=${MODULE}`],
+      args: [`--state-machine=${join(folder, "queue.js")}`],
     });
     const endpoints = [1, 2, 3].map((nodeId) => cluster.node(nodeId).addresses.client);
     const client = connect(endpoints, { timeoutMs: Infinity });
     onTestFinished(() => client.close());
-    const ids: string[] = [];
+    const expectAnswer = async ([request, result]: readonly unknown[]): Promise<void> =>
+      expect(JSON.parse(String(await client.query(JSON.stringify(request))))).toEqual(result);
+    const ids: (string | number)[] = [];
     for (let job = 0; job < 10; job += 1) {
-      const answer = await client.session().propose(JSON.stringify({ add: job }));
+      const answer = await client.session().propose(JSON.stringify(add(job)));
       ids.push(JSON.parse(answer.toString()));
     }
 
     const resumeFile = join(await newFolder(), "resume");
-    const startWorker = (): Worker => new Worker(endpoints.join(), resumeFile);
+    const startWorker = (): Worker => new Worker(folder, endpoints.join(), resumeFile);
     const unlucky = startWorker();
     await unlucky.begins();
     await unlucky.end("SIGKILL");
@@ -151,17 +176,13 @@ describe("the workers of the job queue", () => {
     await cluster.kill(await cluster.leader());
     writeFileSync(resumeFile, "");
 
-    await eventually(async () => {
-      expect((await client.query('"open/"')).toString()).toBe("[]");
-    });
+    await eventually(() => expectAnswer(open));
     await Promise.all(workers.map((worker) => worker.end("SIGTERM")));
     const printed = workers.map((worker) => worker.printed).join("");
-    const done = [...printed.matchAll(/^(\d+) is done$/gm)].map(([, id = ""]) => id);
+    const ended = [...printed.matchAll(/^(\d+) is done$/gm)].map(([, id = ""]) => id);
     expect(unlucky.printed).toBe(`${ids[0]} begins\n`);
-    expect(done.toSorted()).toEqual(ids);
-    expect(JSON.parse((await client.query('"done/"')).toString())).toEqual(
-      ids.map((id, job) => [`done/${id}`, { job, result: "done" }]),
-    );
+    expect(ended.toSorted()).toEqual(ids.map(String).toSorted());
+    await Promise.all(ids.map((id, job) => expectAnswer(done(id, job))));
   });
 });
 

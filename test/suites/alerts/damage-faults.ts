@@ -10,13 +10,15 @@ import { closing, type Fault } from "./member-faults.ts";
 /**
  * A scrub is overdue only after hours, and a difference needs members with tampered databases. The
  * dashboard's queries show that real members report the metrics of these two alerts. The
- * metrics of the alerts about custom state machines are checked in `observed-machine.test.ts`.
+ * metrics of the alerts about custom state machines are checked in `observed-machine.test.ts` and
+ * `application-week.test.ts`.
  */
 export const ONLY_IN_RULE_TESTS: readonly string[] = [
   "RaftScrubOverdue",
   "RaftMembersDiffer",
   "RaftWritesDiffer",
   "RaftTimersFailed",
+  "RaftIndexFailed",
 ];
 
 /** Each fault has a cluster of its own. */

@@ -99,3 +99,24 @@ tests:
         exp_samples: [*late]
       - <<: *at
         eval_time: 75m
+
+  - interval: 1m
+    input_series:
+      # The timer is discarded at 120m, and the rows are corrected at 30m.
+      - series: raft_timers_kept{raftcluster="kept", pod="kept-0"}
+        values: 1+0x119 0+0x10
+      - series: raft_machine_index_rows{raftcluster="twice", pod="twice-0", index="a.b", state="failed"}
+        values: 900+0x29 stale
+      - series: raft_machine_index_rows{raftcluster="twice", pod="twice-0", index="a.b", state="ready"}
+        values: _x30 900+0x100
+    promql_expr_test:
+      - <<: *at
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="RaftIndexFailed", raftcluster="twice", index="a.b"}', value: 1 }
+          - &kept { labels: '{alertname="RaftTimersFailed", raftcluster="kept"}', value: 1 }
+      - <<: *at
+        eval_time: 110m
+        exp_samples: [*kept]
+      - <<: *at
+        eval_time: 125m

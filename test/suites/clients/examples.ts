@@ -95,7 +95,6 @@ export async function tryExample(
     }
   }
   // What a reader has from the package.
-  await copyFile(join(PACKAGE, "src/proto/raft/v1/client.proto"), join(cwd, "client.proto"));
   await mkdir(join(cwd, "node_modules"), { recursive: true });
   await symlink(PACKAGE, join(cwd, "node_modules/raftcluster"));
   for (const line of example.preparation) {

@@ -25,7 +25,7 @@ const MANUAL = "manual";
 const ETCD_PAGE = "docs/using/clients.md";
 /** Its programs use the sample's state machine. */
 const OWN_PAGE = "docs/extending/clients.md";
-const COUNTER = fileURLToPath(new URL("../../../samples/counter/counter.js", import.meta.url));
+const QUEUE = fileURLToPath(new URL("../../../samples/job-queue/queue.js", import.meta.url));
 
 /** What clients use, and the members require in the last two cases. */
 type Form = "plaintext" | "TLS" | "TLS and client certificates";
@@ -192,10 +192,8 @@ async function main({ names, forms }: Choice): Promise<number> {
       }
       if (forms.includes("plaintext")) {
         const own = { folder: join(folder, MANUAL, "own"), counts };
-        const counting = await startCluster("plaintext", own.folder, [
-          `--state-machine=${COUNTER}`,
-        ]);
-        await tryExamples(OWN_PAGE, counting, own);
+        const queue = await startCluster("plaintext", own.folder, [`--state-machine=${QUEUE}`]);
+        await tryExamples(OWN_PAGE, queue, own);
       }
     }
   } finally {

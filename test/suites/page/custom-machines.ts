@@ -62,6 +62,22 @@ export async function showsRows(viewer: Viewer): Promise<string> {
   return "by prefix and in pages, with its version, its timers and writes that differ";
 }
 
+export async function showsCalls(viewer: Viewer): Promise<string> {
+  const queue = new URL("../../../samples/job-queue/queue.js", import.meta.url).href;
+  await withPage(viewer, `export { default } from "${queue}";`, async (page, cluster) => {
+    const row = (name: string) =>
+      page.getByRole("region", { name: "Calls" }).getByRole("row", { name });
+    await page.getByText("1 ready").waitFor();
+    await row("open query 0.0 0.0 0.0").waitFor();
+    await cluster.raftctl.succeed("call", "add", "1");
+    await row("add command")
+      .getByText(/^\d+\.\d\d$/)
+      .waitFor();
+    await viewer.shoot(page, "calls");
+  });
+  return "with their rates and durations";
+}
+
 export async function showsFullMachine(viewer: Viewer): Promise<string> {
   await withPage(viewer, FULL_MACHINE, async (page) => {
     await page.getByText("Read it with its queries").waitFor();

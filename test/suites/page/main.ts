@@ -19,7 +19,7 @@ import {
   openWatched,
   startBrowser,
 } from "./browser.ts";
-import { showsFullMachine, showsRows } from "./custom-machines.ts";
+import { showsCalls, showsFullMachine, showsRows } from "./custom-machines.ts";
 import { PageCluster } from "./page-cluster.ts";
 import { REFUSALS, send } from "./refusals.ts";
 
@@ -284,6 +284,7 @@ const CLAIMS: readonly (readonly [string, (subject: Subject) => Promise<string>]
   ["the keyboard is enough", worksByKeyboard],
   ["it shows who uses the cluster", showsTenants],
   ["a custom machine shows its rows", (subject) => showsRows(viewerOf(subject))],
+  ["a definition shows its calls", (subject) => showsCalls(viewerOf(subject))],
   ["a custom machine without rows looks whole", (subject) => showsFullMachine(viewerOf(subject))],
   ["it follows the cluster", followsTheCluster],
 ];

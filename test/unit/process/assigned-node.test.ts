@@ -12,6 +12,7 @@ import { ConfigurationError } from "../../../src/process/process-outcome.ts";
 import { UNBOUNDED_HISTORY } from "../../../src/state-machine/kv/history-window.ts";
 import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
 import { encodeOpenSession } from "../../../src/state-machine/sessions/session-envelope.ts";
+import { MachineCallMetrics } from "../../../src/process/hosting/call-metrics.ts";
 import { SessionMetrics } from "../../../src/state-machine/sessions/session-metrics.ts";
 import { SessionStateMachine } from "../../../src/state-machine/sessions/session-state-machine.ts";
 import { MemoryStorage } from "../../../src/storage/memory/memory-storage.ts";
@@ -75,6 +76,7 @@ async function createNode({ machine = "kv", limitMib = 512, registry = new Regis
       logger: SILENT_LOGGER,
       metrics: new NodeMetrics({ registry: new Registry() }),
       sessionMetrics: new SessionMetrics({ registry }),
+      callMetrics: new MachineCallMetrics({ registry }),
       transportMetrics: new TransportMetrics({ registry: new Registry() }),
       peersChanged: () => undefined,
       introduction: () => ({ name: "", clientAddress: "" }),

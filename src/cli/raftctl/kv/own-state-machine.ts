@@ -11,7 +11,7 @@ import { type CommandContext, hintLine } from "../shell/context.ts";
 import { field, printRows, requireOneForm } from "./kv.ts";
 import { KvClient } from "../../../etcd-client/kv-client.ts";
 import { readStandardInput } from "../shell/standard-input.ts";
-import { describeJsonMistake, withoutByteOrderMark } from "./json-text.ts";
+import { describeJsonMistake, withoutByteOrderMark } from "../../../utils/json-text.ts";
 
 const COMMAND = { what: "command", verb: "send", done: "sent" };
 const REQUEST = { what: "request", verb: "send", done: "sent" };
@@ -22,7 +22,8 @@ const NOT_JSON = /^a (?:command|query) must be JSON|^the JSON is not valid UTF-8
 /** Runs `raftctl propose`, which sends a command to a custom state machine. */
 export async function propose(context: CommandContext): Promise<ExitCode> {
   const command =
-    (await givenBytes(context, COMMAND)) ?? (await readStandardInput(context, COMMAND));
+    (await givenBytes(context, COMMAND, context.command.arguments[0])) ??
+    (await readStandardInput(context, COMMAND));
   if (command.length === 0) {
     throw new CliError("the command is empty", EXIT_CODE.configuration);
   }
@@ -33,7 +34,7 @@ export async function propose(context: CommandContext): Promise<ExitCode> {
 
 /** Runs `raftctl query`, which reads from a custom state machine. */
 export async function query(context: CommandContext): Promise<ExitCode> {
-  const request = (await givenBytes(context, REQUEST)) ?? EMPTY;
+  const request = (await givenBytes(context, REQUEST, context.command.arguments[0])) ?? EMPTY;
   const serializable = context.command.flags.has("serializable");
   return await ask(context, { instead: "kv get", bytes: request }, (client, bytes, limits) =>
     client.query(bytes, { ...limits, serializable }),
@@ -44,12 +45,12 @@ export async function query(context: CommandContext): Promise<ExitCode> {
  * Returns the bytes to send, from the argument or from `--file`, or null if neither is given.
  * @throws CliError
  */
-async function givenBytes(
+export async function givenBytes(
   context: CommandContext,
   words: typeof COMMAND,
+  text: string | undefined,
 ): Promise<Uint8Array | null> {
   const { command } = context;
-  const [text] = command.arguments;
   const path = command.values.get("file");
   if (path === undefined) {
     return text === undefined ? null : Buffer.from(text);
@@ -83,27 +84,7 @@ async function ask(
 ): Promise<ExitCode> {
   const { command, terminal, signal } = context;
   requireOneForm(command.flags);
-  const { options } = await clientTarget(context);
-  const endMs = performance.now() + options.timeoutMs;
-  if (await new KvClient(options).hasKeys()) {
-    throw new CliError(
-      `the cluster runs the key-value store, not a custom state machine: use ${hintLine(context, instead)}`,
-      EXIT_CODE.failure,
-    );
-  }
-  if (options.login !== undefined) {
-    throw usage(
-      "a custom state machine has no passwords: use --cert and --key instead of --login or ETCDCTL_USER",
-    );
-  }
-  using client = new MemberClient({
-    endpoints: options.endpoints,
-    security: options.security ?? null,
-    token: options.token,
-    timeoutMs: Math.max(1, Math.ceil(endMs - performance.now())),
-    inFlightMax: 1,
-    pendingBytesMax: Infinity,
-  });
+  using client = await connectTo(context, instead);
   let result: Uint8Array;
   try {
     result = await request(client, withoutByteOrderMark(bytes), { signal });
@@ -124,12 +105,37 @@ async function ask(
   return EXIT_CODE.ok;
 }
 
+/** @throws CliError that suggests `instead` if the cluster is a key-value store. */
+export async function connectTo(context: CommandContext, instead: string): Promise<MemberClient> {
+  const { options } = await clientTarget(context);
+  const endMs = performance.now() + options.timeoutMs;
+  if (await new KvClient(options).hasKeys()) {
+    throw new CliError(
+      `the cluster runs the key-value store, not a custom state machine: use ${hintLine(context, instead)}`,
+      EXIT_CODE.failure,
+    );
+  }
+  if (options.login !== undefined) {
+    throw usage(
+      "a custom state machine has no passwords: use --cert and --key instead of --login or ETCDCTL_USER",
+    );
+  }
+  return new MemberClient({
+    endpoints: options.endpoints,
+    security: options.security ?? null,
+    token: options.token,
+    timeoutMs: Math.max(1, Math.ceil(endMs - performance.now())),
+    inFlightMax: 1,
+    pendingBytesMax: Infinity,
+  });
+}
+
 /**
  * Converts the error of a request to a custom state machine into the error that ends the command. A
  * request that the user interrupted and that had no effect is not a failure, so the abort signal's
  * reason is returned for it.
  */
-function toCliError(error: RaftClientError, signal: AbortSignal): unknown {
+export function toCliError(error: RaftClientError, signal: AbortSignal): unknown {
   if (error.outcome === "unknown") {
     return new CliError(`${error.message}: read before you write again`, EXIT_CODE.temporary, {
       cause: error,

@@ -4,6 +4,7 @@ import { WakeUp } from "../../../utils/wake-up.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { differenceSentence, newestComparison, stillDiffers } from "../status/differences.ts";
 import { machineFacts, machineProblems, machineView } from "../status/machine-view.ts";
+import { CallRates } from "./call-rates.ts";
 import { ChangeLog } from "./change-log.ts";
 import type { LiveMachine, LiveMessage, LiveReading, LiveSource, LiveState } from "./live-state.ts";
 import { writeStateOf } from "./write-state.ts";
@@ -27,6 +28,7 @@ export class LiveFeed {
   readonly #source: LiveSource;
   readonly #unixMs: () => number;
   readonly #log = new ChangeLog();
+  readonly #calls = new CallRates();
   readonly #receivers = new Set<(message: LiveMessage) => void>();
   readonly #wanted = new WakeUp();
   #rates: readonly (number | null)[] = [];
@@ -116,10 +118,11 @@ export class LiveFeed {
         ? [differenceSentence(comparison, view)]
         : [];
     const machine = machineView(view);
+    const calls = this.#calls.add(view.members, unixMs);
     if (machine !== null) {
-      this.#machine = { hasRows: machine.timers !== null, facts: machineFacts(machine) };
+      this.#machine = { hasRows: machine.timers !== null, facts: machineFacts(machine), calls };
     } else if (reading.isCustom === true) {
-      this.#machine ??= { hasRows: null, facts: [] };
+      this.#machine ??= { hasRows: null, facts: [], calls: [] };
     }
     return {
       cluster: view.name,

@@ -41,6 +41,20 @@ export interface LiveMachine {
   /** It is null until a member has reported the kind of state machine. */
   readonly hasRows: boolean | null;
   readonly facts: readonly { readonly name: string; readonly text: string }[];
+  /** The commands, queries and timers of a definition. */
+  readonly calls: readonly LiveCall[];
+}
+
+/** The rates and the duration cover the last ten polls, and are null until there is a second. */
+export interface LiveCall {
+  readonly kind: string;
+  readonly name: string;
+  readonly perSecond: number | null;
+  /** The calls a second that the application has refused, or whose input was invalid. */
+  readonly refusedPerSecond: number | null;
+  /** The calls a second that have met a bug, a limit or an index that is not ready. */
+  readonly failedPerSecond: number | null;
+  readonly meanMs: number | null;
 }
 
 export type WriteState =

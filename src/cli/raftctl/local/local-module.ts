@@ -104,7 +104,7 @@ async function machinesOf(
   );
 }
 
-/** @throws CliError if the module cannot be loaded, or its rules are older than those in force. */
+/** @throws CliError if the module cannot be loaded, or does not fit the rules in force. */
 async function checkModule(
   context: CommandContext,
   cluster: LocalCluster,
@@ -112,13 +112,22 @@ async function checkModule(
 ): Promise<void> {
   const machines = await machinesOf(cluster, context.signal);
   const inForce = Math.max(0, ...machines.map(({ rulesVersion }) => rulesVersion ?? 0));
-  const trial = await tryModule(context, path, { needsVersion: inForce > 1 });
-  const problem =
-    trial.kind === "failed"
-      ? trial.problem
-      : trial.version < inForce
-        ? `${path} has version ${trial.version} of the rules, but ${cluster.key.name} already uses version ${inForce}, so its version must be at least ${inForce}`
-        : null;
+  const current = machines.find(({ rulesVersion, timers }) => rulesVersion === inForce && timers);
+  const trial = await tryModule(context, path, {
+    needsVersion: inForce > 1 || current !== undefined,
+  });
+  const { name } = cluster.key;
+  const stored = (current?.indexes ?? []).map(({ declaration }) => declaration);
+  const listed = (indexes: readonly string[]): string => indexes.toSorted().join(", ") || "none";
+  let problem = trial.kind === "failed" ? trial.problem : null;
+  if (trial.kind === "loaded" && trial.version < inForce) {
+    problem = `${path} has version ${trial.version} of the rules, but ${name} already uses version ${inForce}, so its version must be at least ${inForce}`;
+  } else if (trial.kind === "loaded" && trial.version === inForce) {
+    problem =
+      listed(trial.indexes) === listed(stored)
+        ? null
+        : `${path} changes the indexes, so its version must be at least ${inForce + 1}\nin ${name}: ${listed(stored)}\nin the module: ${listed(trial.indexes)}`;
+  }
   if (problem !== null) {
     const isOverwritten = isUp(cluster) && path === cluster.state.stateMachine;
     const risk = isOverwritten
@@ -129,7 +138,7 @@ async function checkModule(
 }
 
 type Trial =
-  | { readonly kind: "loaded"; readonly version: number }
+  | { readonly kind: "loaded"; readonly version: number; readonly indexes: readonly string[] }
   | { readonly kind: "failed"; readonly problem: string };
 
 /** Loads the module in a process of its own, because its code may exit, hang or print. */
@@ -152,7 +161,8 @@ function tryModule(
       if (signal.aborted) {
         reject(new CliError("interrupted: nothing was changed", EXIT_CODE.interrupted));
       } else if (error === null && verdict !== null) {
-        resolve({ kind: "loaded", version: Number(verdict[1] ?? 1) });
+        const indexes: string[] = JSON.parse(/^its indexes are (.*)$/m.exec(out)?.[1] ?? "[]");
+        resolve({ kind: "loaded", version: Number(verdict[1] ?? 1), indexes });
       } else {
         const why =
           error?.killed === true

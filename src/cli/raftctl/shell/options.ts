@@ -158,6 +158,16 @@ const ROWS = {
     help: "the name or key prefix of one tenant, instead of the whole cluster",
   },
   release: { placeholder: "NAME", help: "end the hold with this name" },
+  "idempotency-key": {
+    placeholder: "KEY",
+    help: "let the command take effect only once, however often it is sent with this key",
+  },
+  all: {},
+  kind: {
+    placeholder: "KIND",
+    choices: ["command", "query"],
+    help: "call the command or the query, if the definition has both with this name",
+  },
   serializable: { help: "read the member's own state, which may be outdated" },
   "encryption-key": {
     placeholder: "PATH",

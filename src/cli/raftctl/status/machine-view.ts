@@ -1,8 +1,10 @@
 import {
   describeWriteDifference,
+  type MachineIndex,
   type NodeMachine,
   WRITES_ADVICE,
 } from "../../../operator/facts/node-machine.ts";
+import { callsOfGauges, indexesOfGauges } from "./definition-gauges.ts";
 
 const SKEW_MAX_MS = 2000;
 const UNITS = [
@@ -22,9 +24,10 @@ export interface MachineView {
   readonly newerRules: readonly { readonly podName: string; readonly version: number }[];
   /** It is null unless the state machine keeps its state in rows. */
   readonly timers: NodeMachine["timers"];
+  readonly indexes: readonly MachineIndex[];
   /** Which members have written different rows, and since when. It is null if none have. */
   readonly writeDifference: string | null;
-  /** Sentences about different code, time zones or locales, and one for each wrong clock. */
+  /** Sentences about failed timers and indexes, different code or regions, and wrong clocks. */
   readonly warnings: readonly string[];
 }
 
@@ -47,7 +50,8 @@ export function machineView(view: { readonly members: readonly Member[] }): Mach
   if (newest === undefined) {
     return null;
   }
-  const { rulesVersion, timers } = newest.machine;
+  const { rulesVersion, timers, indexes = [] } = newest.machine;
+  const kept = timers?.kept ?? 0;
   return {
     rulesVersion,
     newerRules: reporting.flatMap(({ pod, machine: { knownRulesVersion: version } }) =>
@@ -57,11 +61,19 @@ export function machineView(view: { readonly members: readonly Member[] }): Mach
     timers: timers && {
       pending: timers.pending,
       failed: Math.max(...reporting.map(({ machine }) => machine.timers?.failed ?? 0)),
+      kept,
     },
+    indexes,
     writeDifference: describeWriteDifference(
       members.map(({ nodeId, pod, machine }) => ({ nodeID: nodeId, name: pod, machine })),
     ),
     warnings: [
+      ...indexes.flatMap(indexWarning),
+      ...(kept === 0
+        ? []
+        : [
+            `${kept === 1 ? "1 timer has failed, and waits" : `${kept} timers have failed, and wait`} to be retried or discarded: the command timers list shows why`,
+          ]),
       ...codeWarnings(reporting),
       ...regionWarnings(reporting),
       ...reporting.flatMap(clockWarning),
@@ -72,8 +84,8 @@ export function machineView(view: { readonly members: readonly Member[] }): Mach
 /** Returns the facts that `status` prints below its table and that the dashboard lists. */
 export function machineFacts(
   machine: MachineView,
-): readonly { readonly name: "rules" | "timers"; readonly text: string }[] {
-  const { rulesVersion, newerRules, timers } = machine;
+): readonly { readonly name: "rules" | "timers" | "indexes"; readonly text: string }[] {
+  const { rulesVersion, newerRules, timers, indexes } = machine;
   const newer = grouped(newerRules.map(({ podName, version }) => [version, podName])).map(
     ([version, pods]) =>
       `${pods.join(", ")} know${pods.length === 1 ? "s" : ""} version ${version}`,
@@ -82,10 +94,21 @@ export function machineFacts(
     rulesVersion === null
       ? "this state machine has no versions"
       : [`version ${rulesVersion} is in force`, ...newer].join("; ");
-  const facts = [{ name: "rules", text: rules }] as const;
-  return timers === null
-    ? facts
-    : [...facts, { name: "timers", text: `${timers.pending} pending, ${timers.failed} failed` }];
+  const kept = timers?.kept ? `, ${timers.kept} kept for a retry` : "";
+  const ready = indexes.filter(({ state }) => state === "ready").length;
+  const others = indexes.flatMap(({ name, state, rows }) => {
+    const building = `${name} is being built (${rows.toLocaleString("en-US")} rows read)`;
+    return state === "ready" ? [] : state === "failed" ? `${name} has failed` : building;
+  });
+  const facts = [
+    { name: "rules", text: rules },
+    {
+      name: "timers",
+      text: timers ? `${timers.pending} pending, ${timers.failed} failed${kept}` : "",
+    },
+    { name: "indexes", text: indexes.length > 0 ? [`${ready} ready`, ...others].join("; ") : "" },
+  ] as const;
+  return facts.filter(({ text }) => text !== "");
 }
 
 /** Returns a sentence for each problem of the state machine, with the most serious first. */
@@ -105,22 +128,34 @@ export function machineOfGauges(gauges: ReadonlyMap<string, number>): NodeMachin
   }
   const region = [...gauges.keys()].find((name) => REGION_GAUGE.test(name));
   const [, timeZone, locale] = REGION_GAUGE.exec(region ?? "") ?? [];
+  const [indexes, calls] = [indexesOfGauges(gauges), callsOfGauges(gauges)];
+  const [failed = 0, kept = 0] = ["failed_total", "kept"].map((of) =>
+    gauges.get(`raft_timers_${of}`),
+  );
   return {
+    ...(indexes.length > 0 && { indexes }),
+    ...(calls.length > 0 && { calls }),
     ...(timeZone && locale && { timeZone, locale }),
     rulesVersion: gauges.get("raft_rules_version") || null,
     knownRulesVersion: gauges.get("raft_rules_known_version") || null,
     codeHash: hash.toString(16).padStart(HASH_DIGITS, "0"),
     isEmbedded: false,
-    timers:
-      pending === undefined
-        ? null
-        : { pending, failed: gauges.get("raft_timers_failed_total") ?? 0 },
+    timers: pending === undefined ? null : { pending, failed, kept },
     clockSkewMs: Math.round(1000 * (gauges.get("raft_clock_skew_seconds") ?? 0)),
     writeDifferences: [...gauges].flatMap(([name, index]) => {
       const [, nodeID, first] = DIFFERENCE_GAUGE.exec(name) ?? [];
       return nodeID === undefined ? [] : { nodeID, index, isFirst: first === "true" };
     }),
   };
+}
+
+function indexWarning({ name, state, problem }: MachineIndex): readonly string[] {
+  const rows = problem || "the log of each member names the rows";
+  return state === "failed"
+    ? [
+        `the index ${name} cannot be built (${rows}): change or delete these rows with a command, and the build starts again`,
+      ]
+    : [];
 }
 
 function codeWarnings(members: readonly Reporting[]): readonly string[] {

@@ -13,7 +13,7 @@ export const NOSPACE_ALARM = 'raft_alarm{alarm="NOSPACE"}';
 export type Gauges = ReadonlyMap<string, number>;
 
 const GAUGE_LINE =
-  /^(\w+(?:\{alarm="NOSPACE"\})?|(?:raft_writes_differ_index|raft_rules_region_info)\S+) (\S+)$/gm;
+  /^(\w+(?:\{alarm="NOSPACE"\})?|(?:raft_writes_differ_index|raft_rules_region_info|raft_machine_\w+(?<!_bucket))\{.*\}) (\S+)$/gm;
 
 export function parseGauges(metrics: string): Gauges {
   return new Map(

@@ -132,6 +132,26 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
     run: async (context) => (await import("../kv/kv-restore.ts")).kvRestore(context),
   },
   {
+    name: "call",
+    usage: "NAME [INPUT | -f FILE]",
+    arguments: { min: 1, kinds: ["text", "text"] },
+    options: ["file", "watch", "idempotency-key", "kind", "serializable", ...CLIENT],
+    explains: {
+      file: "the file with the input, or - for standard input",
+      watch: "follow a query, and print each new result until Ctrl-C",
+      json: "print JSON, as the command always does",
+    },
+    summary: "run a command or a query of your definition",
+    details:
+      "The state machine must come from defineStateMachine. INPUT is JSON, and so is the result, which takes one line. The exit code is 1 if the call is refused, and 75 if it is unknown whether a command has taken effect.",
+    examples: {
+      "Run a command": `raftctl call acquire '{"lock": "report", "by": "ann"}'`,
+      "Follow a query": `raftctl call holder '"report"' --watch`,
+    },
+    synonyms: "invoke",
+    run: async (context) => (await import("../kv/call.ts")).call(context),
+  },
+  {
     name: "propose",
     usage: "[COMMAND | -f FILE]",
     arguments: { min: 0, kinds: ["text"] },

@@ -10,6 +10,8 @@ import {
   REQUEST,
 } from "./row.ts";
 
+const FAILED_TIMERS = { usage: "TIMER | --all", arguments: { min: 0, kinds: ["text"] } } as const;
+
 export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair", [
   {
     name: "check",
@@ -96,6 +98,37 @@ export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair"
       "Use this if your own state machine stops every member at the same log index. The command is read from the members' log output, so no member has to run. The exit code is 1 if no member reports such a command.",
     examples: { "Save the command for a unit test": "raftctl failed-command demo >command.json" },
     run: async (context) => (await import("../member/failed-command.ts")).failedCommand(context),
+  },
+  {
+    name: "timers list",
+    ...NO_ARGUMENT,
+    options: ADMIN,
+    summary: "list the failed timers of your own state machine",
+    details:
+      "A timer that throws an error is kept, with its input and the refusal, until it is retried or discarded. The table shortens long texts, and --json does not.",
+    examples: { "See why timers have failed": "raftctl timers list" },
+    run: async (context) => (await import("../member/timers.ts")).listTimers(context),
+  },
+  {
+    name: "timers retry",
+    ...FAILED_TIMERS,
+    options: ["all", ...ADMIN],
+    explains: { all: "retry all failed timers, in the order in which they were due" },
+    summary: "run failed timers again",
+    details:
+      "Correct the module first. The exit code is 1 if a timer fails again, in which case it is still kept.",
+    examples: { "Retry one timer": "raftctl timers retry expiry/report" },
+    run: async (context) => (await import("../member/timers.ts")).retryTimers(context),
+  },
+  {
+    name: "timers discard",
+    ...FAILED_TIMERS,
+    options: ["all", "yes", ...ADMIN],
+    explains: { all: "discard all failed timers" },
+    summary: "delete failed timers without running them",
+    details: "Their work is then never done.",
+    examples: { "Discard all of them": "raftctl timers discard --all --yes" },
+    run: async (context) => (await import("../member/timers.ts")).discardTimers(context),
   },
   {
     name: "force-delete",

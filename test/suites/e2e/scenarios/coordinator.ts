@@ -179,7 +179,7 @@ async function buildVersion2(context: ScenarioContext, folder: string): Promise<
     ["version: 1,", "version: 2,"],
     ["queries: {", "queries: { version: (_input, { version }) => version,"],
     ["{ rows, index }: Context", "{ rows, index, version }: Context"],
-    ["const dealt =", "if (version >= 2) names.reverse();\nconst dealt ="],
+    ["const dealt =", "if (version >= 2) items.reverse();\nconst dealt ="],
   ] as const;
   const text = edits.reduce((source, [before, after]) => {
     check(source.includes(before), `the sample no longer has ${before}`);

@@ -30,7 +30,7 @@ export const JOB_QUEUE: Scenario = {
         const pods = await kubernetes.list("pods", { namespace, selector: WORKERS });
         return pods.length === 0 ? true : null;
       });
-      const propose = `raftctl propose --endpoint "$0" "{\\"add\\": $job}"`;
+      const propose = `raftctl call --endpoint "$0" add "$job"`;
       const script = `for job in $(seq ${JOBS}); do ${propose}; done`;
       const printed = await runSample(context, cluster, ["sh", "-c", script]);
       return printed.split("\n").map((id) => String(JSON.parse(id)));
@@ -47,14 +47,14 @@ export const JOB_QUEUE: Scenario = {
     });
 
     await step("each job is done, and was ended by one worker", async () => {
-      const open = ["raftctl", "query", '"open/"', "--endpoint"];
+      const open = ["raftctl", "call", "open", "--endpoint"];
       await waitFor("no open job", 120_000, async () =>
-        (await runSample(context, cluster, open)) === "[]" ? true : null,
+        (await runSample(context, cluster, open)).includes('"items":[]') ? true : null,
       );
       const where = ["--namespace", namespace, "--selector", WORKERS, "--tail=-1"];
       const printed = await kubernetes.kubectl(["logs", ...where]);
       const done = [...printed.matchAll(/^(\d+) is done$/gm)].map(([, id = ""]) => id);
-      check(done.toSorted().join() === ids.join(), `not each once: ${printed}`);
+      check(done.toSorted().join() === ids.toSorted().join(), `not each once: ${printed}`);
     });
   },
 };

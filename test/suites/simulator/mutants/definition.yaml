@@ -23,9 +23,9 @@ mutants:
       - file: src/state-machine/rows/row-batch.ts
         before: |-
           timers.cancel(name);
-          this.#draft.beginCommand();
+          return this.#runTimer(
         after: |-
-          this.#draft.beginCommand();
+          return this.#runTimer(
   - name: timers-stop-when-the-clock-is-set-back
     group: timers
     rule: "the cluster's time advances while it is ahead of the leader's wall clock"

@@ -1826,9 +1826,9 @@ mutants:
     edits:
       - file: src/state-machine/rows/row-batch.ts
         before: |-
-          new EntryContext(index, this.#version, parts)
+          new EntryContext({ index, version: this.#version, log }, parts)
         after: |-
-          new EntryContext(index, Math.max(this.#version, this.#dependencies.known), parts)
+          new EntryContext({ index, version: this.#dependencies.known, log }, parts)
   - name: new-rules-before-all-know-them
     group: sessions
     rule: "the rules are switched once every member knows the new version"

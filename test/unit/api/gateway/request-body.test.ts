@@ -1,5 +1,6 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
+import { ManualClock } from "../../../support/manual-clock.ts";
 import { RequestBody } from "../../../../src/api/gateway/request-body.ts";
 import type { HttpExchange, LocalCalls } from "../../../../src/grpc/http/http-exchange.ts";
 import { IterationAllowance } from "../../../../src/utils/iteration-allowance.ts";
@@ -48,7 +49,7 @@ async function documentsOf(pieces: readonly string[], calls = callsWith()): Prom
 
 async function wholeOf(exchange: HttpExchange, calls: LocalCalls): Promise<string> {
   using body = new RequestBody({ exchange, calls });
-  return await body.readWhole();
+  return (await body.readWhole(new ManualClock())).toString();
 }
 
 describe("the documents of a stream's body", () => {

@@ -66,7 +66,7 @@ describe("the limits of a command", () => {
     const driver = await driverIn("refuse", { commands, commandBytesMax: 6 * MIB });
     expect(await call(driver, "write", 6 * MIB)).toBeNull();
 
-    await driver.applyBytes([encodeSwitch(1, 64 * MIB), encodeSwitch(2, 5 * MIB)]);
+    await driver.applyBytes([switchWith(1, 64 * MIB), switchWith(2, 5 * MIB)]);
 
     expect(await call(driver, "write", 6 * MIB)).toMatch(/at most 5242880 bytes/);
     expect(readLedger(driver.store.view())).toMatchObject({ commandBytesMax: 5 * MIB });
@@ -84,7 +84,7 @@ describe("the limits of a command", () => {
   it("cannot be set by a client, or beyond 64 MiB", async () => {
     const { machine } = await driverIn("refuse", { commands });
 
-    expect(machine.checkProposal?.(encodeSwitch(1, 64 * MIB))).not.toBeNull();
+    expect(machine.checkProposal?.(switchWith(1, 64 * MIB))).not.toBeNull();
     expect(() =>
       rowStateMachine({ apply: () => 0, query: () => 0, commandBytesMax: 64 * MIB + 1 }),
     ).toThrow("commandBytesMax must be an integer from 4194304 to 67108864, found 67108865");
@@ -150,3 +150,7 @@ describe("a query that does not end", () => {
     expect(answers(driver, 600_000, { query: "spin", input: false })).toEqual(['"ended"']);
   });
 });
+
+function switchWith(version: number, commandBytesMax: number): Uint8Array {
+  return encodeSwitch(version, { commandBytesMax, indexes: [] });
+}

@@ -21,10 +21,13 @@ export class RowsDriver {
   stamp: Stamp | undefined;
   /** The warnings and errors that the machine has logged. */
   readonly logged: ({ readonly message: string } & Record<string, unknown>)[] = [];
+  /** The same for the level `info`, which has the application's own lines. */
+  readonly lines: RowsDriver["logged"] = [];
 
   constructor(rules: StampedRowRules, store: MemoryStateStore = new MemoryStateStore()) {
     const log: Logger["warn"] = (message, fields) => void this.logged.push({ ...fields, message });
-    const logger = { ...SILENT_LOGGER, warn: log, error: log };
+    const info: Logger["info"] = (message, fields) => void this.lines.push({ ...fields, message });
+    const logger = { ...SILENT_LOGGER, info, warn: log, error: log };
     this.store = store;
     this.machine = rowStateMachine(rules)({}, { store, logger });
   }

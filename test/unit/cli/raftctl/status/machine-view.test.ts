@@ -66,14 +66,17 @@ describe("the status of a custom state machine", () => {
     expect(linesOf({}, from("9", 90, false))).toHaveLength(2);
   });
 
-  it.each([{ timers: { pending: 7, failed: 3 } }, { timers: null }])(
+  it.each([{ timers: { pending: 7, failed: 3, kept: 2 } }, { timers: null }])(
     "is the same when it is read from the metrics, with the timers $timers",
     async ({ timers }) => {
       const registry = new Registry();
-      const status = { ...USUAL, timers, clockSkewMs: -2500 };
+      const index = { name: 'a "b"\\.c', state: "building", rows: 500 } as const;
+      const indexes = [{ ...index, declaration: "", problem: "" }];
+      const status = { ...USUAL, timers, indexes, clockSkewMs: -2500 };
       const found = { index: 12_345_678_901, isFirst: true };
       registerMachineMetrics(registry, () => ({
         ...status,
+        calls: [],
         writeDifferences: [{ nodeId: 3, ...found }],
       }));
       await registry.metrics();

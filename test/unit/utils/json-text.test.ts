@@ -1,8 +1,5 @@
 import { describe, expect, it } from "vitest";
-import {
-  describeJsonMistake,
-  withoutByteOrderMark,
-} from "../../../../../src/cli/raftctl/kv/json-text.ts";
+import { describeJsonMistake, withoutByteOrderMark } from "../../../src/utils/json-text.ts";
 
 describe("a file with the JSON of a command", () => {
   const text = '{"name": "Zoë"}\r\n';

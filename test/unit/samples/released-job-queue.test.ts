@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type { RowRules } from "../../../src/state-machine/rows/types.ts";
 import { RowsDriver } from "../state-machine/rows/rows-driver.ts";
 
-const FILE = new URL("../../../samples/job-queue/queue.js", import.meta.url);
+const FILE = new URL("../../suites/package/programs/released/job-queue/queue.js", import.meta.url);
 const queue: RowRules = await import(FILE.href);
 
 let driver: RowsDriver;
@@ -20,7 +20,7 @@ const take = (worker: string, now: number, until = now + 10): Promise<unknown> =
 const finish = (worker: string, id: unknown, result: unknown): Promise<unknown> =>
   apply({ finish: { worker, id, result } });
 
-describe("the sample job queue", () => {
+describe("the job queue of release 0.5.0", () => {
   it("gives each job to one worker, the oldest first, and keeps the results", async () => {
     const first = await add("a");
     const second = await add({ mail: 5 });
