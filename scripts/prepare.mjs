@@ -31,4 +31,7 @@ if (!hasTools() && installs && (/\bdev\b/.test(omit) || process.env.NODE_ENV ===
     );
   }
   await import("./build.mjs");
+  if (command === "pack" || command === "publish") {
+    await import("./packed-manifest.mjs");
+  }
 }

@@ -8,7 +8,8 @@
  * package only once, from the archive into a project. Exit codes: 0, 1 where something does not
  * work.
  */
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import assert from "node:assert/strict";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { parseArgs } from "node:util";
@@ -79,6 +80,19 @@ async function tryPrograms(project: Project): Promise<void> {
   await step("  no API server, said in a sentence", () => tryWithoutApiServer(project));
 }
 
+function checkContents(folder: string): void {
+  const read = (path: string): string => readFileSync(path, "utf8");
+  const links = read(join(folder, "README.md")).match(/(?<=\]\()[\w./-]+(?=[#)])/g) ?? [];
+  assert.ok(links.length > 10, "the README has links to files");
+  assert.deepEqual(
+    links.filter((link) => !existsSync(join(folder, link))),
+    [],
+    "dead links",
+  );
+  assert.doesNotMatch(read(join(folder, "package.json")), /"prepare":/);
+  assert.match(read(inRoot("clone/package.json")), /"prepare":/);
+}
+
 async function main(): Promise<void> {
   if (values.npm !== undefined) {
     await shellIn(inRoot("tools")).run(`npm install --prefix . npm@${values.npm}`);
@@ -92,6 +106,7 @@ async function main(): Promise<void> {
   // The last line; npm says before it what it runs.
   const archive = packed.trimEnd().split("\n").at(-1) ?? "";
   const packedProject = await makeProject("packed", `../clone/${archive}`);
+  checkContents(join(packedProject.folder, "node_modules/raftcluster"));
   await tryPrograms(packedProject);
   // Installs TypeScript, which the next steps need.
   await step("  the library page's example", () => tryLibraryExample(packedProject));

@@ -5,6 +5,7 @@ import {
   defineTable,
   defineTimer,
   type ReadContext,
+  type Table,
 } from "../../../src/define/index.ts";
 import { INDEX_STEP } from "../../../src/state-machine/rows/row-entry.ts";
 import { ownRange } from "../../../src/state-machine/rows/row-layout.ts";
@@ -265,6 +266,8 @@ describe("the declaration of indexes", () => {
 
   it("is checked by the compiler", () => {
     const typed = defineTable<{ name: string; isOn: boolean; age?: number }>("typed");
+    // Programs of earlier releases keep tables of different types in one list.
+    const all: readonly Table<unknown>[] = [typed, defineTable<number>("numbers")];
     const table = typed.indexed({ byName: { on: ["name"] } });
     const commands = {
       wrong(_input: void, { rows, log, timers }: Context) {
@@ -279,7 +282,7 @@ describe("the declaration of indexes", () => {
         const withInput = defineTimer("one", (_name: string) => undefined);
         // @ts-expect-error This timer needs its input.
         timers.set(withInput, "a", { at: 1 });
-        return [...table.entries(rows, { end: undefined })];
+        return [all.length, ...table.entries(rows, { end: undefined })];
       },
     };
 
