@@ -59,3 +59,8 @@ export function strandingSentence({
     ? null
     : `${pod.name} is not restarted, because it could not be scheduled again: ${pod.whyStrandedByRestart}`;
 }
+
+/** Returns true if the scheduler finds no place for a pod. Its reason begins the pod's problem. */
+export function isUnschedulable({ problem }: { readonly problem: string | null }): boolean {
+  return problem?.startsWith("Unschedulable") === true;
+}

@@ -1,7 +1,7 @@
 import type { MemberStatus } from "../crd/api-types.ts";
 import { activeRestore, isIrreversible } from "../crd/restore.ts";
 import type { PodCounting, Zones } from "../facts/host.ts";
-import { zoneWithMajority } from "../facts/placement.ts";
+import { isUnschedulable, zoneWithMajority } from "../facts/placement.ts";
 import { type Blocked, blockedBy } from "./decision.ts";
 import { isMemberless } from "./memberless.ts";
 import type { MembershipView, PlanFacts, ViewMember } from "./membership-view.ts";
@@ -37,7 +37,7 @@ function countingRule(facts: PlanFacts): (ordinal: number) => boolean {
   }
   const wanted = wantedOrdinals(facts);
   const givingWay = restore === null ? voterGivingWay(facts, wanted) : null;
-  const inTheWay = emptyPodsInTheWay(facts);
+  const inTheWay = [...emptyPodsInTheWay(facts), ...podOnEarlierVolume(facts)];
   return (ordinal) =>
     ordinal !== restore?.ordinal &&
     !inTheWay.includes(ordinal) &&
@@ -54,13 +54,32 @@ function emptyPodsInTheWay(facts: PlanFacts): readonly number[] {
   const { pods, volumes } = facts.observation;
   const isKeptOut = pods.some(
     ({ pod }) =>
-      pod.problem?.startsWith("Unschedulable") === true &&
+      isUnschedulable(pod) &&
       !isMemberless(pod.ordinal, facts) &&
       volumes.some(({ ordinal, claim }) => ordinal === pod.ordinal && claim?.isUnused === false),
   );
   return pods
     .filter(({ report }) => report.kind === "answered" && report.status.state === "Unassigned")
     .flatMap(({ pod }) => (isKeptOut ? [pod.ordinal] : []));
+}
+
+/**
+ * Returns the ordinal of a new member whose pod finds no place on a volume from earlier, such as a
+ * retained one. Only that pod can tell whether the volume is stale, and the volume's zone may have
+ * filled up meanwhile.
+ */
+function podOnEarlierVolume({ observation }: PlanFacts): readonly number[] {
+  const { cluster, pods, volumes } = observation;
+  const operation = cluster.status?.operation;
+  if (operation?.type !== "AddMember" || operation.storeID !== undefined) {
+    return [];
+  }
+  const { ordinal, volumeUID } = operation;
+  const isEarlier = volumes.some(
+    ({ uid, claim }) => uid === volumeUID && claim?.isUnused === false,
+  );
+  const isKeptOut = pods.some(({ pod }) => pod.ordinal === ordinal && isUnschedulable(pod));
+  return isEarlier && isKeptOut ? [ordinal] : [];
 }
 
 /**

@@ -1,3 +1,4 @@
+import { isUnschedulable } from "../facts/placement.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { someNames } from "../../utils/some-names.ts";
 import type { RestoreStatus } from "../crd/api-types.ts";
@@ -150,7 +151,7 @@ function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | n
       const problem = filling.problem === null ? "" : `: ${filling.problem}`;
       // The pod that reads the backup needs what the new member needs, so it finds a place only if
       // the member would.
-      const hasNoPlace = filling.problem?.startsWith("Unschedulable") === true;
+      const hasNoPlace = isUnschedulable(filling);
       if (!filling.hasStarted && isLate(facts)) {
         const what = hasNoPlace ? NO_PLACE : "the pod that reads the backup did not start";
         return fail(facts, `${what}${problem}`);

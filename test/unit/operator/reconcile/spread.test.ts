@@ -203,6 +203,26 @@ it("stops counting a pod on an empty volume while a member's pod finds no place"
   expect([world.uncounted.size, world.condition("Ready")]).toEqual([0, "True/MembersReady"]);
 });
 
+it("stops counting a new member's pod that finds no place on a retained volume", async () => {
+  const world = await ZonalWorld.inZones(4);
+  const retain = (whenScaled: "Retain" | "Delete"): void =>
+    world.changeStorage({ retentionPolicy: { whenDeleted: "Retain", whenScaled } });
+  retain("Retain");
+  await scale(world, 3);
+  retain("Delete");
+  world.starting.add(3);
+  world.problems.set(3, "Unschedulable: 1 node(s) didn't match pod topology spread constraints");
+
+  await scale(world, 4);
+  expect([...world.uncounted]).toEqual([world.pods.get(3)?.uid]);
+
+  world.starting.clear();
+  world.problems.clear();
+  await settle(world);
+  expect(voterOrdinals(world)).toEqual([0, 1, 2, 3]);
+  expect(world.uncounted).not.toContain(world.pods.get(3)?.uid);
+});
+
 it("ends a recovery with a member in each zone, although the old pods still exist", async () => {
   const world = await ZonalWorld.inZones(3);
   world.choose = (zones) => zones.at(-1);
