@@ -5,7 +5,13 @@ import type { StateMachineDefinition } from "../state-machine/definition/types.t
 import { StateMachineError } from "../state-machine/errors.ts";
 import type { PendingQuery, QueryAnswer } from "../state-machine/row-inspection.ts";
 import { COMMAND_BYTES_DEFAULT } from "../state-machine/rows/checks.ts";
-import { describeIndex, indexesOf } from "../state-machine/rows/index-spec.ts";
+import {
+  describeIndex,
+  describeUnlisted,
+  indexesOf,
+  nameOfIndex,
+  unlistedIndexesOf,
+} from "../state-machine/rows/index-spec.ts";
 import { decodeRowEntry, encodeSwitch } from "../state-machine/rows/row-entry.ts";
 import { UNLISTED_INDEX } from "../state-machine/rows/row-state-machine.ts";
 import type { CommandResult } from "../state-machine/types.ts";
@@ -94,6 +100,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     if (first.version === definition.version) {
       checkSameIndexes(first, definition);
     }
+    checkNoneForgotten(first, definition);
     const logger: Logger = {
       ...SILENT_LOGGER,
       info: (message, { call, fields } = {}) => {
@@ -299,6 +306,17 @@ function checkSameIndexes(previous: StateMachineDefinition, next: StateMachineDe
     throw new TypeError(
       `the indexes have changed from ${before || "none"} to ${after || "none"}, so the version must be at least ${next.version + 1}`,
     );
+  }
+}
+
+/** A test may declare tables for other definitions, so only an index that is lost counts. */
+function checkNoneForgotten(previous: StateMachineDefinition, next: StateMachineDefinition): void {
+  const [before, after] = [indexesOf(previous).map(nameOfIndex), indexesOf(next).map(nameOfIndex)];
+  const forgotten = unlistedIndexesOf(next).filter(
+    (name) => before.includes(name) && !after.includes(name),
+  );
+  if (forgotten.length > 0) {
+    throw new TypeError(describeUnlisted(forgotten));
   }
 }
 

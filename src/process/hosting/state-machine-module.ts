@@ -1,4 +1,5 @@
 import { pathToFileURL } from "node:url";
+import { describeUnlisted, unlistedIndexesOf } from "../../state-machine/rows/index-spec.ts";
 import { installLastingGlobals } from "../../state-machine/rows/lasting-globals.ts";
 import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../../state-machine/rows/types.ts";
@@ -94,6 +95,13 @@ export async function importStateMachine({
   if (Object.keys(options).length > 0) {
     throw new ConfigurationError(
       `--state-machine-option is for modules that export createStateMachine, and ${path} exports apply and query`,
+    );
+  }
+  // A process has only this module, so an index that its definition lacks was forgotten.
+  const unlisted = unlistedIndexesOf(rules);
+  if (unlisted.length > 0) {
+    throw new ConfigurationError(
+      `the state machine ${path} is invalid: ${describeUnlisted(unlisted)}`,
     );
   }
   try {

@@ -1,13 +1,13 @@
 import { types } from "node:util";
 import { encodeError, looksCoded } from "../rows/application-error.ts";
 import { checksOf } from "../rows/checks.ts";
-import { INDEXES } from "../rows/index-spec.ts";
+import { INDEXES, UNLISTED } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 import { builtInTypeOf, messageOf, ruleError } from "../rows/row-refusal.ts";
 import type { Log, ReadableRows } from "../rows/types.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
-import { declaredIndexes, type ListedTable } from "./table.ts";
+import { declaredIndexes, type ListedTable, unlistedIndexes } from "./table.ts";
 import { typedTimers } from "./timer.ts";
 import type {
   Commands,
@@ -88,6 +88,7 @@ export function defineStateMachine<
   return {
     version,
     ...(indexes.length === 0 ? {} : { [INDEXES]: indexes }),
+    ...(unlistedIndexes().length === 0 ? {} : { [UNLISTED]: unlistedIndexes }),
     ...(commandBytesMax === undefined ? {} : { commandBytesMax }),
     needsStamps: true,
     commands: definition.commands,

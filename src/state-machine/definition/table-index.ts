@@ -33,25 +33,42 @@ export interface IndexOptions<Value> {
   readonly unique?: boolean;
 }
 
-export interface IndexBounds<Value, Field extends string> {
-  /** Selects the rows with these values, which must be those of the index's first fields. */
-  readonly where?: { readonly [Name in Field]?: ValueOf<Value, Name> } | undefined;
-  /** The lowest value of the first field that is not in `where`. */
-  readonly start?: ValueOf<Value, Field> | undefined;
-  /** The value of that field before which the rows end. */
-  readonly end?: ValueOf<Value, Field> | undefined;
+/**
+ * `where` selects the rows with these values, which must be those of the index's first fields.
+ * `start` is the lowest value of the next field, and the rows end before its value `end`.
+ */
+export type IndexBounds<Value, On extends readonly string[]> = Selection<Value, never, On> & {
   readonly reverse?: boolean | undefined;
+};
+
+type Selection<Value, Equal extends string, Rest> = Rest extends readonly [
+  infer Next extends string,
+  ...infer Others extends readonly string[],
+]
+  ?
+      | (Where<Value, Equal, Next | Others[number]> & Between<ValueOf<Value, Next>>)
+      | Selection<Value, Equal | Next, Others>
+  : Where<Value, Equal, never> & Between<never>;
+
+type Where<Value, Equal extends string, Free extends string> = [Equal] extends [never]
+  ? { readonly where?: { readonly [Name in Free]?: never } | undefined }
+  : {
+      readonly where: { readonly [Name in Equal]: ValueOf<Value, Name> } & {
+        readonly [Name in Free]?: never;
+      };
+    };
+
+interface Between<Bound> {
+  readonly start?: Bound | undefined;
+  readonly end?: Bound | undefined;
 }
 
 /** The rows of a table in the order of some fields, and then of their keys. */
-export interface Index<Value, Field extends string = string> {
+export interface Index<Value, Selected extends object> {
   /** Reads rows while you iterate, so stop as soon as you have enough. */
-  entries(
-    rows: ReadableRows,
-    bounds?: IndexBounds<Value, Field>,
-  ): Generator<[key: string, value: Value]>;
-  first(rows: ReadableRows, bounds?: IndexBounds<Value, Field>): Item<Value> | undefined;
-  page(rows: ReadableRows, options?: IndexBounds<Value, Field> & PageOptions): Page<Value>;
+  entries(rows: ReadableRows, bounds?: Selected): Generator<[key: string, value: Value]>;
+  first(rows: ReadableRows, bounds?: Selected): Item<Value> | undefined;
+  page(rows: ReadableRows, options?: Selected & PageOptions): Page<Value>;
   /** Returns false until the index is in force and built. The other methods throw until then. */
   isReady(rows: ReadableRows): boolean;
 }
@@ -84,7 +101,7 @@ interface Bounds {
   readonly reverse?: boolean | undefined;
 }
 
-export function createIndex(spec: IndexSpec): Index<unknown> {
+export function createIndex(spec: IndexSpec): Index<unknown, Bounds> {
   const name = nameOfIndex(spec);
   const prefix = `${spec.table}/`;
   function* entries(

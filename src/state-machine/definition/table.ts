@@ -10,7 +10,13 @@ import {
 import type { Json, ReadableRows, RowBounds, Rows } from "../rows/types.ts";
 import { checkId, checkName } from "./names.ts";
 import { type Page, type PageOptions, pageOf } from "./page.ts";
-import { createIndex, type Index, type IndexOptions, specOf } from "./table-index.ts";
+import {
+  createIndex,
+  type Index,
+  type IndexBounds,
+  type IndexOptions,
+  specOf,
+} from "./table-index.ts";
 
 /** A number stands for its text, so 10 sorts before 9. An index sorts numbers as numbers. */
 type Key = string | number;
@@ -48,7 +54,16 @@ export type IndexedTable<
   Value,
   Indexes extends Readonly<Record<string, { readonly on: readonly string[] }>>,
 > = TableMethods<Value> &
-  ListedTable & { readonly [Name in keyof Indexes]: Index<Value, Indexes[Name]["on"][number]> };
+  ListedTable & {
+    readonly [Name in keyof Indexes]: Index<Value, IndexBounds<Value, Indexes[Name]["on"]>>;
+  };
+
+/** The indexes whose tables no definition has listed so far. */
+const unlisted = new Set<IndexSpec>();
+
+export function unlistedIndexes(): readonly IndexSpec[] {
+  return [...unlisted];
+}
 
 /** Declares a table, whose rows have the keys `NAME/KEY`. */
 export function defineTable<Value>(name: string): Table<Value> {
@@ -65,6 +80,9 @@ export function defineTable<Value>(name: string): Table<Value> {
     const taken = specs.find((spec) => spec.name in plain || spec.name === "indexed");
     if (taken !== undefined) {
       throw new TypeError(`an index cannot be named ${taken.name}: tables have that method`);
+    }
+    for (const spec of unlisted.size < INDEXES_MAX ? specs : []) {
+      unlisted.add(spec);
     }
     const byName = Object.fromEntries(specs.map((spec) => [spec.name, createIndex(spec)]));
     return { ...methodsOf(name, specs), ...byName, [INDEXES]: specs };
@@ -86,6 +104,9 @@ export function declaredIndexes(tables: readonly ListedTable[]): readonly IndexS
   }
   if (specs.length > INDEXES_MAX) {
     throw new TypeError(`a definition may have ${INDEXES_MAX} indexes, found ${specs.length}`);
+  }
+  for (const spec of specs) {
+    unlisted.delete(spec);
   }
   return specs;
 }

@@ -10,7 +10,7 @@ import type { ReadableRows } from "./types.ts";
 /** These texts are part of the format, and `refusal-cause.ts` recognizes them. */
 const NOT_READY = {
   missing:
-    "is not in force: list its table in the tables of defineStateMachine, raise the version, and wait for the switch",
+    "is not in force, because the cluster has not switched to a version that lists its table",
   building: "is still being built: try again later",
   failed: "cannot be built from the present rows: raftctl status says why",
 } as const;

@@ -3,6 +3,8 @@
 /** A definition may come from another copy of this package than the member that runs it. */
 export const INDEXES: unique symbol = Symbol.for("raftcluster.indexes");
 
+export const UNLISTED: unique symbol = Symbol.for("raftcluster.unlistedIndexes");
+
 export const INDEXES_MAX = 100;
 export const FIELDS_MAX = 8;
 
@@ -38,6 +40,16 @@ export interface IndexReader {
 export function indexesOf(rules: object): readonly IndexSpec[] {
   const declaring: { readonly [INDEXES]?: readonly IndexSpec[] } = rules;
   return declaring[INDEXES] ?? [];
+}
+
+/** Returns the indexes that were declared beside a definition, but that no definition lists. */
+export function unlistedIndexesOf(rules: object): readonly string[] {
+  const declaring: { readonly [UNLISTED]?: () => readonly IndexSpec[] } = rules;
+  return [...new Set(declaring[UNLISTED]?.().map(nameOfIndex))];
+}
+
+export function describeUnlisted(names: readonly string[]): string {
+  return `the ${names.length === 1 ? "index" : "indexes"} ${names.join(", ")} would have no effect: list each indexed table in the tables of defineStateMachine, or delete its indexes`;
 }
 
 export function nameOfIndex({ table, name }: IndexSpec): string {

@@ -6,8 +6,8 @@ import { decodeError } from "./application-error.ts";
  * - `refused`: the application has said no.
  * - `invalid`: the input is wrong, or the call does not exist.
  * - `limit`: the call takes too much time or memory.
- * - `bug`: the application's code is wrong.
- * - `unavailable`: an index is not ready.
+ * - `bug`: the application's code is wrong, or its index cannot be built.
+ * - `unavailable`: an index is still being built.
  */
 export type RefusalCause = "refused" | "invalid" | "limit" | "bug" | "unavailable";
 
@@ -18,11 +18,10 @@ const BUGS: readonly RegExp[] = [
   /^(?:apply|query|the (?:command|query|timer) .*) returned (?:a promise|an iterator)/,
   /^the input's schema must not be async/,
   /^the (?:time of the timer |timer .* must be listed in )/,
-  /^the index \S.* (?:is not in force|needs |has no field )/,
+  /^the index \S.* (?:is not in force|cannot be built from |needs |has no field )/,
 ];
 const NO_SUCH_CALL = /^version \d+ of the state machine has no /;
 const BEING_BUILT = /^the index .* is still being built: /;
-const NOT_BUILT = /^the index .* cannot be built from /;
 
 /**
  * Sessions and idempotency keys keep only the code and the text of a refusal, and all releases must
@@ -35,7 +34,7 @@ export function causeOf({ code, message }: ProposalRefusal): RefusalCause {
   if (BUGS.some((text) => text.test(message))) {
     return "bug";
   }
-  if (code === "UNIMPLEMENTED" && (BEING_BUILT.test(message) || NOT_BUILT.test(message))) {
+  if (waitsForIndex({ code, message })) {
     return "unavailable";
   }
   if (code === "INVALID_ARGUMENT" || isNoSuchCall({ code, message })) {

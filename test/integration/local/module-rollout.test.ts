@@ -6,16 +6,17 @@ import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { sized } from "../../support/test-size.ts";
 
 const DETACHED = ["--detach", "--timeout", "3600"] as const;
+const DEFINE = new URL("../../../dist/define/index.js", import.meta.url).href;
 const REPLICAS = sized({ short: 1, full: 3 });
 
 /** A cluster whose module gets everything from another file, which `build` writes. */
-async function start(source: string) {
+async function start(source: string, exported = "*") {
   const raftctl = await RaftctlProcess.create(`  replicas: ${REPLICAS}\n`, {
     elections: "restarting",
   });
   const module = join(raftctl.root, "main.mjs");
   const build = (text: string) => writeFile(join(raftctl.root, "rules.mjs"), text);
-  await writeFile(module, 'export * from "./rules.mjs";\n');
+  await writeFile(module, `export ${exported} from "./rules.mjs";\n`);
   await build(source);
   const first = ["-f", raftctl.manifest, "--state-machine", module];
   const started = await raftctl.run("local", "up", ...first, ...DETACHED);
@@ -57,6 +58,31 @@ describe("local up for a running cluster with a custom state machine", () => {
     const same = await up();
     expect([same.code, same.stderr]).toEqual([0, expect.not.stringContaining("restart")]);
     expect(await pids()).toEqual(running);
+  });
+
+  it("refuses a forgotten table, fails with an index, and names one that is removed", async () => {
+    const module = (version: number, indexes: string, tables: string): string => `
+      import { defineStateMachine, defineTable } from ${JSON.stringify(DEFINE)};
+      const users = defineTable("users")${indexes};
+      const add = (email, { rows, index }) => users.put(rows, index, { email });
+      export default defineStateMachine({
+        version: ${version}, tables: [${tables}], commands: { add }, queries: {},
+      });`;
+    const unique = '.indexed({ byEmail: { on: ["email"], unique: true } })';
+    const { raftctl, build, up } = await start(module(1, "", ""), "{ default }");
+    await raftctl.run("call", "add", '"ann"');
+    await raftctl.run("call", "add", '"ann"');
+    expect((await raftctl.run("propose", "add")).stderr).toContain("call add");
+
+    for (const [source, code, text] of [
+      [module(2, unique, ""), 78, /the index users\.byEmail would have no effect/],
+      [module(2, unique, "users"), 1, /the index users\.byEmail cannot be built \(the rows/],
+      [module(3, "", ""), 0, /removes users\.byEmail[^]*try: .*call NAME/],
+    ] as const) {
+      await build(source);
+      const result = await up();
+      expect([result.code, result.stderr]).toEqual([code, expect.stringMatching(text)]);
+    }
   });
 
   it("leads from a command that crashes every member to a corrected module", async () => {

@@ -264,7 +264,7 @@ describe("three members with a definition", () => {
       expect(stderr).toContain('the rows "7" and "twin" have the same email');
     });
     expect(await scene.metrics()).toContain('{index="users.byEmail",state="failed"} 30001');
-    expect(await scene.post("queries/find", "u7")).toMatchObject([503, { error: "unavailable" }]);
+    expect(await scene.post("queries/find", "u7")).toMatchObject([500, { error: "bug" }]);
 
     await scene.succeed("commands/put", { key: "users/twin", value: { email: "twin" } });
     expect(await scene.succeed("queries/find", "u29999")).toBe("29999");

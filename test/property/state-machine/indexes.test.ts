@@ -57,7 +57,7 @@ function change({ writes, throws, catches, isPastTable }: Change, { rows }: Cont
 function moduleOf(version: number) {
   const table = plain.indexed(VERSIONS[version - 1] ?? {});
   const later = defineTimer("later", change);
-  const indexOf = (name: string): Index<Row> => Reflect.get(table, name);
+  const indexOf = (name: string): Index<Row, { reverse: boolean }> => Reflect.get(table, name);
   return defineStateMachine({
     version,
     tables: [table],

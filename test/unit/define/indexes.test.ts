@@ -268,7 +268,7 @@ describe("the declaration of indexes", () => {
     const typed = defineTable<{ name: string; isOn: boolean; age?: number }>("typed");
     // Programs of earlier releases keep tables of different types in one list.
     const all: readonly Table<unknown>[] = [typed, defineTable<number>("numbers")];
-    const table = typed.indexed({ byName: { on: ["name"] } });
+    const table = typed.indexed({ byName: { on: ["name"] }, byBoth: { on: ["name", "age"] } });
     const commands = {
       wrong(_input: void, { rows, log, timers }: Context) {
         // @ts-expect-error An index cannot hold a boolean.
@@ -277,6 +277,11 @@ describe("the declaration of indexes", () => {
         defineTable<{ name: string; at: Date }>("dated").indexed({ a: { on: ["name"] } });
         // @ts-expect-error The index has no such field.
         table.byName.first(rows, { where: { age: 1 } });
+        // @ts-expect-error A where cannot leave out the first field.
+        table.byBoth.first(rows, { where: { age: 1 } });
+        // @ts-expect-error A string would sort after every age.
+        table.byBoth.page(rows, { where: { name: "a" }, start: "1" });
+        table.byBoth.page(rows, { where: { name: "a" }, start: 1, limit: 2 });
         // @ts-expect-error A Map would be logged as {}.
         log("text", { all: new Map() });
         const withInput = defineTimer("one", (_name: string) => undefined);

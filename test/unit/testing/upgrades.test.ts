@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { type Context, defineStateMachine, defineTable, since } from "../../../src/define/index.ts";
+import {
+  type Context,
+  defineStateMachine,
+  defineTable,
+  type ReadContext,
+  since,
+} from "../../../src/define/index.ts";
 import { createTestCluster, NondeterminismError } from "../../../src/testing/index.ts";
 
 type User = { email: string };
@@ -56,6 +62,16 @@ describe("a test cluster with the previous module", () => {
     const same = defineStateMachine({ tables: [users], commands: { add }, queries: {} });
 
     expect(() => createTestCluster(same, { previous })).toThrow("version must be at least 2");
+  });
+
+  it("refuses a version that still declares an index, but no longer lists its table", () => {
+    const unlisted = plain.indexed({ byEmail: { on: ["email"], unique: true } });
+    const queries = { find: (_: void, { rows }: ReadContext) => unlisted.byEmail.first(rows) };
+    const third = defineStateMachine({ version: 3, commands: { add }, queries });
+
+    expect(() => createTestCluster(third, { previous: next })).toThrow(
+      "the index users.byEmail would have no effect",
+    );
   });
 });
 

@@ -93,9 +93,13 @@ async function ask(
       throw error;
     }
     const mistake = NOT_JSON.test(error.message) ? describeJsonMistake(bytes) : null;
+    const text = Buffer.from(bytes.subarray(0, 200)).toString();
+    const hint = /^[a-z]\w*$/i.test(text)
+      ? `\nto call it by its name, run ${hintLine(context, `call ${text}`)}`
+      : "";
     throw mistake === null
       ? toCliError(error, signal)
-      : new CliError(`${error.message}: ${mistake}`, EXIT_CODE.failure, { cause: error });
+      : new CliError(`${error.message}: ${mistake}${hint}`, EXIT_CODE.failure, { cause: error });
   }
   if (command.flags.has("json")) {
     terminal.out(JSON.stringify(field("result", result)));

@@ -67,16 +67,17 @@ export async function planModuleChange(
   if (!differs && path === before && rollout?.hash === module.hash) {
     return null;
   }
-  await checkModule(context, cluster, path);
+  const removed = await checkModule(context, cluster, path);
   const what = path === before ? "the module has changed, so " : "";
   const isRestarting = differs || (cluster.runBy !== null && running.length < pods.length);
+  const loss = removed.length === 0 ? "" : `, whose version removes ${removed.join(", ")}`;
   return {
     module,
-    note: isRestarting ? `${what}the members restart one after another with ${path}` : null,
+    note: isRestarting ? `${what}the members restart one after another with ${path}${loss}` : null,
   };
 }
 
-/** Returns true once all members run the last module, and the cluster uses its rules. */
+/** Returns true once all members run the last module, and use its rules and built indexes. */
 export async function isModuleInForce(
   cluster: LocalCluster,
   signal: AbortSignal,
@@ -89,11 +90,14 @@ export async function isModuleInForce(
   }
   const machines = await machinesOf(cluster, signal);
   const knownByAll = Math.min(...machines.map(({ knownRulesVersion }) => knownRulesVersion ?? 0));
-  return machines.every(({ rulesVersion }) => (rulesVersion ?? 0) >= knownByAll);
+  return machines.every(
+    ({ rulesVersion, indexes = [] }) =>
+      (rulesVersion ?? 0) >= knownByAll && indexes.every(({ state }) => state !== "building"),
+  );
 }
 
 /** Returns what the members that respond say about their state machines. */
-async function machinesOf(
+export async function machinesOf(
   cluster: LocalCluster,
   signal: AbortSignal,
 ): Promise<readonly NodeMachine[]> {
@@ -104,12 +108,16 @@ async function machinesOf(
   );
 }
 
-/** @throws CliError if the module cannot be loaded, or does not fit the rules in force. */
+/**
+ * Returns the indexes that the module no longer has.
+ *
+ * @throws CliError if the module cannot be loaded, or does not fit the rules in force.
+ */
 async function checkModule(
   context: CommandContext,
   cluster: LocalCluster,
   path: string,
-): Promise<void> {
+): Promise<readonly string[]> {
   const machines = await machinesOf(cluster, context.signal);
   const inForce = Math.max(0, ...machines.map(({ rulesVersion }) => rulesVersion ?? 0));
   const current = machines.find(({ rulesVersion, timers }) => rulesVersion === inForce && timers);
@@ -135,6 +143,7 @@ async function checkModule(
       : "";
     throw new CliError(`${problem}\nnothing was changed${risk}`, EXIT_CODE.configuration);
   }
+  return stored.filter((index) => trial.kind === "loaded" && !trial.indexes.includes(index));
 }
 
 type Trial =

@@ -22,6 +22,8 @@ import {
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { isAuthConfirmed } from "../../../operator/crd/custom-machine.ts";
 import { CLOSED_TEXTS, closedAs } from "../../../operator/crd/closed-cluster.ts";
+import { machinesOf } from "./local-module.ts";
+import { indexWarning } from "../status/machine-view.ts";
 import { prepareCluster } from "./local-prepare.ts";
 import { isAsleep, type ReadyRequest, untilReady } from "./local-ready.ts";
 import { startSupervisor } from "./local-supervisor.ts";
@@ -215,13 +217,17 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
   const root = rootFolder(context.command, context.environment);
   const others = (await listClusters(root, cluster.key.namespace)).filter(isUp).length - 1;
   const which = others > 0 ? ` --cluster ${cluster.key.name}` : "";
-  const [write, read] =
-    cluster.state.stateMachine === undefined
-      ? ["kv put greeting hello", "kv get greeting"]
-      : ["propose COMMAND", "query REQUEST"];
-  terminal.note(
-    `try: ${hintLine(context, `${write}${which}`)}; ${hintLine(context, `${read}${which}`)}`,
-  );
+  const [machine] =
+    cluster.state.stateMachine === undefined ? [] : await machinesOf(cluster, context.signal);
+  const failures = (machine?.indexes ?? []).flatMap(indexWarning);
+  if (failures.length > 0) {
+    throw new CliError(failures.join("\n"), EXIT_CODE.failure);
+  }
+  let commands = ["kv put greeting hello", "kv get greeting"];
+  if (cluster.state.stateMachine !== undefined) {
+    commands = machine?.calls ? ["call NAME INPUT"] : ["propose COMMAND", "query REQUEST"];
+  }
+  terminal.note(`try: ${commands.map((one) => hintLine(context, `${one}${which}`)).join("; ")}`);
 }
 
 /**
@@ -240,7 +246,7 @@ async function leaveRunning(
   const supervisor = holder === null ? startSupervisor(context, location) : null;
   terminal.note(
     supervisor === null
-      ? `${name} is already run by process ${holder?.pid}; ${stop} stops it`
+      ? `${name} keeps running as process ${holder?.pid}; ${stop} stops it`
       : `${name} runs in the background as process ${supervisor.pid}; ${stop} stops it; its log is ${supervisor.logFile}`,
   );
   const deadline = AbortSignal.timeout(timeoutSeconds * 1000);

@@ -149,7 +149,7 @@ export function machineOfGauges(gauges: ReadonlyMap<string, number>): NodeMachin
   };
 }
 
-function indexWarning({ name, state, problem }: MachineIndex): readonly string[] {
+export function indexWarning({ name, state, problem }: MachineIndex): readonly string[] {
   const rows = problem || "the log of each member names the rows";
   return state === "failed"
     ? [
