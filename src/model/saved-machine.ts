@@ -21,6 +21,8 @@ export interface SavedMachine {
   readonly rulesVersion: number;
   /** The module's file name. It is only shown, because a later version may have another name. */
   readonly module?: string;
+  /** A hash of the indexes of that version. It is missing if there are none. */
+  readonly indexes?: string;
 }
 
 /** Returns a form of a module's file name that is safe to print and fits a snapshot's header. */
@@ -38,7 +40,9 @@ export function parseSavedMachine(value: unknown): SavedMachine | null {
     return null;
   }
   const isNamed = typeof module === "string" && MODULE_NAME.test(module);
-  return { kind, rulesVersion, ...(isNamed ? { module } : {}) };
+  const indexes = field("indexes");
+  const hasIndexes = typeof indexes === "string";
+  return { kind, rulesVersion, ...(isNamed && { module }), ...(hasIndexes && { indexes }) };
 }
 
 /** Describes a state machine, as in "the row state machine queue.js with rules of version 2". */
@@ -64,7 +68,13 @@ export function whyNotContinued(
   if (saved?.kind !== present?.kind) {
     return `${backup}, which ${present === null ? machineText(null) : nameOf(present)} cannot read`;
   }
-  return saved !== null && present !== null && saved.rulesVersion > present.rulesVersion
+  if (saved === null || present === null) {
+    return null;
+  }
+  if (saved.rulesVersion === present.rulesVersion && saved.indexes !== present.indexes) {
+    return `${backup}, but ${nameOf(present)} has other indexes at that version: use the earlier module, or raise the version`;
+  }
+  return saved.rulesVersion > present.rulesVersion
     ? `${backup}, but ${nameOf(present)} knows only the rules up to version ${present.rulesVersion}`
     : null;
 }

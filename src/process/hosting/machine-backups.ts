@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import type { BackupSource, OpenBackup } from "../../api/maintenance/backup-source.ts";
 import { type SavedMachine, savedModuleName } from "../../model/saved-machine.ts";
@@ -10,20 +11,27 @@ import {
 } from "../../state-machine/backup-chunks.ts";
 import type { RulesVersions, StateStore } from "../../state-machine/types.ts";
 import type { StateMachineChoice } from "../options.ts";
+import type { IndexReport, RowInspection } from "../../state-machine/row-inspection.ts";
 
 interface Described {
   readonly keepsOwnStore?: boolean | undefined;
   readonly rulesVersions?: RulesVersions | null;
-  readonly rowInspection?: object | null;
+  readonly rowInspection?: Pick<RowInspection, "administration"> | null;
 }
 
 /** Describes a custom state machine, with the newest version of the rules that it knows. */
-export function describeMachine(machine: Described, choice: StateMachineChoice): SavedMachine {
+export function describeMachine(
+  machine: Described,
+  choice: StateMachineChoice,
+  indexes: readonly string[] = machine.rowInspection?.administration?.declaredIndexes ?? [],
+): SavedMachine {
+  const hash = createHash("sha256").update(indexes.toSorted().join("\n")).digest("hex");
   const isRows = (machine.rowInspection ?? null) !== null;
   return {
     kind: machine.keepsOwnStore === true ? "ownStore" : isRows ? "rows" : "full",
     rulesVersion: machine.rulesVersions?.known ?? 1,
     ...(choice.kind === "module" ? { module: savedModuleName(basename(choice.path)) } : {}),
+    ...(indexes.length > 0 && { indexes: hash.slice(0, 12) }),
   };
 }
 
@@ -36,9 +44,15 @@ interface BackupParts {
 
 export function createBackupSource(choice: StateMachineChoice, parts: BackupParts): BackupSource {
   const { machine } = parts;
+  const inForce = (): readonly IndexReport[] =>
+    machine.rowInspection?.administration?.indexes() ?? [];
   return {
     describe: () => ({
-      ...describeMachine(machine, choice),
+      ...describeMachine(
+        machine,
+        choice,
+        inForce().map(({ declaration }) => declaration),
+      ),
       rulesVersion: machine.rulesVersions?.used() ?? 1,
     }),
     open: async (signal) =>

@@ -33,6 +33,8 @@ export interface Position {
 export interface PageSource<Value> {
   /** The table or the index. A cursor of another one is refused. */
   readonly name: string;
+  /** The names of the options that select rows. */
+  readonly bounds: readonly string[];
   readonly valueCount: number;
   readonly valuesOf: (value: Value) => readonly unknown[];
   readonly entries: (after: Position | null) => Iterable<readonly [string, Value]>;
@@ -45,6 +47,7 @@ export interface PageSource<Value> {
  * @throws An error that refuses the call. The options usually come from a client.
  */
 export function pageOf<Value>(source: PageSource<Value>, options: PageOptions): Page<Value> {
+  checkOptions(source.name, options, [...source.bounds, "after", "limit"]);
   const limit = options.limit ?? LIMIT_DEFAULT;
   if (!Number.isInteger(limit) || limit < 1 || limit > LIMIT_MAX) {
     const found = typeof limit === "number" ? limit : typeof limit;
@@ -61,6 +64,24 @@ export function pageOf<Value>(source: PageSource<Value>, options: PageOptions): 
     items.push({ key, value });
   }
   return { items, next: null };
+}
+
+/** Without the compiler, a mistaken option would be ignored, and select everybody's rows. */
+export function checkOptions(name: string, options: unknown, known: readonly string[]): void {
+  const isObject = typeof options === "object" && options !== null && !Array.isArray(options);
+  const given: readonly (readonly [string, unknown])[] = isObject ? Object.entries(options) : [];
+  const [wrong] =
+    given.find(
+      ([option, value]) =>
+        !known.includes(option) || (option === "reverse" && typeof (value ?? false) !== "boolean"),
+    ) ?? [];
+  if (!isObject || wrong !== undefined) {
+    const found = wrong === undefined ? "no object" : `a wrong ${wrong.slice(0, 100)}`;
+    throw ruleError(
+      "INVALID_ARGUMENT",
+      `${name} takes an object with ${known.join(", ")}, where reverse is a boolean, found ${found}`,
+    );
+  }
 }
 
 function positionOf(

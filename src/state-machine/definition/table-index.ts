@@ -9,9 +9,17 @@ import {
 } from "../rows/index-spec.ts";
 import { ruleError } from "../rows/row-refusal.ts";
 import type { ReadableRows } from "../rows/types.ts";
-import { type Item, type Page, type PageOptions, pageOf, type Position } from "./page.ts";
+import {
+  checkOptions,
+  type Item,
+  type Page,
+  type PageOptions,
+  pageOf,
+  type Position,
+} from "./page.ts";
 
 const NAME_CHARACTERS_MAX = 100;
+const BOUNDS = ["where", "start", "end", "reverse"];
 
 /** The fields that hold a string or a number, if they hold anything. */
 export type IndexField<Value> = Value extends object
@@ -124,8 +132,12 @@ export function createIndex(spec: IndexSpec): Index<unknown, Bounds> {
     }
   }
   return {
-    entries: (rows, bounds = {}) => entries(rows, bounds, null),
+    entries(rows, bounds = {}) {
+      checkOptions(name, bounds, BOUNDS);
+      return entries(rows, bounds, null);
+    },
     first(rows, bounds = {}) {
+      checkOptions(name, bounds, BOUNDS);
       const [entry] = entries(rows, bounds, null);
       return entry && { key: entry[0], value: entry[1] };
     },
@@ -133,6 +145,7 @@ export function createIndex(spec: IndexSpec): Index<unknown, Bounds> {
       pageOf(
         {
           name,
+          bounds: BOUNDS,
           valueCount: spec.on.length,
           valuesOf: (value) => spec.on.map((field) => fieldOfRow(value, field)),
           entries: (after) => entries(rows, options, after),
@@ -154,10 +167,11 @@ function valuesOf(
 } {
   const { on } = spec;
   const name = nameOfIndex(spec);
-  const given = Object.keys(where);
+  const isObject = typeof where === "object" && where !== null && !Array.isArray(where);
+  const given = isObject ? Object.keys(where) : [];
   const first = on.slice(0, given.length);
-  if (typeof where !== "object" || !given.every((field) => first.includes(field))) {
-    const sentence = `the index ${name} needs a where with the first of its fields ${on.join(", ")}, found ${given.slice(0, FIELDS_MAX).join(", ").slice(0, 200) || typeof where}`;
+  if (!isObject || !given.every((field) => first.includes(field))) {
+    const sentence = `the index ${name} needs a where with the first of its fields ${on.join(", ")}, found ${given.slice(0, FIELDS_MAX).join(", ").slice(0, 200) || "no object"}`;
     throw ruleError("INVALID_ARGUMENT", sentence);
   }
   const checked = (what: string, value: unknown): IndexValue => {

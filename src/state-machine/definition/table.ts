@@ -133,6 +133,7 @@ function methodsOf<Value>(name: string, specs: readonly IndexSpec[]): TableMetho
       pageOf(
         {
           name,
+          bounds: ["prefix", "start", "end", "reverse"],
           valueCount: 0,
           valuesOf: () => [],
           entries: (after) => entries(rows, after === null ? options : past(options, after.key)),

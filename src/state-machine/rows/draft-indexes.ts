@@ -13,7 +13,7 @@ import {
 } from "./index-catalog.ts";
 import { allEntries, entryOf, type IndexEntry } from "./index-keys.ts";
 import { type IndexSpec, isSameIndex, nameOfIndex } from "./index-spec.ts";
-import { decodeStored } from "./json.ts";
+import { decodeFields } from "./json-scan.ts";
 import { keyOfRow, rangeOf } from "./row-layout.ts";
 import { ruleError } from "./row-refusal.ts";
 
@@ -56,7 +56,10 @@ export class DraftIndexes {
     if (indexes.length === 0) {
       return;
     }
-    const [old, row] = [this.#rows.get(key), json && decodeStored(json)];
+    const fields = indexes.flatMap(({ on }) => on);
+    const [old, row] = [this.#rows.getJson(stored), json].map(
+      (one) => one && decodeFields(one, fields),
+    );
     const changes = indexes
       .map((index) => ({
         index,
@@ -127,7 +130,7 @@ export class DraftIndexes {
       budget.rows -= 1;
       budget.bytes -= key.length + value.length;
       rows += 1;
-      const fault = this.#add(index, key, decodeStored(value));
+      const fault = this.#add(index, key, decodeFields(value, index.on));
       faults.push(...(fault === null ? [] : [fault]));
     }
     this.#save({

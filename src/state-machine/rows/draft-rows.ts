@@ -102,6 +102,13 @@ export class DraftRows implements ReadableRows, RawRows {
     return value === null ? undefined : decodeStored(value);
   }
 
+  /** Reads a row that is not parsed as a whole, and so counts only with its bytes. */
+  getJson(stored: Uint8Array): Uint8Array | null {
+    const value = this.getRaw(stored);
+    this.#dependencies.reading?.(weightOf(stored, null) + (value?.length ?? 0));
+    return value;
+  }
+
   *entries(bounds: RowBounds = {}): IterableIterator<[string, unknown]> {
     const reverse = bounds.reverse === true;
     const range = rangeOf(bounds);

@@ -76,8 +76,8 @@ export function isIndexValue(value: unknown): value is IndexValue {
   return typeof value === "string" ? value.isWellFormed() : Number.isFinite(value);
 }
 
-/** Returns a field of a row. A row that is no object has none. */
+/** Returns a field of a row. An array, or a row that is no object, has none. */
 export function fieldOfRow(row: unknown, field: string): unknown {
-  const hasField = typeof row === "object" && row !== null && Object.hasOwn(row, field);
-  return hasField ? Reflect.get(row, field) : undefined;
+  const isObject = typeof row === "object" && row !== null && !Array.isArray(row);
+  return isObject && Object.hasOwn(row, field) ? Reflect.get(row, field) : undefined;
 }

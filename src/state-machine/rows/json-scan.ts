@@ -10,7 +10,8 @@ const LONG_DIGITS = 16;
 const DIGITS_SHOWN = 40;
 const [SPACE, QUOTE, PLUS, COMMA, DOT, ZERO, NINE] = [0x20, 0x22, 0x2b, 0x2c, 0x2e, 0x30, 0x39];
 const [MINUS, BACKSLASH, OPEN, CLOSE, LETTER_E] = [0x2d, 0x5c, 0x7b, 0x7d, 0x65];
-const OPEN_LIST = 0x5b;
+const [OPEN_LIST, COLON] = [0x5b, 0x3a];
+const PARSED_BYTES_MAX = 16 * 1024;
 /** Setting this bit turns a square bracket into a brace, and a capital into a small letter. */
 const SMALL = 0x20;
 
@@ -82,6 +83,40 @@ function scan(json: Uint8Array): { readonly values: number; readonly inexact: st
     previous = byte > SPACE ? byte : previous;
   }
   return { values, inexact };
+}
+
+/**
+ * Parses only these fields of a row as `JSON.stringify` wrote it, and leaves an array or an object
+ * in them empty. Parsing all of a large row can take more than ten times its size.
+ */
+export function decodeFields(json: Uint8Array, fields: readonly string[]): unknown {
+  const text = (start: number, end: number): string => asBuffer(json).toString("utf8", start, end);
+  if (json.length <= PARSED_BYTES_MAX) {
+    return JSON.parse(text(0, json.length));
+  }
+  const names = new Set(fields.map((field) => JSON.stringify(field)));
+  const found: string[] = [];
+  let [depth, start, colon] = [0, 1, 0];
+  for (let at = 0; at < json.length && json[0] === OPEN; at += 1) {
+    const byte = json[at] ?? 0;
+    if (byte === QUOTE) {
+      for (at += 1; at < json.length && json[at] !== QUOTE; ) {
+        at += json[at] === BACKSLASH ? 2 : 1;
+      }
+    } else if (depth === 1 && byte === COLON) {
+      colon = at;
+    } else if (depth === 1 && (byte === COMMA || byte === CLOSE)) {
+      const [name, first] = [text(start, colon), json[colon + 1]];
+      if (names.has(name)) {
+        const empty = first === OPEN ? "{}" : first === OPEN_LIST ? "[]" : null;
+        found.push(`${name}:${empty ?? text(colon + 1, at)}`);
+      }
+      start = at + 1;
+    } else if ((byte | SMALL) === OPEN || (byte | SMALL) === CLOSE) {
+      depth += (byte | SMALL) === OPEN ? 1 : -1;
+    }
+  }
+  return JSON.parse(`{${found.join(",")}}`);
 }
 
 function isInNumber(byte: number): boolean {

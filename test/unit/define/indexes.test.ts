@@ -9,6 +9,7 @@ import {
 } from "../../../src/define/index.ts";
 import { INDEX_STEP } from "../../../src/state-machine/rows/row-entry.ts";
 import { ownRange } from "../../../src/state-machine/rows/row-layout.ts";
+import { createTestCluster } from "../../../src/testing/index.ts";
 import { call, T0 } from "../state-machine/rows/checked-drivers.ts";
 import { RowsDriver } from "../state-machine/rows/rows-driver.ts";
 
@@ -142,6 +143,33 @@ describe("an index", () => {
 
   it("does not let a missing input select all rows", async () => {
     expect(await call(await started(many(2)), "find")).toMatch(/email must be .* found undefined/);
+  });
+
+  it.each([{ team: "a" }, "a", { where: [] }, { where: null }, { reverse: "true" }])(
+    "refuses the bounds %j of a program that no compiler has checked",
+    async (bounds) => {
+      const { client } = createTestCluster(moduleOf(1));
+      await expect(client.query.team(bounds as Bounds)).rejects.toThrow(/takes an|needs a where/);
+      await expect(client.query.all({ where: { team: "a" } })).rejects.toThrow("a wrong where");
+    },
+  );
+
+  it("builds, changes and deletes the entry of a row that is too large to be read", async () => {
+    const wide = (_input: void, { rows }: Context): void =>
+      rows.put("users/w", { slots: Array(1_300_000).fill({}), 'a":': "}", email: 'w"[', age: [1] });
+    const commands = { ...FUNCTIONS.commands, wide };
+    const previous = defineStateMachine({ ...FUNCTIONS, commands });
+    const next = defineStateMachine({ ...FUNCTIONS, commands, version: 2, tables: [users] });
+    const cluster = createTestCluster(next, { previous });
+    await cluster.client.wide();
+    using parse = vi.spyOn(JSON, "parse");
+    await cluster.upgrade();
+    await cluster.client.wide();
+
+    expect(await cluster.client.tryPut(["other", { email: 'w"[' }])).toBe("NOT_UNIQUE");
+    await cluster.client.remove("w");
+    expect(await cluster.client.tryPut(["other", { email: 'w"[' }])).toBe("written");
+    expect(Math.max(...parse.mock.calls.map(([text]) => text.length))).toBeLessThan(1000);
   });
 
   it("refuses a duplicate and an unfit row, without a trace if the command catches that", async () => {

@@ -39,7 +39,9 @@ export async function call(context: CommandContext): Promise<ExitCode> {
       print(await client.query(data, { signal, serializable: command.flags.has("serializable") }));
     }
   } catch (error) {
-    if (!(command.flags.has("watch") && signal.aborted)) {
+    if (error instanceof RaftClientError && error.outcome === "done") {
+      terminal.note(error.message);
+    } else if (!(command.flags.has("watch") && signal.aborted)) {
       throw error instanceof RaftClientError ? toCliError(error, signal) : error;
     }
   }

@@ -33,7 +33,7 @@ export async function listTimers(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const timers = await (await Timers.find(context)).list();
   const rows = timers.map(({ name, failedAt, input, message }) => [
-    name,
+    /\p{Cc}/u.test(name) ? JSON.stringify(name) : name,
     failedAt.replace(/\.\d+Z$/, "Z"),
     shortened(JSON.stringify(input), CHARACTERS_SHOWN.input),
     shortened(message, CHARACTERS_SHOWN.error),
@@ -146,7 +146,10 @@ class Timers {
       }
     }
     const exitCode = isRefused ? EXIT_CODE.failure : EXIT_CODE.unavailable;
-    throw new CliError(`no member has answered: ${problems.join("; ")}`, exitCode);
+    throw new CliError(
+      `no member ${isRefused ? "has done it" : "has answered"}: ${problems.join("; ")}`,
+      exitCode,
+    );
   }
 }
 
