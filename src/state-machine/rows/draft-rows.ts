@@ -73,6 +73,8 @@ export class DraftRows implements ReadableRows, RawRows {
    */
   #failure: { readonly kind: "store" | "tooLarge"; readonly error: unknown } | null = null;
   #commandWrites: KeyValue[] = [];
+  /** A command usually reads a row before it writes it, and its indexes then need it again. */
+  #lastRead: { readonly key: Uint8Array; readonly value: Uint8Array | null } | null = null;
   #isOpen = true;
 
   constructor(options: { readonly commandBytesMax: number }, dependencies: DraftDependencies) {
@@ -176,7 +178,10 @@ export class DraftRows implements ReadableRows, RawRows {
     if (changed !== null) {
       return changed.length === 0 ? null : changed;
     }
-    return this.#read(() => this.#view.get(key));
+    if (this.#lastRead === null || Buffer.compare(this.#lastRead.key, key) !== 0) {
+      this.#lastRead = { key, value: this.#read(() => this.#view.get(key)) };
+    }
+    return this.#lastRead.value;
   }
 
   putRaw(key: Uint8Array, value: Uint8Array): void {
@@ -221,6 +226,7 @@ export class DraftRows implements ReadableRows, RawRows {
    */
   close(): void {
     this.#isOpen = false;
+    this.#lastRead = null;
     this.#view.close();
   }
 

@@ -10,9 +10,9 @@ const tables = {
 };
 
 /** Each write changes the row's entries in both indexes, which is the worst case. */
-function write(table, id, { rows, index, random }) {
+function write(table, id, { rows, index, random }, note = "n".repeat(200)) {
   const [email, team] = [`${String(id)}-${String(index)}@example.org`, id % TEAMS];
-  tables[table].put(rows, id, { email, team, score: random(), note: "n".repeat(200) });
+  tables[table].put(rows, id, { email, team, score: random(), note });
 }
 
 // oxlint-disable-next-line import/no-default-export -- raft-node runs the default export
@@ -24,7 +24,9 @@ export default defineStateMachine({
         write(table, id, context);
       }
     },
-    update: ({ table, id }, context) => write(table, id, context),
+    update: ({ table, id }, context) =>
+      write(table, id, context, tables[table].get(context.rows, id)?.note),
+    overwrite: ({ table, id }, context) => write(table, id, context),
   },
   queries: {
     page: ({ team, start }, { rows }) =>

@@ -103,13 +103,15 @@ try {
   const many = await start("many rows", { plain: rows, indexed: rows });
   const page = (): Call =>
     callOf({ query: "page", input: { team: randomInt(100), start: Math.random() / 2 } });
-  const update = (table: string) => (): Call =>
-    callOf({ command: "update", input: { table, id: randomInt(rows) } });
+  const write = (command: string, table: string) => (): Call =>
+    callOf({ command, input: { table, id: randomInt(rows) } });
   const cases = [
     [`pages of 20 from ${FEW_ROWS} rows, 1 client`, few, 1, page],
     [`pages of 20 from ${rows} rows, 1 client`, many, 1, page],
-    ["updates without an index, 64 clients", many, 64, update("plain")],
-    ["updates with two indexes, 64 clients", many, 64, update("indexed")],
+    ["get and put without an index, 64 clients", many, 64, write("update", "plain")],
+    ["get and put with two indexes, 64 clients", many, 64, write("update", "indexed")],
+    ["only a put without an index, 64 clients", many, 64, write("overwrite", "plain")],
+    ["only a put with two indexes, 64 clients", many, 64, write("overwrite", "indexed")],
   ] as const;
   const figures = cases.map((): (readonly [number, number])[] => []);
   // The first round only warms the members up.
