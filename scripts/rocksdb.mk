@@ -38,10 +38,18 @@ $(BINDING): $(OBJECTS)/binding.o $(OBJECTS)/build_version.o $(FOLDERS:%=$(OBJECT
 	@mkdir -p $(@D)
 	$(CXX) -shared -s -o $@ $^ -lzstd -lpthread
 
-$(OBJECTS)/binding.o: $(PACKAGE)/binding.cc
+# RocksDB starts a new MANIFEST once the file reaches this size. Its default of 1 GiB can fill a small
+# volume, and the binding has no option for it. The build fails if the line to change is gone.
+MANIFEST_BYTES := 4194304
+
+$(OBJECTS)/binding.cc: $(PACKAGE)/binding.cc $(firstword $(MAKEFILE_LIST))
 	@mkdir -p $(@D)
+	grep --quiet 'rocksdb::Options dbOptions;' $<
+	sed 's/rocksdb::Options dbOptions;/& dbOptions.max_manifest_file_size = $(MANIFEST_BYTES);/' $< >$@
+
+$(OBJECTS)/binding.o: $(OBJECTS)/binding.cc
 	$(CXX) $(CXXFLAGS) -DNODE_GYP_MODULE_NAME=leveldown -DNAPI_VERSION=8 -I$(NODE_HEADERS) \
-	  -Inode_modules/napi-macros -c $< -o $@
+	  -I$(PACKAGE) -Inode_modules/napi-macros -c $< -o $@
 
 $(OBJECTS)/build_version.o: $(PACKAGE)/deps/rocksdb/build_version.cc
 	@mkdir -p $(@D)

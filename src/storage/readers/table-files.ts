@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { open, readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { ByteReader } from "../../utils/bytes.ts";
+import { errorCode } from "../../utils/thrown.ts";
 import { BLOCK_BYTES, HEADER_BYTES, PARTS, readRecord } from "../wal/wal-records.ts";
 
 const TABLE_FILE = /^(\d+)\.sst$/;
@@ -58,7 +59,23 @@ export class TableFiles {
    * @throws the error of a failed read, or RangeError for an edit that is not understood.
    */
   async read(): Promise<Tables> {
-    const manifest = (await readFile(join(this.#path, "CURRENT"), "utf8")).trim();
+    const manifest = await this.#current();
+    try {
+      return await this.#readFrom(manifest);
+    } catch (error) {
+      // RocksDB deletes a manifest once it has started the next one.
+      if (errorCode(error) === "ENOENT" && manifest !== (await this.#current())) {
+        return await this.read();
+      }
+      throw error;
+    }
+  }
+
+  async #current(): Promise<string> {
+    return (await readFile(join(this.#path, "CURRENT"), "utf8")).trim();
+  }
+
+  async #readFrom(manifest: string): Promise<Tables> {
     if (manifest !== this.#manifest) {
       // RocksDB has switched to a new manifest, which begins by listing all live SST files. The
       // files that were live in the old manifest count as obsolete until the new one lists them.

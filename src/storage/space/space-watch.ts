@@ -69,8 +69,8 @@ const WRITE_COPIES = 2;
 const WRITE_AHEAD_LOG_SUFFIX = ".log";
 const MANIFEST_PREFIX = "MANIFEST-";
 /**
- * RocksDB's MANIFEST file keeps growing until the database is reopened or the file reaches 1 GiB,
- * and the Node.js binding cannot change that limit. So a warning asks the user to restart the node
+ * With the package's prebuilt RocksDB, the MANIFEST file grows until the database is reopened or
+ * the file reaches 1 GiB. So a warning asks the user to restart the node
  * once the file takes this share of the safety margin (the disk space kept free of new data).
  */
 const MANIFEST_SHARE_MAX = 1 / 2;
